@@ -53,7 +53,7 @@
     <maven.compiler.release>25</maven.compiler.release>
 
     <!-- The Kafka release whose message definitions the build reads, and which all compatibility tests use as their oracle. -->
-    <kafka.version>4.3.2</kafka.version>
+    <kafka.version>4.4.0</kafka.version>
     <!-- For kafka-shell, connect-file, connect-basic-auth-extension and trogdor, whose 4.3.2 jars the build cannot resolve. -->
     <kafka.extras.version>4.3.1</kafka.extras.version>
 

@@ -6,4 +6,4 @@ while [ -L "$script" ]; do
   link=$(readlink "$script")
   case $link in /*) script=$link ;; *) script=$(dirname "$script")/$link ;; esac
 done
-exec "$(dirname "$script")/kafka-run-class.sh" kafka.admin.ConfigCommand "$@"
+exec "$(dirname "$script")/kafka-run-class.sh" org.apache.kafka.tools.ConfigCommand "$@"

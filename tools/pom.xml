@@ -23,7 +23,7 @@
       </exclusions>
     </dependency>
     <dependency>
-      <groupId>org.apache.kafka</groupId><artifactId>kafka-shell</artifactId><version>${kafka.extras.version}</version><scope>runtime</scope>
+      <groupId>org.apache.kafka</groupId><artifactId>kafka-shell</artifactId><version>${kafka.version}</version><scope>runtime</scope>
       <exclusions>
         <exclusion><groupId>com.fasterxml.jackson.jakarta.rs</groupId><artifactId>*</artifactId></exclusion>
       </exclusions>
@@ -35,7 +35,7 @@
 
     <!-- Additional dependencies of Connect and Trogdor. The "provided" scope keeps them separate. -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-runtime</artifactId><version>${kafka.version}</version><scope>provided</scope></dependency>
-    <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-mirror</artifactId><version>${kafka.version}</version><scope>provided</scope></dependency>
+    <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-mirror</artifactId><version>${kafka.extras.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-basic-auth-extension</artifactId><version>${kafka.extras.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-file</artifactId><version>${kafka.extras.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>trogdor</artifactId><version>${kafka.extras.version}</version><scope>provided</scope></dependency>

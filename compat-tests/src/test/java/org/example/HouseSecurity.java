@@ -274,7 +274,8 @@ public final class HouseSecurity {
         }
 
         @Override
-        public boolean updateClusterMetadata(Cluster cluster) {
+        @SuppressWarnings("removal")
+public boolean updateClusterMetadata(Cluster cluster) {
             return false;
         }
 

@@ -35,7 +35,7 @@ class TransactionalOffsetsTest {
                 new TxnOffsetCommitRequest()
                         .groupId("g")
                         .memberId(memberId)
-                        .generationId(generation);
+                        .generationIdOrMemberEpoch(generation);
         request.topics().add(topic);
         return request;
     }

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The features other than `metadata.version` that an Apache Kafka 4.3.1 cluster can finalize. Each
+/// The features other than `metadata.version` that an Apache Kafka 4.4.0 cluster can finalize. Each
 /// level has its dependencies, and the metadata version from which it is the default for new
-/// clusters. Source: Kafka 4.3.1 Feature and the classes that implement FeatureVersion.
+/// clusters. Source: Kafka 4.4.0 Feature and the classes that implement FeatureVersion.
 public enum Feature {
     KRAFT_VERSION(
             "kraft.version",
@@ -35,7 +35,8 @@ public enum Feature {
     SHARE_VERSION(
             "share.version",
             Level.of(0, MetadataVersion.MINIMUM),
-            Level.of(1, MetadataVersion.V4_2_IV0)),
+            Level.of(1, MetadataVersion.V4_2_IV0),
+            Level.of(2, MetadataVersion.V4_4_IV0)),
     STREAMS_VERSION(
             "streams.version",
             Level.of(0, MetadataVersion.MINIMUM),
@@ -147,7 +148,7 @@ public enum Feature {
     }
 
     /// Returns Kafka's error message if `others` do not meet the dependencies of `level`, otherwise
-    /// empty. Source: Kafka 4.3.1 Feature.validateVersion.
+    /// empty. Source: Kafka 4.4.0 Feature.validateVersion.
     ///
     /// @param others all finalized or proposed feature levels, including `metadata.version`
     public Optional<String> unmetDependency(int level, Map<String, Short> others) {

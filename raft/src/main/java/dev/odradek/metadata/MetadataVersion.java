@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /// The levels of the `metadata.version` feature, in order, and the record formats that each
-/// requires. Source: Kafka 4.3.1 MetadataVersion.
+/// requires. Source: Kafka 4.4.0 MetadataVersion.
 public enum MetadataVersion {
     /// Controlled shutdown in broker registrations (KIP-841).
     V3_3_IV3(7, "3.3", "IV3", true),
@@ -55,8 +55,14 @@ public enum MetadataVersion {
     V4_2_IV1(29, "4.2", "IV1", false),
     /// Cordoned log directories (KIP-1066).
     V4_3_IV0(30, "4.3", "IV0", true),
+    /// Bootstrap version of `share.version` 2 (KIP-1191).
+    V4_4_IV0(31, "4.4", "IV0", false),
+    /// Networks as the hosts of ACLs (KIP-1276).
+    V4_4_IV1(32, "4.4", "IV1", true),
+    /// Unregistration of controllers (KIP-1312).
+    V4_4_IV2(33, "4.4", "IV2", true),
     /// Not yet stable: only with `unstable.feature.versions.enable`.
-    V4_4_IV0(31, "4.4", "IV0", false);
+    V4_5_IV0(34, "4.5", "IV0", false);
 
     /// The name under which the level is finalized.
     public static final String FEATURE_NAME = "metadata.version";
@@ -65,10 +71,10 @@ public enum MetadataVersion {
     public static final MetadataVersion MINIMUM = V3_3_IV3;
 
     /// The default level of a new cluster, and the highest stable level.
-    public static final MetadataVersion LATEST_PRODUCTION = V4_3_IV0;
+    public static final MetadataVersion LATEST_PRODUCTION = V4_4_IV2;
 
     /// The highest level known, stable or not.
-    public static final MetadataVersion LATEST_TESTING = V4_4_IV0;
+    public static final MetadataVersion LATEST_TESTING = V4_5_IV0;
 
     private final short level;
     private final String shortRelease;
@@ -146,6 +152,14 @@ public enum MetadataVersion {
 
     public boolean isCordonedLogDirsSupported() {
         return isAtLeast(V4_3_IV0);
+    }
+
+    public boolean isNetworkAclSupported() {
+        return isAtLeast(V4_4_IV1);
+    }
+
+    public boolean isControllerUnregistrationSupported() {
+        return isAtLeast(V4_4_IV2);
     }
 
     /// Version of RegisterBrokerRecord.

@@ -164,7 +164,11 @@ public enum ErrorCode {
     STREAMS_INVALID_TOPOLOGY(130, false, "The topology is not valid."),
     STREAMS_INVALID_TOPOLOGY_EPOCH(131, false, "The epoch of the topology is not valid."),
     STREAMS_TOPOLOGY_FENCED(132, false, "The epoch of the topology is outdated."),
-    SHARE_SESSION_LIMIT_REACHED(133, true, "There are too many share sessions.");
+    SHARE_SESSION_LIMIT_REACHED(133, true, "There are too many share sessions."),
+    GROUP_DELETION_FAILED(134, false, "The group could not be deleted."),
+    STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED(
+            135, false, "The topology description could not be stored."),
+    CONTROLLER_ID_NOT_REGISTERED(136, false, "The controller ID is not registered.");
 
     private static final ErrorCode[] VALUES = values();
 

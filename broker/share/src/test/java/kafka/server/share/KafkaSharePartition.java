@@ -1,5 +1,6 @@
 package kafka.server.share;
 
+import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfigProvider;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -93,8 +94,6 @@ public final class KafkaSharePartition {
                                         method.getName().equals("readState")
                                                 ? loaded(startOffset, written)
                                                 : write(arguments[0]));
-        // Without a replica manager, notifying delayed fetches fails. That is the last step of an
-        // operation, after all effects that matter here.
         partition =
                 new SharePartition(
                         "group",
@@ -106,9 +105,7 @@ public final class KafkaSharePartition {
                         timer,
                         time,
                         persister,
-                        null,
-                        GROUPS,
-                        null);
+                        null, _ -> {}, new ShareGroupConfigProvider(GROUPS), null, () -> false, null);
         partition.maybeInitialize().join();
     }
 
@@ -121,8 +118,7 @@ public final class KafkaSharePartition {
                                         ShareGroupConfig.CONFIG_DEF)),
                         Map.of(),
                         false);
-        return new GroupConfigManager(
-                Map.of(), new GroupCoordinatorConfig(defaults), new ShareGroupConfig(defaults));
+        return new GroupConfigManager( new GroupCoordinatorConfig(defaults), new ShareGroupConfig(defaults));
     }
 
     private static CompletableFuture<ReadShareGroupStateResult> loaded(

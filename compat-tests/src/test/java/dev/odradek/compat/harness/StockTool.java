@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
-import org.apache.kafka.common.utils.Exit;
+import org.apache.kafka.common.utils.internals.Exit;
 import org.jspecify.annotations.Nullable;
 
 /// Runs Apache Kafka's command-line tools inside this JVM and captures their input and output. A
@@ -25,7 +25,7 @@ public final class StockTool {
     private static final Map<String, String> CLASSES =
             Map.ofEntries(
                     Map.entry("topics", "org.apache.kafka.tools.TopicCommand"),
-                    Map.entry("configs", "kafka.admin.ConfigCommand"),
+                    Map.entry("configs", "org.apache.kafka.tools.ConfigCommand"),
                     Map.entry("console-producer", "org.apache.kafka.tools.ConsoleProducer"),
                     Map.entry(
                             "console-consumer", "org.apache.kafka.tools.consumer.ConsoleConsumer"),

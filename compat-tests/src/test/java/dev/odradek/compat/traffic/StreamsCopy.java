@@ -25,7 +25,8 @@ public final class StreamsCopy {
     private StreamsCopy() {}
 
     /// Runs until the process is terminated.
-    public static void main(String[] arguments) {
+    @SuppressWarnings("removal") // The only abstract method of StreamPartitioner is deprecated.
+public static void main(String[] arguments) {
         int partitions = Integer.parseInt(arguments[3]);
         var settings = new Properties();
         settings.putAll(

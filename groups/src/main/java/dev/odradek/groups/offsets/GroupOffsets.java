@@ -187,7 +187,7 @@ public final class GroupOffsets {
             CoordinatorResult result) {
         Group group = directory.get(request.groupId());
         if (group == null) {
-            if (request.generationId() >= 0) {
+            if (request.generationIdOrMemberEpoch() >= 0) {
                 future.fail(ErrorCode.ILLEGAL_GENERATION);
                 return;
             }
@@ -198,7 +198,7 @@ public final class GroupOffsets {
                 new ClaimedMember(
                         request.memberId(),
                         request.groupInstanceId(),
-                        request.generationId(),
+                        request.generationIdOrMemberEpoch(),
                         apiVersion,
                         true);
         ErrorCode error = group.checkCommit(caller);

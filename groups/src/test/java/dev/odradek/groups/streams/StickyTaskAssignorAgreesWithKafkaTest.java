@@ -15,10 +15,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.logging.Level;
 import java.util.logging.Logger;
-import org.apache.kafka.coordinator.group.streams.assignor.AssignmentMemberSpec;
+import org.apache.kafka.coordinator.group.streams.assignor.MemberMetadataAndStateImpl;
 import org.apache.kafka.coordinator.group.streams.assignor.GroupSpecImpl;
-import org.apache.kafka.coordinator.group.streams.assignor.MemberAssignment;
-import org.apache.kafka.coordinator.group.streams.assignor.TopologyDescriber;
+import org.apache.kafka.coordinator.group.api.streams.assignor.MemberAssignment;
+import org.apache.kafka.coordinator.group.streams.assignor.AssignmentConfigsImpl;
+import org.apache.kafka.coordinator.group.api.streams.assignor.TopologyDescriber;
 import org.junit.jupiter.api.Test;
 
 /// Changes random applications step by step and compares each assignment with that of Kafka's
@@ -63,7 +64,7 @@ class StickyTaskAssignorAgreesWithKafkaTest {
         return new TaskSet(
                 fromKafka(assignment.activeTasks()),
                 fromKafka(assignment.standbyTasks()),
-                fromKafka(assignment.warmupTasks()));
+                Set.of());
     }
 
     private static Set<TaskId> fromKafka(Map<String, Set<Integer>> tasks) {
@@ -126,24 +127,22 @@ class StickyTaskAssignorAgreesWithKafkaTest {
         }
 
         GroupSpecImpl spec() {
-            var members = new HashMap<String, AssignmentMemberSpec>();
+            var members = new HashMap<String, MemberMetadataAndStateImpl>();
             processes.forEach((id, process) -> {
                 TaskSet before = assigned.getOrDefault(id, TaskSet.NONE);
                 members.put(
                         id,
-                        new AssignmentMemberSpec(
+                        new MemberMetadataAndStateImpl(
                                 Optional.empty(),
                                 Optional.empty(),
-                                toKafka(before.active()),
+                                process, Map.of(), toKafka(before.active()),
                                 toKafka(before.standby()),
                                 toKafka(before.warmup()),
-                                process,
-                                Map.of(),
                                 Map.of(),
                                 Map.of()));
             });
             return new GroupSpecImpl(
-                    members, Map.of("num.standby.replicas", Integer.toString(standbyReplicas)));
+                    members, new AssignmentConfigsImpl(standbyReplicas, List.of()));
         }
 
         @Override

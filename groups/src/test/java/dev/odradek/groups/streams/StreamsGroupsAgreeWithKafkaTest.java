@@ -437,7 +437,7 @@ class StreamsGroupsAgreeWithKafkaTest {
                                     .setGroups(
                                             kafka.shard()
                                                     .streamsGroupDescribe(
-                                                            List.of("g"), Long.MAX_VALUE)),
+                                                            List.of("g"), Long.MAX_VALUE).describedGroups()),
                             0,
                             r -> StreamsGroupDescribeResponse.read(r, (short) 0));
             for (var response : List.of(ours, kafkaSide)) {

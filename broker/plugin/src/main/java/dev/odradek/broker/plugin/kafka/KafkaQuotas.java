@@ -77,7 +77,8 @@ final class KafkaQuotas implements QuotaCallbackPlugin {
     }
 
     @Override
-    public void onImage(ImageDelta delta, ClusterImage image) {
+    @SuppressWarnings("removal") // Callbacks still rely on updateClusterMetadata.
+ public void onImage(ImageDelta delta, ClusterImage image) {
         try {
             var _ =
                     plugin.call(callback -> {

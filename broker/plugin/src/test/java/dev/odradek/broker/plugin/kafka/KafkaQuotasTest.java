@@ -50,7 +50,8 @@ class KafkaQuotasTest {
         }
 
         @Override
-        public boolean updateClusterMetadata(Cluster cluster) {
+        @SuppressWarnings("removal")
+public boolean updateClusterMetadata(Cluster cluster) {
             return false;
         }
 
