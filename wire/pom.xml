@@ -129,6 +129,7 @@
                 <argument>${kafka.schemas}</argument>
                 <argument>${generated.messages}</argument>
                 <argument>${kafka.version}</argument>
+                <argument>${project.version}</argument>
               </arguments>
             </configuration>
           </execution>

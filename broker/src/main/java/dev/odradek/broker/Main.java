@@ -26,6 +26,7 @@ import dev.odradek.broker.storage.StorageException;
 import dev.odradek.broker.storage.StorageFormat;
 import dev.odradek.log.node.LogDirectoryException;
 import dev.odradek.raft.store.MetadataFileException;
+import dev.odradek.wire.BuildVersions;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -53,7 +54,8 @@ public final class Main {
 
     private static final Logger log = LoggerFactory.getLogger(Main.class);
     private static final BugLog bugs = new BugLog(log);
-    private static final String VERSION = "0.1.0 (Apache Kafka 4.3.2)";
+    private static final String VERSION =
+            BuildVersions.ODRADEK + " (Apache Kafka " + BuildVersions.KAFKA + ")";
     private static final long CLOSE_TIMEOUT_MS = 30_000;
 
     /// The open file limit to assume if the system does not report one. This is the limit of a JVM
@@ -95,7 +97,7 @@ public final class Main {
                             _ -> QuickStart.properties(directory, overrides),
                             "",
                             StorageFormat::quickStart);
-            case StartCommand.Version _ -> System.out.println("4.3.2");
+            case StartCommand.Version _ -> System.out.println(BuildVersions.KAFKA);
             case StartCommand.Help _ -> System.out.println(StartCommand.USAGE);
             case StartCommand.Invalid(var line) -> {
                 NodeLog.toStandardOutput();

@@ -31,6 +31,7 @@ import dev.odradek.broker.storage.NodeDirectories;
 import dev.odradek.broker.storage.StorageCompatibility;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.raft.driver.MetadataQuorum;
+import dev.odradek.wire.BuildVersions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Consumer;
@@ -43,9 +44,6 @@ import org.slf4j.LoggerFactory;
 final class NodeCore {
     private static final Logger log = LoggerFactory.getLogger(Server.class);
     private static final int QUEUE_CAPACITY = 10_000;
-
-    /// The Kafka version that this node reports to monitoring tools.
-    private static final String VERSION = "4.3.2";
 
     private static final String COMMIT = "odradek";
 
@@ -176,7 +174,7 @@ final class NodeCore {
         BrokerConfig config = context.config();
         MetadataQuorum quorum = metadata.quorum();
         var node = new NodeMetrics(metrics, this::image, context.clock());
-        node.addVersion(config.nodeId(), VERSION, COMMIT, startMs);
+        node.addVersion(config.nodeId(), BuildVersions.KAFKA, COMMIT, startMs);
         node.addFeatures(context.registrations().supportedFeatures(), quorum::kraftVersion);
         node.addMetadata(
                 context::controllerId,

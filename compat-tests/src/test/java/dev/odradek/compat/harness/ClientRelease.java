@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.function.Function;
+import org.apache.kafka.common.utils.internals.AppInfoParser;
 import org.jspecify.annotations.Nullable;
 
 /// A release of `kafka-clients` in its own class loader, with the codec libraries it was released
@@ -27,7 +28,7 @@ public enum ClientRelease {
     V2_8_2("2.8.2"),
     V3_9_2("3.9.2"),
     /// The reference release.
-    CURRENT("4.3.2");
+    CURRENT(AppInfoParser.getVersion());
 
     private static final String PROGRAMS = "dev.odradek.compat.clients.programs.";
 

@@ -3,6 +3,7 @@ package dev.odradek.compat.start;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Child;
+import dev.odradek.compat.harness.ClientRelease;
 import dev.odradek.compat.harness.Folders;
 import dev.odradek.compat.harness.Home;
 import java.io.IOException;
@@ -102,7 +103,7 @@ class PathsIT {
                         env -i JAVA_HOME="$JAVA_HOME" bash kafka-topics.sh --version
                         """);
 
-        assertThat(ended.lines()).hasSize(3).last().isEqualTo("4.3.2");
+        assertThat(ended.lines()).hasSize(3).last().isEqualTo(ClientRelease.CURRENT.version());
         assertThat(ended.lines().subList(0, 2)).allMatch(line -> line.matches(UUID));
     }
 

@@ -4,6 +4,7 @@ import dev.odradek.base.net.PeerAddress;
 import dev.odradek.base.net.Peers;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
+import dev.odradek.wire.BuildVersions;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -22,7 +23,7 @@ public final class PeerChannels implements AutoCloseable {
     public static final String SOFTWARE_NAME = "odradek";
 
     /// The Odradek version sent in ApiVersions.
-    public static final String SOFTWARE_VERSION = "0.1.0";
+    public static final String SOFTWARE_VERSION = BuildVersions.ODRADEK;
 
     private record Key(String purpose, PeerAddress address) {}
 

@@ -7,6 +7,7 @@ import dev.odradek.base.net.PeerEvents.DisconnectCause;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
+import dev.odradek.wire.BuildVersions;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.ApiVersionsRequest;
 import dev.odradek.wire.message.ApiVersionsResponse;
@@ -89,7 +90,7 @@ class PipelinedChannelTest {
         assertThat(question.header().clientId()).isEqualTo("test-1");
         assertThat(question.header().requestApiVersion()).isEqualTo((short) 4);
         assertThat(request.clientSoftwareName()).isEqualTo("odradek");
-        assertThat(request.clientSoftwareVersion()).isEqualTo("0.1.0");
+        assertThat(request.clientSoftwareVersion()).isEqualTo(BuildVersions.ODRADEK);
         assertThat(peers.last().pendingRequests()).isZero();
     }
 

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 /// Reads all message definitions and writes all generated sources of `wire`.
 public final class Generator {
 
+    private static final String WIRE = "dev.odradek.wire";
     private static final String MESSAGES = "dev.odradek.wire.message";
     private static final String METADATA = "dev.odradek.wire.metadata";
     private static final String COORDINATOR = "dev.odradek.wire.coordinator";
@@ -25,15 +26,17 @@ public final class Generator {
     }
 
     /// @param args the folder that contains one folder of definitions per jar, the output folder,
-    ///   and the Kafka release
+    ///   the Kafka release, and optionally the version of this project
     public static void main(String[] args) throws IOException {
-        if (args.length != 3) {
+        if (args.length != 3 && args.length != 4) {
             throw new IllegalArgumentException(
-                    "Expected arguments: schema folder, output folder, Kafka release");
+                    "Expected arguments: schema folder, output folder, Kafka release [, version]");
         }
         List<Schema> schemas = readAll(Path.of(args[0]));
         OutputFolder output = new OutputFolder(Path.of(args[1]));
         new Generator(args[2], output).writeAll(schemas, Overlay.load());
+        String version = args.length == 4 ? args[3] : "unreleased";
+        output.write(WIRE, "BuildVersions", BuildVersionsSource.of(WIRE, version, args[2]));
         output.deleteOthers();
     }
 
