@@ -153,6 +153,12 @@ final class GroupOverrides {
                 GroupOverrideSettings.STREAMS_SESSION_TIMEOUT_MS,
                 GroupOverrideSettings.STREAMS_HEARTBEAT_INTERVAL_MS,
                 lines);
+        Setting<String> deadLetterTopic = GroupOverrideSettings.DLQ_TOPIC_NAME;
+        if (deadLetterTopic
+                .parse(values.getOrDefault(deadLetterTopic.name(), ""))
+                .startsWith("__")) {
+            lines.add(deadLetterTopic + ": DLQ topic name must not start with '__'");
+        }
         return lines;
     }
 

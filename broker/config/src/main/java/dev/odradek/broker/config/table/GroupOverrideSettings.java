@@ -112,6 +112,20 @@ public final class GroupOverrideSettings {
                             "The minimum time between two assignment computations for this"
                                     + " share group.");
 
+    public static final Setting<String> DLQ_TOPIC_NAME =
+            TABLE.stringOf("errors.deadletterqueue.topic.name", "")
+                    .doc(
+                            "The topic that receives a record for each record that this share"
+                                    + " group rejects or fails to process within the delivery"
+                                    + " limit. Empty for none. Requires share.version 2.");
+
+    public static final Setting<Boolean> DLQ_COPY_RECORD_ENABLE =
+            TABLE.booleanOf("errors.deadletterqueue.copy.record.enable", false)
+                    .doc(
+                            "Whether the records in this share group's dead-letter topic carry"
+                                    + " the original key and value, in addition to the headers"
+                                    + " that identify the original.");
+
     public static final Setting<Integer> STREAMS_SESSION_TIMEOUT_MS =
             TABLE.intOf("streams.session.timeout.ms", 45_000)
                     .atLeast(1)

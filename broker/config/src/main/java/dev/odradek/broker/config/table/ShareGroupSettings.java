@@ -164,6 +164,33 @@ public final class ShareGroupSettings {
                     .noEffect(NoEffectReasons.KAFKA_TESTS_ONLY)
                     .doc("The class that persists the state of share groups. For tests only.");
 
+    /// The value of [#GROUP_SHARE_DLQ_MANAGER_CLASS_NAME] that discards dead-letter records.
+    public static final String NO_OP_DLQ_MANAGER =
+            "org.apache.kafka.server.share.dlq.NoOpShareGroupDLQManager";
+
+    public static final Setting<String> GROUP_SHARE_DLQ_MANAGER_CLASS_NAME =
+            TABLE.stringOf(
+                            "group.share.dlq.manager.class.name",
+                            "org.apache.kafka.server.share.dlq.DefaultShareGroupDLQManager")
+                    .internal()
+                    .doc(
+                            "The name of Kafka's class that writes to dead-letter topics. With"
+                                    + " its NoOpShareGroupDLQManager, this broker writes to none.");
+
+    public static final Setting<Boolean> DLQ_AUTO_CREATE_TOPICS_ENABLE =
+            TABLE.booleanOf("errors.deadletterqueue.auto.create.topics.enable", false)
+                    .clusterWide()
+                    .doc(
+                            "Whether the broker creates the dead-letter topic of a share group"
+                                    + " when it has a record to write and the topic is missing.");
+
+    public static final Setting<String> DLQ_TOPIC_NAME_PREFIX =
+            TABLE.stringOf("errors.deadletterqueue.topic.name.prefix", "dlq.")
+                    .clusterWide()
+                    .doc(
+                            "The text with which the name of every dead-letter topic must"
+                                    + " begin. An empty value allows any name.");
+
     public static final Setting<Integer> SHARE_COORDINATOR_STATE_TOPIC_NUM_PARTITIONS =
             TABLE.intOf("share.coordinator.state.topic.num.partitions", 50)
                     .atLeast(1)

@@ -64,6 +64,10 @@ public final class TopicSettings {
                     .whenUnreadable(Long.MAX_VALUE)
                     .doc("How long a tombstone remains readable in a compacted topic.");
 
+    public static final Setting<Boolean> DLQ_GROUP_ENABLE =
+            TABLE.booleanOf("errors.deadletterqueue.group.enable", false)
+                    .doc("Whether share groups may use this topic as their dead-letter topic.");
+
     public static final Setting<Long> FILE_DELETE_DELAY_MS =
             TABLE.longOf("file.delete.delay.ms", 60_000)
                     .atLeast(0)
