@@ -154,6 +154,7 @@ final class AuthorizationRaces {
                 Apis.CONSUMER_GROUP_HEARTBEAT,
                 Apis.SHARE_GROUP_HEARTBEAT,
                 Apis.STREAMS_GROUP_HEARTBEAT,
+                Apis.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE,
                 Apis.SHARE_FETCH,
                 Apis.SHARE_ACKNOWLEDGE,
                 Apis.ALTER_SHARE_GROUP_OFFSETS);

@@ -5,6 +5,8 @@ import dev.odradek.broker.config.setting.Scope;
 import dev.odradek.broker.config.setting.Setting;
 import dev.odradek.broker.config.setting.SettingTable;
 import dev.odradek.broker.config.setting.Unit;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Settings that an individual group can override.
 public final class GroupOverrideSettings {
@@ -169,6 +171,52 @@ public final class GroupOverrideSettings {
                     .doc(
                             "The minimum time between two assignment computations for this"
                                     + " streams group.");
+
+    public static final Setting<@Nullable String> STREAMS_ASSIGNOR_NAME =
+            TABLE.stringOrNull("streams.assignor.name")
+                    .doc(
+                            "The name of the task assignor of this streams group, from group.streams.assignors. If not set, the first one is used. A change takes effect at the next rebalance.");
+
+    public static final Setting<Boolean> STREAMS_ASSIGNOR_OFFLOAD_ENABLE =
+            TABLE.booleanOf("streams.assignor.offload.enable", true)
+                    .internal()
+                    .orFrom("group.streams.assignor.offload.enable")
+                    .noEffect(NoEffectReasons.NO_ASSIGNOR_OFFLOAD)
+                    .doc(
+                            "Whether the assignment of this streams group is computed on a background thread.");
+
+    public static final Setting<List<String>> STREAMS_RACK_AWARE_ASSIGNMENT_TAGS =
+            TABLE.listOf("streams.rack.aware.assignment.tags")
+                    .distinct()
+                    .low()
+                    .orFrom("group.streams.rack.aware.assignment.tags")
+                    .doc(
+                            "The client tags that are passed to the task assignor of this streams group for the placement of standby tasks.");
+
+    public static final Setting<Long> STREAMS_ACCEPTABLE_RECOVERY_LAG =
+            TABLE.longOf("streams.acceptable.recovery.lag", 10_000)
+                    .atLeast(0)
+                    .internal()
+                    .orFrom("group.streams.acceptable.recovery.lag")
+                    .doc(
+                            "The number of changelog records by which a task of this streams group may lag and still count as caught up.");
+
+    public static final Setting<Integer> STREAMS_TASK_OFFSET_INTERVAL_MS =
+            TABLE.intOf("streams.task.offset.interval.ms", 60_000)
+                    .atLeast(1)
+                    .in(Unit.MILLISECONDS)
+                    .internal()
+                    .orFrom("group.streams.task.offset.interval.ms")
+                    .doc(
+                            "How often members of this streams group report the changelog offsets of their tasks.");
+
+    public static final Setting<Integer> STREAMS_NUM_WARMUP_REPLICAS =
+            TABLE.intOf("streams.num.warmup.replicas", 2)
+                    .atLeast(0)
+                    .internal()
+                    .orFrom("group.streams.num.warmup.replicas")
+                    .noEffect(NoEffectReasons.NO_WARMUP_TASKS)
+                    .doc("The number of warm-up tasks that this streams group may have at a time.");
 
     private GroupOverrideSettings() {}
 }

@@ -19,5 +19,8 @@ final class NoEffectReasons {
     static final String NOT_A_QUOTA =
             "credentials are not quotas; kafka-configs.sh sets them with AlterUserScramCredentials";
 
+    static final String NO_ASSIGNOR_OFFLOAD = "assignors always run on the coordinator's threads";
+    static final String NO_WARMUP_TASKS = "the coordinator assigns no warm-up tasks";
+
     private NoEffectReasons() {}
 }

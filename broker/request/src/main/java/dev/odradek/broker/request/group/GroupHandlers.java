@@ -39,6 +39,8 @@ public record GroupHandlers(NodeContext node, CoordinatorsPart coordinators) imp
                         groups, coordinators.assignors(), hasConsumerGroups),
                 new GroupDescribeHandler<>(groups, hasConsumerGroups, GroupDescribeApi.CONSUMER),
                 new StreamsGroupHeartbeatHandler(groups, hasStreamsGroups),
+                new CoordinatorHandler<>(
+                        Apis.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE, groups, () -> false),
                 new GroupDescribeHandler<>(groups, hasStreamsGroups, GroupDescribeApi.STREAMS));
     }
 

@@ -1,5 +1,6 @@
 package dev.odradek.broker.security.acl;
 
+import dev.odradek.wire.message.StreamsGroupTopologyDescriptionUpdateRequest;
 import static dev.odradek.broker.security.acl.Rule.authorizedOperations;
 import static dev.odradek.broker.security.acl.Rule.each;
 import static dev.odradek.broker.security.acl.Rule.elsewhere;
@@ -39,6 +40,9 @@ final class StreamsGroupRules {
                 when(
                         "missing internal topics",
                         orOnCluster(CREATE, elsewhere(CREATE, TOPIC, Effect.EACH))));
+        table.broker(
+                Apis.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE,
+                request(READ, GROUP, StreamsGroupTopologyDescriptionUpdateRequest::groupId));
         table.broker(
                 Apis.STREAMS_GROUP_DESCRIBE,
                 each(
