@@ -32,8 +32,8 @@ fetch_kafka() {
   version=$(sed -n 's/.*<kafka.version>\(.*\)<\/kafka.version>.*/\1/p' "$base_dir/pom.xml")
   [ -d "$target/kafka-$version" ] && return
   mkdir -p "$target"
-  run_maven "Downloading Apache Kafka $version" fetch -f benchmarks/kafka/pom.xml -Dkafka.version="$version" \
-    org.apache.maven.plugins:maven-dependency-plugin:3.10.0:copy-dependencies -DoutputDirectory="$target/kafka-$version.part"
+  run_maven "Downloading Apache Kafka $version" fetch -f compat-tests/kafka/pom.xml -Dkafka.version="$version" \
+    dependency:copy-dependencies -DoutputDirectory="$target/kafka-$version.part"
   mv "$target/kafka-$version.part" "$target/kafka-$version"
 }
 

@@ -28,7 +28,7 @@ odradek_create_caches "$base_dir" "$jdk"
 fetch_kafka
 
 exporter=$target/exporter/jmx_prometheus_javaagent-$exporter_version.jar
-[ -e "$exporter" ] || run_maven "Downloading the JMX exporter $exporter_version" fetch-exporter -f benchmarks/kafka/pom.xml \
+[ -e "$exporter" ] || run_maven "Downloading the JMX exporter $exporter_version" fetch-exporter -f compat-tests/kafka/pom.xml \
   org.apache.maven.plugins:maven-dependency-plugin:3.10.0:copy \
   -Dartifact=io.prometheus.jmx:jmx_prometheus_javaagent:"$exporter_version" -DoutputDirectory="${exporter%/*}" -Dkafka.version="$version"
 

@@ -118,7 +118,11 @@ public final class Cluster implements AutoCloseable {
         }
         if (role.isController()) {
             listeners.add("CONTROLLER://127.0.0.1:" + own.controllers());
-            advertised.add("CONTROLLER://127.0.0.1:" + own.advertisedControllers());
+            // Kafka before 3.9 rejects this entry, which static voters need only behind a relay.
+            if (shape.voters() != Shape.Voters.STATIC
+                    || own.advertisedControllers() != own.controllers()) {
+                advertised.add("CONTROLLER://127.0.0.1:" + own.advertisedControllers());
+            }
         }
         String replicas = Integer.toString(Math.min(MAX_REPLICAS, shape.brokers()));
         String minIsr = Integer.toString(Math.min(2, shape.brokers()));
@@ -135,7 +139,9 @@ public final class Cluster implements AutoCloseable {
             properties.put("controller.quorum.auto.join.enable", "true");
         }
         properties.put("listeners", String.join(",", listeners));
-        properties.put("advertised.listeners", String.join(",", advertised));
+        if (!advertised.isEmpty()) {
+            properties.put("advertised.listeners", String.join(",", advertised));
+        }
         if (role.isBroker()) {
             properties.put("inter.broker.listener.name", "BROKERS");
         }

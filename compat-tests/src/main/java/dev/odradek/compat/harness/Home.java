@@ -17,9 +17,9 @@ public final class Home {
         return path("odradek.clients", "target/clients");
     }
 
-    /// Returns the directory with the jars of an older Kafka broker release.
-    public static Path olderKafka() {
-        return path("odradek.older.kafka", "target/older-kafka").toAbsolutePath().normalize();
+    /// Returns the directory of Kafka broker jars, with one subdirectory per release.
+    public static Path kafkaReleases() {
+        return path("odradek.kafka.releases", "target/kafka").toAbsolutePath().normalize();
     }
 
     /// Returns the directory with the `node_modules` of the npm clients, which `.ci/clients`

@@ -67,6 +67,7 @@ public final class Node implements AutoCloseable {
     private final Map<String, String> properties;
     private final Map<String, String> environment = new TreeMap<>();
     private List<String> kafkaJvm = SERVER_JVM;
+    private Path kafkaJava = Path.of(Home.java());
     private @Nullable Path kafkaJars;
     private Path odradekHome = Home.checkout();
     private int starts;
@@ -209,9 +210,13 @@ public final class Node implements AutoCloseable {
         return this;
     }
 
-    /// Runs [Kind#KAFKA] and its storage tool from a directory with the jars of another release.
-    public Node kafkaJars(Path folder) {
-        kafkaJars = folder;
+    /// Selects how [Kind#KAFKA] and its storage tool run.
+    ///
+    /// @param java the `java` executable
+    /// @param jars a directory with the jars of a release, or null for the reference release
+    public Node kafkaInstallation(Path java, @Nullable Path jars) {
+        kafkaJava = java;
+        kafkaJars = jars;
         return this;
     }
 
@@ -338,12 +343,19 @@ public final class Node implements AutoCloseable {
         };
     }
 
-    /// Applies [#kafkaJars], and adds the jars of the variable `CLASSPATH`, as the scripts do.
+    /// Applies [#kafkaInstallation], and adds the jars of the variable `CLASSPATH`, as the scripts
+    /// do.
     private List<String> withClassPath(List<String> command) {
         var whole = new ArrayList<>(command);
-        if (kafkaJars != null) {
-            // The class data archives only match the default class path.
+        whole.set(0, kafkaJava.toString());
+        if (!kafkaJava.equals(Path.of(Home.java()))) {
+            // Java 17 cannot create class data archives automatically.
             whole.removeIf(word -> word.startsWith("-XX:") && word.contains("SharedArchive"));
+        }
+        if (kafkaJars != null) {
+            // A class data archive matches only one class path.
+            String suffix = "-" + kafkaJars.getFileName() + ".jsa";
+            whole.replaceAll(word -> word.replace(".jsa", suffix));
             whole.set(whole.indexOf("-cp") + 1, kafkaJars + File.separator + "*");
         }
         String added = environment.get("CLASSPATH");

@@ -33,7 +33,7 @@ public record Shape(List<Role> roles, Voters voters) {
             return this != BROKER;
         }
 
-        boolean isBroker() {
+        public boolean isBroker() {
             return this != CONTROLLER;
         }
     }

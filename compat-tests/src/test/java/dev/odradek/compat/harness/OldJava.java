@@ -46,7 +46,8 @@ public final class OldJava {
         }
     }
 
-    private static Path find() {
+    /// Returns the `java` executable, or skips the test if no suitable Java is installed.
+    static Path find() {
         try (Stream<Path> homes = Files.list(INSTALLED)) {
             for (Path home : homes.sorted().toList()) {
                 Path java = home.resolve("bin/java");

@@ -4,17 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.Figures;
-import dev.odradek.compat.harness.Home;
 import dev.odradek.compat.harness.Member;
 import dev.odradek.compat.harness.Node.Kind;
-import dev.odradek.compat.harness.Requirement;
 import dev.odradek.compat.harness.Shape;
 import dev.odradek.compat.traffic.Changes;
 import dev.odradek.compat.traffic.Topics;
 import dev.odradek.compat.traffic.Traffic;
 import dev.odradek.compat.traffic.Transactor;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -117,10 +113,7 @@ class OlderClusterReplacementIT {
     }
 
     private static Cluster olderCluster(Shape.Voters voters) {
-        Path jars = Home.olderKafka();
-        if (!Files.isDirectory(jars)) {
-            Requirement.missing(jars.toString(), "mvn package -DskipTests");
-        }
+
         // Compiling less saves most of the processor time of a short-lived Kafka node.
         List<String> kafkaOptions =
                 Stream.concat(DOCUMENTED_JVM_OPTIONS.stream(), Stream.of("-XX:TieredStopAtLevel=1"))
@@ -128,8 +121,8 @@ class OlderClusterReplacementIT {
         var settings = Map.of("log.cleaner.dedupe.buffer.size", "8000000");
         var cluster = Cluster.create("older", Shape.combined(3).with(voters), settings);
         for (Member member : cluster.members()) {
-            member.node()
-                    .kafkaJars(jars)
+            dev.odradek.compat.harness.KafkaRelease.LAST_OF_3
+                    .installOn(member.node())
                     .kafkaJvm(kafkaOptions)
                     .environment("KAFKA_HEAP_OPTS", String.join(" ", DOCUMENTED_JVM_OPTIONS));
         }

@@ -2,10 +2,10 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <!-- Downloads Apache Kafka's broker with the library versions of its own release. There is no parent POM, because it would
-       override those versions. bin/odradek-benchmark.sh copies the jars, and passes kafka.version from the root POM. -->
+       override those versions. KafkaRelease and bin/odradek-benchmark.sh pass kafka.version and copy the jars. -->
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.odradek</groupId>
-  <artifactId>odradek-benchmarks-kafka</artifactId>
+  <artifactId>odradek-kafka-release</artifactId>
   <version>0.1.0</version>
   <packaging>pom</packaging>
   <properties>
@@ -16,4 +16,9 @@
     <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-slf4j-impl</artifactId><version>${log4j.version}</version></dependency>
     <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-core</artifactId><version>${log4j.version}</version></dependency>
   </dependencies>
+  <build>
+    <plugins>
+      <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.10.0</version></plugin>
+    </plugins>
+  </build>
 </project>
