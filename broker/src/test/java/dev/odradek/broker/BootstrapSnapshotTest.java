@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.odradek.base.disk.RealDisk;
 import dev.odradek.raft.record.OffsetAndEpoch;
 import dev.odradek.raft.record.VersionedRecord;
-import dev.odradek.raft.store.BootstrapFile;
 import dev.odradek.raft.store.SnapshotFiles;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.DescribeUserScramCredentialsRequest;
@@ -67,7 +66,6 @@ class BootstrapSnapshotTest {
     /// Returns the path of the snapshot.
     private static Path formatLikeKafka44(RunningNode node, int metadataVersion, String user)
             throws IOException {
-        Files.delete(node.directory.resolve(BootstrapFile.NAME));
         Path directory = Files.createDirectories(node.directory.resolve("__cluster_metadata-0"));
         var files = new SnapshotFiles(new RealDisk(), directory);
         var level =

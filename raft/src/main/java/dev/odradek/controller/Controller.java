@@ -95,7 +95,7 @@ public final class Controller implements QuorumListener {
     private volatile int claimedEpoch = STANDBY;
 
     /// @param queue the queue that owns the controller
-    /// @param bootstrap the records of `bootstrap.checkpoint`, or empty if the file does not exist
+    /// @param bootstrap the records with which an empty log begins, as written by formatting
     /// @param mutations the controller mutation quotas of clients
     /// @param random the source of topic IDs and replica placement
     public Controller(

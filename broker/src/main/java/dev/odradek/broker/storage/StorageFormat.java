@@ -11,7 +11,6 @@ import dev.odradek.raft.core.VoterNode;
 import dev.odradek.raft.core.VoterSet;
 import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.raft.store.BootstrapFile;
-import dev.odradek.raft.store.SnapshotFiles;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.metadata.FeatureLevelRecord;
 import dev.odradek.wire.metadata.UserScramCredentialRecord;
@@ -29,7 +28,9 @@ import org.jspecify.annotations.Nullable;
 /// Formats the directories of a node. Source: Kafka Formatter.
 ///
 /// In each directory, `meta.properties` is written last, so a directory that a crash left
-/// incomplete counts as unformatted and is formatted again.
+/// incomplete counts as unformatted and is formatted again. The metadata directory comes first, so
+/// a format that is completed with `--ignore-formatted` keeps the features and users of the first
+/// attempt.
 public final class StorageFormat {
     private final Disk disk;
     private final Clock clock;
@@ -185,8 +186,30 @@ public final class StorageFormat {
         }
         List<VersionedRecord> records = records(plan);
         out.println("Bootstrap metadata: " + describe(plan));
-        for (Path directory : found.empty()) {
+        Path metadata = plan.config().metadataLogDir();
+        List<Path> directories = new ArrayList<>(found.empty());
+        if (directories.remove(metadata)) {
+            requireUsersKept(plan, metadata);
+            directories.addFirst(metadata);
+        }
+        for (Path directory : directories) {
             format(plan, directory, records);
+        }
+    }
+
+    /// Rejects a format without users after an interrupted one that had some. Otherwise an
+    /// automatic format, or the command that a failed start suggests, would create a cluster that
+    /// nobody can authenticate to.
+    private void requireUsersKept(Plan plan, Path metadata) throws IOException {
+        if (plan.config().isController()
+                && plan.credentials().isEmpty()
+                && new InitialMetadata(disk, metadata).hasUsersOfInterruptedFormat()) {
+            throw new StorageException(
+                    metadata
+                            + " has no "
+                            + MetaProperties.FILE_NAME
+                            + ", but has the SCRAM users of an interrupted format: repeat kafka-storage.sh format with its"
+                            + " --add-scram options, or empty the directory to format without users");
         }
     }
 
@@ -205,10 +228,9 @@ public final class StorageFormat {
                         + ".");
         try {
             disk.createDirectories(directory);
-            BootstrapFile.write(disk, directory, records, clock.wallMs());
-            if (voters != null) {
-                new SnapshotFiles(disk, directory.resolve(NodeDirectories.METADATA_PARTITION))
-                        .writeBootstrap(plan.features().kraftVersion(), voters, clock.wallMs());
+            if (isMetadata && plan.config().isController()) {
+                new InitialMetadata(disk, directory)
+                        .write(plan.features(), records, voters, clock.wallMs());
             }
             Uuid id = self == null ? DirectoryIds.random() : self.key().directoryId();
             MetaProperties.of(plan.clusterId(), plan.config().nodeId(), id).write(disk, directory);

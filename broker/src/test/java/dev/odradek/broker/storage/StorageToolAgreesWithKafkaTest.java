@@ -3,6 +3,7 @@ package dev.odradek.broker.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.disk.RealDisk;
+import dev.odradek.raft.store.BootstrapFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -65,13 +66,12 @@ class StorageToolAgreesWithKafkaTest {
                 "combined -I 1@[::1]:9093:JEXY6aqzQY-32P5TStzaFg,2@h:1:MvDxzVmcRsaTz33bUuRU6A",
                 "combined --initial-controllers=2@h:1:MvDxzVmcRsaTz33bUuRU6A",
                 "combined -N",
-                "combined --no-initial-controllers --release-version 3.9",
-                "combined -N -r 3.3-IV3 -f group.version=0",
-                "combined -N -r 4.0",
+                "combined --no-initial-controllers --release-version 4.4",
+                "combined -N -r 4.4-IV0 -f group.version=0",
                 "combined -N --feature transaction.version=1 --feature share.version=0",
-                "combined -N -f metadata.version=20 -f kraft.version=1",
+                "combined -N -f metadata.version=32 -f kraft.version=1",
                 "static",
-                "static -r 3.6.1 --ignore-formatted",
+                "static -r 4.4.0 --ignore-formatted",
                 "static -f kraft.version=0",
                 "static -S SCRAM-SHA-256=[name=alice,salt=N3E=,password=alice-secret]",
                 "static -S SCRAM-SHA-256=[name=alice,salt=N3E=,password=alice-secret,]",
@@ -95,6 +95,38 @@ class StorageToolAgreesWithKafkaTest {
         assertThat(files(ours)).isEqualTo(files(theirs));
     }
 
+    /// Releases before 4.4 read the records only from `bootstrap.checkpoint`.
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "combined --no-initial-controllers --release-version 3.9",
+                "combined -N -r 3.3-IV3 -f group.version=0",
+                "combined -s -r 4.0",
+                "combined -N -f metadata.version=20 -f kraft.version=1",
+                "static -r 3.6.1 --ignore-formatted",
+                "static -r 4.3 -S SCRAM-SHA-256=[name=alice,salt=N3E=,password=alice-secret]",
+            })
+    void formatAtAnOlderLevelWritesKafkasRecordsToBootstrapCheckpoint(String arguments)
+            throws Exception {
+        Path theirs = Files.createDirectory(dir.resolve("theirs"));
+        Path ours = Files.createDirectory(dir.resolve("ours"));
+        String metadata = arguments.startsWith("static") ? "a" : "m";
+
+        Run kafka = kafka(theirs, format(arguments));
+        Run odradek = odradek(ours, format(arguments));
+
+        assertThat(formattingLines(odradek.out(), ours))
+                .isEqualTo(formattingLines(kafka.out(), theirs));
+        var disk = new RealDisk();
+        assertThat(BootstrapFile.read(disk, ours.resolve(metadata)))
+                .isNotEmpty()
+                .isEqualTo(BootstrapFile.initialRecords(disk, theirs.resolve(metadata)));
+        Files.delete(ours.resolve(metadata).resolve(BootstrapFile.NAME));
+        assertThat(BootstrapFile.initialRecords(disk, ours.resolve(metadata)))
+                .as("data records in the snapshot at offset 0")
+                .isEmpty();
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -103,14 +135,14 @@ class StorageToolAgreesWithKafkaTest {
                 "combined -I 1@localhost:9093",
                 "combined -I 1@localhost:9093:short",
                 "combined -N -r 9.9",
-                "combined -N -r 4.4-IV0",
+                "combined -N -r 4.5-IV0",
                 "combined -N -f nonsense.version=1",
                 "combined -N -f group.version=7",
                 "combined -N -f group.version",
                 "combined -N -f group.version=x",
                 "combined -N -f kraft.version=0",
                 "combined -N -f metadata.version=3",
-                "combined -N -f metadata.version=31",
+                "combined -N -f metadata.version=34",
                 "combined -N -r 4.0 -f metadata.version=25",
                 "combined -N -r 3.9 -f eligible.leader.replicas.version=1",
                 "combined -N -r 3.4 -S SCRAM-SHA-256=[name=a,password=b]",
@@ -208,7 +240,7 @@ class StorageToolAgreesWithKafkaTest {
         for (String release :
                 List.of(
                         "3.3", "3.3-IV3", "3.5", "3.6.2", "3.9", "4.0", "4.1", "4.2", "4.3.1",
-                        "4.4")) {
+                        "4.4", "4.4-IV0", "4.5")) {
             List<String> args = List.of("version-mapping", "-r", release);
             assertThat(odradek(dir, args)).as(release).isEqualTo(kafka(dir, args));
         }
@@ -223,6 +255,7 @@ class StorageToolAgreesWithKafkaTest {
                         "kraft.version=1",
                         "transaction.version=2",
                         "share.version=1",
+                        "share.version=2",
                         "streams.version=1",
                         "metadata.version=99",
                         "group.version=9",
@@ -239,7 +272,7 @@ class StorageToolAgreesWithKafkaTest {
         Run run = odradek(dir, List.of("random-uuid"));
 
         assertThat(run.exit()).isZero();
-        assertThat(run.out()).matches("[A-Za-z0-9_][A-Za-z0-9_-]{21}\n");
+        assertThat(run.out()).matches("[A-Za-z0-9_]{22}\n");
     }
 
     private void assertInfoMatchesKafka(Path root, List<String> info) throws IOException {

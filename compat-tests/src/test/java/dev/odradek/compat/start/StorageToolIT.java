@@ -64,12 +64,12 @@ class StorageToolIT {
     @ValueSource(
             strings = {
                 "dynamic --standalone",
-                "dynamic -s --release-version 4.0 --feature transaction.version=1",
+                "dynamic -s --release-version 4.4-IV0 --feature transaction.version=1",
                 "dynamic --initial-controllers 1@localhost:9093:JEXY6aqzQY-32P5TStzaFg",
                 "dynamic --no-initial-controllers",
-                "dynamic -N --release-version 3.3-IV3 --feature group.version=0",
+                "dynamic -N --release-version 4.4 --feature group.version=0",
                 "static",
-                "static --ignore-formatted --release-version 3.7",
+                "static --ignore-formatted --release-version 4.4-IV1",
                 "static --add-scram SCRAM-SHA-256=[name=alice,salt=N3E=,password=alice-secret]",
                 "broker --feature metadata.version=25",
             })
@@ -276,7 +276,7 @@ class StorageToolIT {
                 }
             }
         }
-        assertThat(contents).containsKey("a/meta.properties").containsKey("a/bootstrap.checkpoint");
+        assertThat(contents).containsKey("a/meta.properties");
         return contents;
     }
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The `bootstrap.checkpoint` file: the records, mainly feature levels, with which the first
 /// controller initializes an empty metadata log. Kafka 4.4 writes them to the snapshot at offset 0
-/// instead (KIP-1170). Source: Kafka class BootstrapDirectory.
+/// instead (KIP-1170). Source: Kafka class BootstrapMetadata.
 public final class BootstrapFile {
     public static final String NAME = "bootstrap.checkpoint";
 
@@ -35,7 +35,7 @@ public final class BootstrapFile {
         return records == null ? List.of() : records;
     }
 
-    /// @param logDirectory one of `log.dirs`
+    /// @param logDirectory the metadata directory
     /// @return null if the file does not exist; the log then begins with the latest features
     /// @throws MetadataFileException if the file is corrupt
     public static @Nullable List<VersionedRecord> read(Disk disk, Path logDirectory)

@@ -4,11 +4,13 @@ import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskFile;
 import dev.odradek.raft.core.VoterSet;
 import dev.odradek.raft.record.OffsetAndEpoch;
+import dev.odradek.raft.record.VersionedRecord;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The snapshot files of a directory, independent of the log. Used by formatting and by
@@ -54,14 +56,28 @@ public final class SnapshotFiles {
         return writer;
     }
 
-    /// Writes the bootstrap snapshot of a dynamic quorum: at offset 0, without data records.
-    /// Creates the directory if it is missing. Source: Kafka 4.3.1 Formatter.
-    ///
-    /// @param nowMs the current time, in milliseconds since the Unix epoch
+    /// Writes the snapshot at offset 0 of a dynamic quorum without data records, as releases before
+    /// Kafka 4.4 do.
     public void writeBootstrap(short kraftVersion, VoterSet voters, long nowMs) throws IOException {
+        writeBootstrap(kraftVersion, voters, List.of(), nowMs);
+    }
+
+    /// Writes the snapshot at offset 0. Creates the directory if it is missing. Source: KIP-853,
+    /// KIP-1170.
+    ///
+    /// @param voters the initial voters; null if they are static or discovered later
+    /// @param records the records that the first active controller appends to the log
+    /// @param nowMs the current time, in milliseconds since the Unix epoch
+    public void writeBootstrap(
+            short kraftVersion,
+            @Nullable VoterSet voters,
+            List<VersionedRecord> records,
+            long nowMs)
+            throws IOException {
         disk.createDirectories(directory);
         try (var writer =
                 create(OffsetAndEpoch.ZERO, nowMs, nowMs, "format", kraftVersion, voters)) {
+            writer.append(records);
             writer.finish();
         }
     }

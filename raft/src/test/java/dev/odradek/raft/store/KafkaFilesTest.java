@@ -25,9 +25,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.common.utils.internals.LogContext;
-import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.metadata.MetadataRecordSerde;
 
 import org.apache.kafka.metadata.bootstrap.BootstrapMetadata;
@@ -264,8 +264,6 @@ class KafkaFilesTest {
         assertThat(readByKafka.records()).hasSize(2);
         assertThat(readByKafka.featureLevel("group.version")).isEqualTo((short) 1);
         assertThat(BootstrapFile.read(disk, dir)).isEqualTo(features());
-
-        
     }
 
     @Test

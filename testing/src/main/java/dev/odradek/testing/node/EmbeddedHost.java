@@ -18,9 +18,9 @@ import dev.odradek.broker.net.listener.ListenerBinding;
 import dev.odradek.broker.storage.NodeDirectories;
 import dev.odradek.broker.storage.StorageException;
 import dev.odradek.broker.storage.StorageFormat;
+import dev.odradek.controller.decision.Uuids;
 import dev.odradek.testing.host.BrokerHost;
 import dev.odradek.testing.host.HostedNode;
-import dev.odradek.wire.codec.Uuid;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -47,7 +47,7 @@ public final class EmbeddedHost implements BrokerHost {
 
     private final OffsetClock clock = new OffsetClock();
     private final SecureRandom random = new SecureRandom();
-    private final String clusterId = new Uuid(random.nextLong(), random.nextLong()).toString();
+    private final String clusterId = new Uuids(random).next().toString();
     private final List<WakeableTasks> tasks = new CopyOnWriteArrayList<>();
 
     @Override
