@@ -54,7 +54,10 @@
 
     <!-- The Kafka release whose message definitions the build reads, and which all compatibility tests use as their oracle. -->
     <kafka.version>4.4.0</kafka.version>
-    <!-- For kafka-shell, connect-file, connect-basic-auth-extension and trogdor, whose 4.3.2 jars the build cannot resolve. -->
+    <!-- The previous release. It supplies MirrorMaker, which the build cannot resolve at kafka.version, and the utility classes
+         that plug-ins built for it need. See tools/pom.xml. -->
+    <kafka.previous.version>4.3.2</kafka.previous.version>
+    <!-- The newest release of connect-file, connect-basic-auth-extension and trogdor that the build can resolve. -->
     <kafka.extras.version>4.3.1</kafka.extras.version>
 
     <netty.version>4.2.18.Final</netty.version>
@@ -69,7 +72,7 @@
     <argparse4j.version>0.7.0</argparse4j.version>
     <slf4j.version>2.0.17</slf4j.version>
     <!-- Same version as Kafka. -->
-    <log4j.version>2.25.4</log4j.version>
+    <log4j.version>2.25.5</log4j.version>
     <jspecify.version>1.0.0</jspecify.version>
     <jose4j.version>0.9.7</jose4j.version>
     <jackson.version>2.22.1</jackson.version>

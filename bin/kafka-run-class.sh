@@ -38,6 +38,11 @@ while [ $# -gt 0 ]; do
 done
 
 odradek_split_command "$@"
+# Kafka 4.4 renamed this class.
+if [ "$main_class" = kafka.admin.ConfigCommand ]; then
+  main_class=org.apache.kafka.tools.ConfigCommand
+  set -- "${@:1:leading_options}" "$main_class" "${@:leading_options+2}"
+fi
 case $main_class in
   kafka.Kafka | dev.odradek.broker.*) program=node ;;
   org.apache.kafka.connect.*) program=worker ;;

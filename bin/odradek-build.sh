@@ -33,10 +33,15 @@ odradek_use_cache() {
   if [ -s "$1" ] && odradek_cache_is_valid "$1" "$2"; then jvm+=("-XX:AOTCache=$1" '-Xlog:aot*=off' '-Xlog:cds*=off'); fi
 }
 
-# libraries.txt is written after all jars have been copied.
+# libraries.txt is written after all jars have been copied. In a clone, `git pull` may have changed the Kafka release since.
 odradek_has_tools() {
+  local pom release='<kafka.version>([^<]*)<'
   odradek_libraries "$1"
-  [ -e "$tools_folder/libraries.txt" ]
+  [ -e "$tools_folder/libraries.txt" ] || return 1
+  [ -r "$1/pom.xml" ] || return 0
+  IFS= read -r -d '' pom <"$1/pom.xml"
+  [[ $pom =~ $release ]] || return 0
+  [ -e "$tools_folder/lib/kafka-clients-${BASH_REMATCH[1]}.jar" ]
 }
 
 # Opens the lock file for builds and cache creation as file descriptor 8.

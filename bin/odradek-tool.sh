@@ -11,7 +11,12 @@ class_path=
 for jar in "$tools_folder"/odradek-tools-*.jar "$tools_folder"/lib/*.jar; do class_path+=${class_path:+:}$jar; done
 
 jvm=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
-odradek_use_cache "$tools_folder/tools.aot" "$jdk"
+if [ "$main_class" = org.apache.kafka.trogdor.agent.Agent ]; then
+  # The workloads need the client that they were built for; see tools/pom.xml.
+  for jar in "$tools_folder"/trogdor/*.jar; do class_path=$jar:$class_path; done
+else
+  odradek_use_cache "$tools_folder/tools.aot" "$jdk"
+fi
 
 case $main_class in
   org.apache.kafka.connect.*)
@@ -23,7 +28,9 @@ case $main_class in
     ;;
   *)
     case $main_class in
-      *.ConnectPluginPath | org.apache.kafka.trogdor.*) for jar in "$tools_folder"/connect/*.jar; do class_path+=:$jar; done ;;
+      org.apache.kafka.tools.Connect* | org.apache.kafka.trogdor.*)
+        for jar in "$tools_folder"/connect/*.jar; do class_path+=:$jar; done
+        ;;
     esac
     logging=tools-log4j2.yaml
     heap=-Xmx512m

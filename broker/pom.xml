@@ -40,6 +40,31 @@
 
   <build>
     <plugins>
+      <!-- The scripts put all of lib/ on the class path, so no jar of an earlier build may remain in it. The broker's jar is deleted
+           too, because it marks a complete build. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>delete-copied-jars</id>
+            <phase>prepare-package</phase>
+            <goals><goal>clean</goal></goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}</directory>
+                  <includes>
+                    <include>lib/*</include>
+                    <include>odradek-broker-${project.version}.jar</include>
+                  </includes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- Copies the jars that bin/ puts on the class path. Runs before the broker's jar is built, so that the jar's existence
            implies that all libraries are present. -->
       <plugin>

@@ -96,11 +96,13 @@ fi
 home=opt/kafka
 # Keep only this architecture's native libraries, and hard-link the jars that the broker and the tools share.
 libraries=$(find "$package/libs" -name '*.jar' ! -name 'odradek-*' -printf '%P %s\n' | sort)
+# The jars that this build creates change without changing their names.
+libraries+=$(sha256sum "$package"/libs/*/lib/odradek-*.jar | cut -c1-64)
 if begin_layer libraries "$libraries"; then
   tree=$work/libraries/$home/libs
   mkdir -p "$tree"/{broker,tools}
   cp -Rp "$package"/libs/broker/{lib,native} "$tree/broker"
-  cp -Rp "$package"/libs/tools/{lib,connect} "$tree/tools"
+  cp -Rp "$package"/libs/tools/{lib,connect,trogdor} "$tree/tools"
   cp -p "$package"/libs/*.jar "$tree"
   # shellcheck disable=SC2154 # odradek_machine sets it
   for native in "$tree"/broker/native/*; do
@@ -130,7 +132,7 @@ if begin_layer odradek "$jars $scripts $modules $(cat "$jdk/release") $libraries
     [ -s "$tree/libs/$cache.aot" ] || { cat "$tree/libs/build.log"; exit 1; }
   done
   cp -R package/image/etc/{kafka,confluent} "$root/etc"
-  for script in "$tree"/bin/{kafka-*,connect-*,trogdor}.sh; do
+  for script in "$tree"/bin/{kafka-*,connect-*,trogdor,odradek-check}.sh; do
     script=${script##*/}
     ln -s "/$home/bin/$script" "$root/usr/bin/$script"
     ln -s "/$home/bin/$script" "$root/usr/bin/${script%.sh}"

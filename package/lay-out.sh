@@ -21,7 +21,7 @@ cp broker/target/odradek-broker-"$version".jar "$home/libs/broker"
 cp -R broker/target/lib broker/target/native "$home/libs/broker"
 rm -rf "$home/libs/broker/native/unpacked"
 cp tools/target/odradek-tools-"$version".jar tools/target/libraries.txt "$home/libs/tools"
-cp -R tools/target/lib tools/target/connect "$home/libs/tools"
+cp -R tools/target/{lib,connect,trogdor} "$home/libs/tools"
 cp tools/target/plugins/*.jar "$home/libs"
 
 stamp=${2//[-:TZ]/}
@@ -37,7 +37,7 @@ rmdir "$debian/usr/lib/odradek/config"
 ln -s /etc/odradek "$debian/usr/lib/odradek/config"
 sed -i.old 's|^log.dirs=.*|log.dirs=/var/lib/odradek/data|; /^# The log directories/s/\. .*/./' "$debian/etc/odradek/server.properties"
 rm "$debian/etc/odradek/server.properties.old"
-for script in "$home"/bin/{kafka-*,connect-*,trogdor}.sh; do
+for script in "$home"/bin/{kafka-*,connect-*,trogdor,odradek-check}.sh; do
   ln -s "../lib/odradek/bin/${script##*/}" "$debian/usr/bin"
 done
 cp package/debian/odradek.service "$debian/usr/lib/systemd/system"

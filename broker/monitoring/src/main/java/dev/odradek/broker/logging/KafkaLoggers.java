@@ -14,7 +14,7 @@ public final class KafkaLoggers {
     private static final String KAFKA = "org.apache.kafka";
 
     /// Kafka's names for each Odradek logger and its descendants. Includes the names used in
-    /// configurations for releases older than Kafka 4.3.1.
+    /// configurations for earlier Kafka releases.
     private static final Map<String, List<String>> NAMES =
             new TreeMap<>(
                     Map.ofEntries(
@@ -79,7 +79,10 @@ public final class KafkaLoggers {
                                     "org.apache.kafka.storage.internals.log.LogCleaner$CleanerThread",
                                     "org.apache.kafka.storage.internals.log.Cleaner",
                                     "kafka.log.LogCleaner"),
-                            alias("dev.odradek.log.node", "kafka.log.LogManager"),
+                            alias(
+                                    "dev.odradek.log.node",
+                                    "org.apache.kafka.storage.internals.log.LogManager",
+                                    "kafka.log.LogManager"),
                             alias(
                                     "dev.odradek.raft",
                                     "org.apache.kafka.raft",

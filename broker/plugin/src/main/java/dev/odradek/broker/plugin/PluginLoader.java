@@ -4,6 +4,7 @@ import dev.odradek.broker.config.file.LocalPath;
 import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.logging.ConfiguredLog;
 import dev.odradek.broker.logging.ConfiguredLog.UnusableConfigurationException;
+import dev.odradek.wire.BuildVersions;
 import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -28,6 +29,8 @@ final class PluginLoader extends URLClassLoader {
     /// The system property that names the directory with Apache Kafka's jars. The start script sets
     /// it.
     private static final String KAFKA_PROPERTY = "odradek.kafka.jars";
+
+    private static final String KAFKA_CLIENTS_JAR = "kafka-clients-" + BuildVersions.KAFKA + ".jar";
 
     private static final String KAFKA_PACKAGE = "dev.odradek.broker.plugin.kafka.";
     private static final String LOG4J_PACKAGE = "dev.odradek.broker.plugin.log4j.";
@@ -80,7 +83,8 @@ final class PluginLoader extends URLClassLoader {
         try {
             locations.add(ownPath.toUri().toURL());
             String kafka = System.getProperty(KAFKA_PROPERTY);
-            if (kafka != null && Files.isDirectory(Path.of(kafka))) {
+            // After an update of a clone, the directory may still hold an earlier release.
+            if (kafka != null && Files.exists(Path.of(kafka, KAFKA_CLIENTS_JAR))) {
                 for (Path jar : jars(Path.of(kafka))) {
                     locations.add(jar.toUri().toURL());
                 }

@@ -89,8 +89,11 @@ final class Plugin<T> implements AutoCloseable {
     }
 
     private static InvalidSettingException unloadable(PluginClass pluginClass, LinkageError cause) {
-        return pluginClass.invalid(
-                "cannot be loaded; a dependency may be missing from CLASSPATH: " + describe(cause));
+        String guess =
+                LinkageHint.of(cause).isEmpty()
+                        ? "; a dependency may be missing from CLASSPATH"
+                        : "";
+        return pluginClass.invalid("cannot be loaded" + guess + ": " + describe(cause));
     }
 
     /// Describes a throwable and where it was thrown, on one line.
@@ -104,7 +107,8 @@ final class Plugin<T> implements AutoCloseable {
         }
         StackTraceElement[] trace = thrown.getStackTrace();
         return thrown.toString().replaceAll("\\s*\\R\\s*", " ")
-                + (trace.length == 0 ? "" : ", at " + trace[0]);
+                + (trace.length == 0 ? "" : ", at " + trace[0])
+                + LinkageHint.of(thrown);
     }
 
     /// Returns the exception for a problem with this plug-in that prevents startup.

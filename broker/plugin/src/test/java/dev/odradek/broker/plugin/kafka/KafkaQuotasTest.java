@@ -11,7 +11,6 @@ import dev.odradek.wire.Principal;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.common.Cluster;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.server.quota.ClientQuotaCallback;
 import org.apache.kafka.server.quota.ClientQuotaEntity;
@@ -46,12 +45,6 @@ class KafkaQuotasTest {
 
         @Override
         public boolean quotaResetRequired(ClientQuotaType type) {
-            return false;
-        }
-
-        @Override
-        @SuppressWarnings("removal")
-public boolean updateClusterMetadata(Cluster cluster) {
             return false;
         }
 
