@@ -8,7 +8,7 @@ import dev.odradek.wire.metadata.AccessControlEntryRecord;
 /// @param resourceType a [ResourceType] code
 /// @param patternType a [PatternType] code
 /// @param principal a principal such as `User:alice`; `User:*` matches all principals
-/// @param host an address, or [#WILDCARD]
+/// @param host an address, a network in CIDR notation (KIP-1276), or [#WILDCARD]
 /// @param operation an [AclOperation] code
 /// @param permissionType a [PermissionType] code
 public record AclEntry(
@@ -72,6 +72,12 @@ public record AclEntry(
                 record.host(),
                 record.operation(),
                 record.permissionType());
+    }
+
+    /// Whether the host is meant as a network. It may still be malformed, because releases before
+    /// Kafka 4.4 stored any text.
+    public boolean hasNetworkHost() {
+        return host.contains("/");
     }
 
     /// Returns the metadata record that adds this ACL.

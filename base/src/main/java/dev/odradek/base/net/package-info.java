@@ -1,4 +1,5 @@
-/// Connections to other nodes. They carry frames of bytes, which the caller interprets.
+/// Network addresses, and connections to other nodes. Connections carry frames of bytes, which the
+/// caller interprets.
 ///
 /// A connection is not thread-safe: it is used only on the event loop on which it was opened.
 @NullMarked

@@ -1,5 +1,6 @@
 package dev.odradek.controller.security;
 
+import dev.odradek.base.net.Subnet;
 import dev.odradek.controller.decision.ClusterView;
 import dev.odradek.controller.decision.Decision;
 import dev.odradek.controller.decision.Uuids;
@@ -9,6 +10,7 @@ import dev.odradek.metadata.AclEntry.PatternType;
 import dev.odradek.metadata.AclEntry.PermissionType;
 import dev.odradek.metadata.AclOperation;
 import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.MetadataVersion;
 import dev.odradek.metadata.ResourceType;
 import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.wire.ErrorCode;
@@ -35,7 +37,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/// Creates, deletes and describes ACLs. Source: Kafka 4.3.1 AclApis and AclControlManager.
+/// Creates, deletes and describes ACLs. Source: Kafka 4.4.0 AclApis and AclControlManager.
 public final class AclControl {
     /// The maximum number of ACLs that one request may delete.
     private static final int DELETIONS_MAX = 10_000;
@@ -62,7 +64,7 @@ public final class AclControl {
                             creation.operation(),
                             creation.permissionType());
             var result = new AclCreationResult();
-            ApiError error = check(entry);
+            ApiError error = check(entry, view.version());
             if (error.isFailure()) {
                 result.errorCode(error.code().code()).errorMessage(error.message());
             } else if (known.add(entry)) {
@@ -73,7 +75,7 @@ public final class AclControl {
         return Decision.atomic(records, response);
     }
 
-    private static ApiError check(AclEntry entry) {
+    private static ApiError check(AclEntry entry, MetadataVersion version) {
         var resourceType = ResourceType.of(entry.resourceType());
         var patternType = PatternType.of(entry.patternType());
         var operation = AclOperation.of(entry.operation());
@@ -98,13 +100,38 @@ public final class AclControl {
         if (permissionType != PermissionType.ALLOW && permissionType != PermissionType.DENY) {
             return invalid("Invalid permissionType " + permissionType);
         }
-        return entry.principal().indexOf(':') >= 0
-                ? ApiError.NONE
-                : invalid(
-                        "Could not parse principal from `"
-                                + entry.principal()
-                                + "` (no colon is present separating the principal type from the"
-                                + " principal name)");
+        if (entry.principal().indexOf(':') < 0) {
+            return invalid(
+                    "Could not parse principal from `"
+                            + entry.principal()
+                            + "` (no colon is present separating the principal type from the"
+                            + " principal name)");
+        }
+        return checkHost(entry, version);
+    }
+
+    private static ApiError checkHost(AclEntry entry, MetadataVersion version) {
+        if (entry.host().isEmpty()) {
+            return invalid("The host must not be empty; use * to match all hosts");
+        }
+        if (!entry.hasNetworkHost()) {
+            return ApiError.NONE;
+        }
+        // Older nodes compare the host as text, so they would ignore a DENY entry for a network.
+        if (!version.isNetworkAclSupported()) {
+            return new ApiError(
+                    ErrorCode.UNSUPPORTED_VERSION,
+                    "ACLs for networks require metadata.version "
+                            + MetadataVersion.V4_4_IV1
+                            + " or later, but the cluster is at "
+                            + version);
+        }
+        try {
+            var _ = Subnet.parseCidr(entry.host());
+            return ApiError.NONE;
+        } catch (IllegalArgumentException e) {
+            return invalid("Invalid CIDR notation '" + entry.host() + "': " + e.getMessage());
+        }
     }
 
     private static ApiError invalid(String message) {

@@ -1,5 +1,6 @@
 package dev.odradek.controller.security;
 
+import dev.odradek.metadata.MetadataVersion;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.controller.TestCluster;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class AclControlTest {
-    private final TestCluster cluster = TestCluster.fresh();
+    private TestCluster cluster = TestCluster.fresh();
 
     private static AclCreation entry(PatternType pattern, String name) {
         return new AclCreation()
@@ -123,5 +124,37 @@ class AclControlTest {
                 .isEqualTo(ErrorCode.INVALID_REQUEST.code());
         assertThat(delete(PatternType.MATCH, "orders").matchingAcls()).hasSize(3);
         assertThat(described(PatternType.ANY, null)).containsExactly("pay");
+    }
+
+    private static AclCreation forHost(String host) {
+        return entry(PatternType.LITERAL, "orders").host(host);
+    }
+
+    @Test
+    void createsAclsForValidNetworksOnly() {
+        cluster = TestCluster.at(MetadataVersion.V4_4_IV1);
+
+        assertThat(create(forHost("10.0.0.0/8"), forHost("2001:db8::/32")))
+                .allMatch(result -> result.errorCode() == 0);
+        assertThat(create(forHost("10.0.0.0/33"), forHost("localhost/8"), forHost("")))
+                .allMatch(result -> result.errorCode() == ErrorCode.INVALID_REQUEST.code())
+                .extracting(AclCreationResult::errorMessage)
+                .satisfiesExactly(
+                        text -> assertThat(text).contains("10.0.0.0/33", "between 0 and 32"),
+                        text -> assertThat(text).contains("localhost/8", "such as 10.0.0.0/8"),
+                        text -> assertThat(text).startsWith("The host must not be empty"));
+        assertThat(cluster.image().acls()).hasSize(2);
+    }
+
+    @Test
+    void rejectsNetworksWhileOlderNodesMayIgnoreThem() {
+        cluster = TestCluster.at(MetadataVersion.V4_4_IV0);
+
+        List<AclCreationResult> results = create(forHost("10.0.0.0/8"), forHost("10.0.0.1"));
+
+        assertThat(results.getFirst().errorCode()).isEqualTo(ErrorCode.UNSUPPORTED_VERSION.code());
+        assertThat(results.getFirst().errorMessage()).contains("4.4-IV1");
+        assertThat(results.getLast().errorCode()).isZero();
+        assertThat(cluster.image().acls()).hasSize(1);
     }
 }

@@ -1,5 +1,6 @@
 package dev.odradek.broker.config;
 
+import dev.odradek.base.net.Subnet;
 import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.config.setting.Setting;
 import dev.odradek.broker.config.setting.SettingType;

@@ -1,7 +1,7 @@
 package dev.odradek.broker.console;
 
+import dev.odradek.base.net.Subnet;
 import dev.odradek.broker.config.BrokerConfig;
-import dev.odradek.broker.config.Subnet;
 import dev.odradek.broker.config.table.OwnSettings;
 import dev.odradek.broker.console.access.Access;
 import dev.odradek.broker.console.access.HttpAuthenticator;

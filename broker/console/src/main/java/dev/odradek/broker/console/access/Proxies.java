@@ -1,6 +1,6 @@
 package dev.odradek.broker.console.access;
 
-import dev.odradek.broker.config.Subnet;
+import dev.odradek.base.net.Subnet;
 import dev.odradek.broker.net.http.HttpPages.Request;
 import java.net.InetAddress;
 import java.util.List;

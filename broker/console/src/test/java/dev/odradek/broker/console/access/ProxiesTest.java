@@ -2,7 +2,7 @@ package dev.odradek.broker.console.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.broker.config.Subnet;
+import dev.odradek.base.net.Subnet;
 import dev.odradek.broker.console.TestAccess;
 import dev.odradek.broker.net.http.HttpPages;
 import java.net.InetAddress;

@@ -27,7 +27,7 @@ final class AclIndex {
 
     private record Owner(Principal principal, ResourceType resource) {}
 
-    private final Map<Owner, ResourcePatternMap<List<AclEntry>>> byOwner =
+    private final Map<Owner, ResourcePatternMap<List<IndexedAcl>>> byOwner =
             new ConcurrentHashMap<>();
 
     /// The number of ACLs per resource pattern, across all principals.
@@ -49,7 +49,7 @@ final class AclIndex {
                         entry,
                         before -> {
                             var now = new ArrayList<>(before == null ? List.of() : before);
-                            now.add(entry);
+                            now.add(IndexedAcl.of(entry));
                             return now;
                         });
     }
@@ -60,13 +60,17 @@ final class AclIndex {
             all.update(entry, count -> count == null || count == 1 ? null : count - 1);
         }
         Owner owner = owner(entry);
-        ResourcePatternMap<List<AclEntry>> patterns = byOwner.get(owner);
+        ResourcePatternMap<List<IndexedAcl>> patterns = byOwner.get(owner);
         if (patterns != null) {
             patterns.update(
                     entry,
                     before -> {
                         var now = new ArrayList<>(before == null ? List.of() : before);
-                        now.remove(entry);
+                        // Remove only one copy, because another ID may have an equal entry.
+                        now.stream()
+                                .filter(acl -> acl.entry().equals(entry))
+                                .findFirst()
+                                .ifPresent(now::remove);
                         return now.isEmpty() ? null : now;
                     });
             if (patterns.isEmpty()) {
@@ -89,13 +93,14 @@ final class AclIndex {
             String name) {
         AclEntry allowing = null;
         for (Principal each : List.of(principal, EVERYONE)) {
-            ResourcePatternMap<List<AclEntry>> patterns = byOwner.get(new Owner(each, resource));
+            ResourcePatternMap<List<IndexedAcl>> patterns = byOwner.get(new Owner(each, resource));
             if (patterns == null) {
                 continue;
             }
-            for (List<AclEntry> entries : patterns.matching(name)) {
-                for (AclEntry entry : entries) {
-                    if (matchesHost(entry, client) && covers(entry, operation)) {
+            for (List<IndexedAcl> entries : patterns.matching(name)) {
+                for (IndexedAcl acl : entries) {
+                    AclEntry entry = acl.entry();
+                    if (acl.matchesHost(client) && covers(entry, operation)) {
                         if (isDenial(entry)) {
                             return entry;
                         }
@@ -115,11 +120,6 @@ final class AclIndex {
 
     static boolean isDenial(AclEntry entry) {
         return entry.permissionType() != PermissionType.ALLOW.code();
-    }
-
-    private static boolean matchesHost(AclEntry entry, InetAddress client) {
-        return entry.host().equals(AclEntry.WILDCARD)
-                || entry.host().equals(client.getHostAddress());
     }
 
     /// Allowing READ, WRITE, DELETE or ALTER implies DESCRIBE. Denying them does not deny DESCRIBE.
@@ -149,7 +149,7 @@ final class AclIndex {
         Set<String> deniedNames = new HashSet<>();
         Set<String> deniedPrefixes = new HashSet<>();
         for (Principal each : List.of(principal, EVERYONE)) {
-            ResourcePatternMap<List<AclEntry>> patterns = byOwner.get(new Owner(each, type));
+            ResourcePatternMap<List<IndexedAcl>> patterns = byOwner.get(new Owner(each, type));
             if (patterns != null) {
                 partitionByPermission(
                         patterns.literal(), client, operation, allowedNames, deniedNames);
@@ -169,15 +169,16 @@ final class AclIndex {
     }
 
     private static void partitionByPermission(
-            Map<String, List<AclEntry>> patterns,
+            Map<String, List<IndexedAcl>> patterns,
             InetAddress client,
             AclOperation operation,
             Set<String> allowed,
             Set<String> denied) {
         patterns.forEach((name, entries) -> {
-            for (AclEntry entry : entries) {
+            for (IndexedAcl acl : entries) {
+                AclEntry entry = acl.entry();
                 AclOperation aclOperation = AclOperation.of(entry.operation());
-                if (matchesHost(entry, client)
+                if (acl.matchesHost(client)
                         && (aclOperation == AclOperation.ALL || aclOperation == operation)) {
                     (isDenial(entry) ? denied : allowed).add(name);
                 }

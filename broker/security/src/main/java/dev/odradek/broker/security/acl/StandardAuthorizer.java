@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /// that no ACL allows is denied, unless `allow.everyone.if.no.acl.found` is set and the resource
 /// has no ACLs.
 ///
-/// Source: Kafka 4.3.1 StandardAuthorizerData.
+/// Source: Kafka 4.4.0 StandardAuthorizerData.
 public final class StandardAuthorizer implements Authorizer {
     private static final Logger decisions = LoggerFactory.getLogger(LogNames.AUTHORIZER);
 

@@ -1,6 +1,9 @@
 package dev.odradek.broker.security.acl;
 
+import dev.odradek.base.net.Subnet;
+import org.apache.kafka.server.authorizer.internals.CidrUtils;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchIllegalArgumentException;
 
 import dev.odradek.broker.config.AuthorizerSettings;
 import dev.odradek.broker.security.acl.Action.Purpose;
@@ -49,7 +52,38 @@ class StandardAuthorizerAgreesWithKafkaTest {
     private static final Principal SUPER_USER = new Principal("User", "root");
     private static final List<String> PRINCIPALS =
             List.of("User:alice", "User:bob:1", "Group:alice", "User:root");
-    private static final List<String> HOSTS = List.of("10.0.0.1", "10.0.0.2", "0:0:0:0:0:0:0:1");
+    private static final List<String> ADDRESSES =
+            List.of(
+                    "10.0.0.0",
+                    "10.0.0.1",
+                    "10.0.0.3",
+                    "10.0.0.4",
+                    "200.1.2.3",
+                    "::ffff:10.0.0.2",
+                    "0:0:0:0:0:0:0:1",
+                    "2001:db8::ffff",
+                    "fe80::1%1");
+
+    /// Addresses, networks, and malformed networks that an older release may have stored.
+    private static final List<String> HOSTS =
+            List.of(
+                    "10.0.0.1",
+                    "10.0.0.2",
+                    "0:0:0:0:0:0:0:1",
+                    "::1",
+                    "10.0.0.0/30",
+                    "10.0.0.1/32",
+                    "10.9.9.9/8",
+                    "128.0.0.0/1",
+                    "0.0.0.0/0",
+                    "::/0",
+                    "::1/128",
+                    "2001:db8::/112",
+                    "fe80::/10",
+                    "10/8",
+                    "10.0.0.0/33",
+                    "::ffff:10.0.0.0/104");
+
     private static final List<ResourceType> TYPES =
             List.of(ResourceType.TOPIC, ResourceType.GROUP, ResourceType.TRANSACTIONAL_ID);
 
@@ -75,6 +109,46 @@ class StandardAuthorizerAgreesWithKafkaTest {
         assertThat(allowed)
                 .as("both allowed and denied decisions")
                 .isBetween(queries / 10, queries * 9 / 10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "10.0.0.0/8",
+                "010.0.0.0/08",
+                "10.0.0.1/32",
+                "0.0.0.0/0",
+                "10.0.0.0/33",
+                "10.0.0.0/008",
+                "10.0.0.0/+8",
+                "10.0.0.0/-1",
+                "10.0.0.0/",
+                "/8",
+                "/",
+                "10/8",
+                "10.0.0/8",
+                "10.0.0.256/8",
+                "10.0.0.0/8/8",
+                " 10.0.0.0/8",
+                "10.0.0.0/255.0.0.0",
+                "localhost/8",
+                "*/8",
+                "::/0",
+                "::1/128",
+                "::1/129",
+                "::1/",
+                "::1/+64",
+                "[::1]/64",
+                "2001:DB8::/32",
+                "fe80::%1/10",
+                "::10.0.0.0/104",
+                "::ffff:10.0.0.0/104",
+                "::ffff:10.0.0.0/8",
+                "1::2::3/64"
+            })
+    void acceptsSameNetworksAsKafka(String host) {
+        assertThat(catchIllegalArgumentException(() -> Subnet.parseCidr(host)) == null)
+                .isEqualTo(catchIllegalArgumentException(() -> CidrUtils.validate(host)) == null);
     }
 
     private static <T> T oneOf(List<T> all, Random random) {
@@ -153,7 +227,7 @@ class StandardAuthorizerAgreesWithKafkaTest {
                     isWildcard ? AclEntry.WILDCARD : name(random),
                     (isPrefix ? PatternType.PREFIXED : PatternType.LITERAL).code(),
                     random.nextInt(4) == 0 ? "User:*" : oneOf(PRINCIPALS, random),
-                    random.nextInt(3) == 0 ? oneOf(HOSTS, random) : AclEntry.WILDCARD,
+                    random.nextBoolean() ? oneOf(HOSTS, random) : AclEntry.WILDCARD,
                     operation(random, AclOperation.ALL).code(),
                     (random.nextInt(4) == 0 ? PermissionType.DENY : PermissionType.ALLOW).code());
         }
@@ -179,7 +253,7 @@ class StandardAuthorizerAgreesWithKafkaTest {
             var client =
                     new Client(
                             principal,
-                            InetAddress.ofLiteral(oneOf(HOSTS, random)),
+                            InetAddress.ofLiteral(oneOf(ADDRESSES, random)),
                             ApiKey.LIST_OFFSETS);
             var action =
                     new Action(

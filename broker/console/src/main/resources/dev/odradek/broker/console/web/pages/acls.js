@@ -102,7 +102,13 @@ const Create = dialog =>
       hint: '* matches all resources. The cluster resource is named kafka-cluster.'
     }),
     h(Field, { label: 'Pattern type', name: 'pattern', options: toOptions(['LITERAL', 'PREFIXED']) }),
-    h(Field, { label: 'Host', name: 'host', required: true, defaultValue: '*' })
+    h(Field, {
+      label: 'Host',
+      name: 'host',
+      required: true,
+      defaultValue: '*',
+      hint: 'An IP address, or a network such as 10.0.0.0/8. * matches all hosts.'
+    })
   )
 
 function Delete({ acl, ...dialog }) {
