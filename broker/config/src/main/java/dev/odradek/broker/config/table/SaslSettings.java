@@ -255,6 +255,18 @@ public final class SaslSettings {
                     .forSaslListeners()
                     .doc("The issuer that a token's iss claim must match.");
 
+    public static final Setting<Boolean> SASL_OAUTHBEARER_ALLOW_UNVERIFIED_AUDIENCE =
+            TABLE.booleanOf("sasl.oauthbearer.allow.unverified.audience", false)
+                    .forSaslListeners()
+                    .doc(
+                            "Whether tokens for any audience are accepted if no expected audience is set. Otherwise only tokens without an audience are, and the node logs a warning.");
+
+    public static final Setting<Boolean> SASL_OAUTHBEARER_ALLOW_UNVERIFIED_ISSUER =
+            TABLE.booleanOf("sasl.oauthbearer.allow.unverified.issuer", false)
+                    .forSaslListeners()
+                    .doc(
+                            "Confirms that tokens of any issuer are accepted if no expected issuer is set. Otherwise the node accepts them too, but logs a warning.");
+
     public static final Setting<String> SASL_OAUTHBEARER_JWT_RETRIEVER_CLASS =
             TABLE.classOf(
                             "sasl.oauthbearer.jwt.retriever.class",

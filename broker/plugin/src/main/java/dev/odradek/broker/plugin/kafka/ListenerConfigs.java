@@ -8,6 +8,8 @@ import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.server.config.AbstractKafkaConfig;
+import static dev.odradek.broker.config.table.SaslSettings.SASL_OAUTHBEARER_ALLOW_UNVERIFIED_ISSUER;
+import static dev.odradek.broker.config.table.SaslSettings.SASL_OAUTHBEARER_JWKS_ENDPOINT_URL;
 
 /// Builds the configs that Kafka passes to the plug-ins of one listener: parsed values, with
 /// listener-prefixed settings overriding global ones, plus the settings unknown to Kafka as
@@ -25,6 +27,13 @@ final class ListenerConfigs {
         Map<String, String> texts = new HashMap<>(config.effective());
         // The config provider variables have already been resolved.
         texts.keySet().removeIf(name -> name.startsWith(PROVIDERS));
+        // Kafka's token validator started without an expected issuer before 4.4. The opt-out for
+        // the
+        // audience is not added, because it would admit tokens that were rejected before.
+        if (texts.keySet().stream()
+                .anyMatch(name -> name.endsWith(SASL_OAUTHBEARER_JWKS_ENDPOINT_URL.name()))) {
+            texts.putIfAbsent(SASL_OAUTHBEARER_ALLOW_UNVERIFIED_ISSUER.name(), "true");
+        }
         String prefix = "listener.name." + listener.toLowerCase(Locale.ROOT) + ".";
         Map<String, Object> values;
         try {

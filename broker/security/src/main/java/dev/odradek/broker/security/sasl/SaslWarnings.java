@@ -8,6 +8,7 @@ import dev.odradek.broker.security.sasl.mechanism.JaasEntry;
 import dev.odradek.broker.security.sasl.oauth.OAuthExtensions;
 import dev.odradek.broker.security.sasl.oauth.OAuthSetup;
 import dev.odradek.broker.security.sasl.oauth.UnsecuredTokenValidator;
+import dev.odradek.broker.security.sasl.oauth.UnverifiedClaims;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -15,7 +16,7 @@ import java.util.TreeSet;
 
 /// Finds the SASL settings and JAAS options that Kafka accepts but ignores. Applying or rejecting
 /// them would break configurations that work with Kafka, so the node only logs a warning for them
-/// at startup.
+/// at startup. The warnings also include those of [UnverifiedClaims].
 final class SaslWarnings {
     private static final List<Setting<?>> CLASSES =
             List.of(
@@ -55,6 +56,8 @@ final class SaslWarnings {
         unprefixed(plugins, SaslSettings.SASL_JAAS_CONFIG, warnings);
         if (!plugins.mechanism().equals(OAuthSetup.MECHANISM)) {
             CLASSES.forEach(setting -> unprefixed(plugins, setting, warnings));
+        } else if (!plugins.usesKafkaServer() && !plugins.acceptsUnsecuredTokens()) {
+            warnings.addAll(new UnverifiedClaims(plugins.config(), plugins.listener()).warnings());
         }
         // Custom classes may have options of their own.
         if (!plugins.usesKafkaServer()

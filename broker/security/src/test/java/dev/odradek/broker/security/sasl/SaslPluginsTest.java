@@ -141,4 +141,22 @@ class SaslPluginsTest {
                 .asString()
                 .endsWith("Kafka: " + unused);
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "expected.audience, kafka, any issuer",
+        "allow.unverified.audience, true, any issuer",
+        "expected.issuer, issuer, without an audience",
+        "allow.unverified.issuer, true, without an audience"
+    })
+    void warnsOfEachUnverifiedClaimWithoutOptOut(String setting, String value, String remaining) {
+        settings.put("sasl.oauthbearer.jwks.endpoint.url", "file:/keys");
+        assertThat(SaslWarnings.of(plugins("OAUTHBEARER", ""))).hasSize(2);
+
+        settings.put(prefix("OAUTHBEARER") + "sasl.oauthbearer." + setting, value);
+        assertThat(SaslWarnings.of(plugins("OAUTHBEARER", "")))
+                .singleElement()
+                .asString()
+                .contains(remaining);
+    }
 }

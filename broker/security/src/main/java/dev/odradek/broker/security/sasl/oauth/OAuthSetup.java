@@ -87,6 +87,7 @@ public record OAuthSetup(
                         keys,
                         issuer == null || issuer.isBlank() ? null : issuer,
                         get(SaslSettings.SASL_OAUTHBEARER_EXPECTED_AUDIENCE),
+                        get(SaslSettings.SASL_OAUTHBEARER_ALLOW_UNVERIFIED_AUDIENCE),
                         get(SaslSettings.SASL_OAUTHBEARER_CLOCK_SKEW_SECONDS),
                         get(SaslSettings.SASL_OAUTHBEARER_SUB_CLAIM_NAME),
                         get(SaslSettings.SASL_OAUTHBEARER_SCOPE_CLAIM_NAME)),
@@ -174,6 +175,11 @@ public record OAuthSetup(
     /// Returns the value of a setting for the mechanism, falling back to the listener and then to
     /// the node.
     <T extends @Nullable Object> T get(Setting<T> setting) {
+        return get(config, listener, setting);
+    }
+
+    static <T extends @Nullable Object> T get(
+            BrokerConfig config, String listener, Setting<T> setting) {
         var own = config.getForMechanism(listener, MECHANISM, setting);
         return own == null ? config.getForListener(listener, setting) : own;
     }

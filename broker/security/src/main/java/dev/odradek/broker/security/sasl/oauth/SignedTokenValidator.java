@@ -17,10 +17,12 @@ import org.jose4j.keys.resolvers.VerificationKeyResolver;
 import org.jspecify.annotations.Nullable;
 
 /// Validates tokens that an issuer has signed. jose4j applies the rules of JOSE, as it does in
-/// Kafka. Source: RFC 7515, RFC 7519; Kafka 4.3.1 BrokerJwtValidator.
+/// Kafka. Source: RFC 7515, RFC 7519; Kafka 4.4.0 BrokerJwtValidator.
 ///
 /// @param issuer `sasl.oauthbearer.expected.issuer`; null for any
-/// @param audiences `sasl.oauthbearer.expected.audience`; if empty, a token must have no audience
+/// @param audiences `sasl.oauthbearer.expected.audience`
+/// @param allowsAnyAudience `sasl.oauthbearer.allow.unverified.audience`, which applies only if
+///   `audiences` is empty; if false, a token must then have no audience
 /// @param skewSeconds `sasl.oauthbearer.clock.skew.seconds`
 /// @param subjectClaim `sasl.oauthbearer.sub.claim.name`
 /// @param scopeClaim `sasl.oauthbearer.scope.claim.name`
@@ -28,6 +30,7 @@ record SignedTokenValidator(
         VerificationKeyResolver keys,
         @Nullable String issuer,
         List<String> audiences,
+        boolean allowsAnyAudience,
         int skewSeconds,
         String subjectClaim,
         String scopeClaim)
@@ -65,6 +68,8 @@ record SignedTokenValidator(
         }
         if (!audiences.isEmpty()) {
             builder.setExpectedAudience(audiences.toArray(String[]::new));
+        } else if (allowsAnyAudience) {
+            builder.setSkipDefaultAudienceValidation();
         }
         return builder.build();
     }

@@ -139,7 +139,13 @@ class OAuthTest {
                         new ExponentialBackoff(100, 10_000));
         return new OAuthServer(
                 new SignedTokenValidator(
-                        keys, "https://issuer", List.of("kafka", "other"), 30, "sub", "scope"),
+                        keys,
+                        "https://issuer",
+                        List.of("kafka", "other"),
+                        false,
+                        30,
+                        "sub",
+                        "scope"),
                 clock);
     }
 

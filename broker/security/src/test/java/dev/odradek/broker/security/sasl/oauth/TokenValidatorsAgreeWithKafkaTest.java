@@ -268,11 +268,26 @@ class TokenValidatorsAgreeWithKafkaTest {
     void signedTokenClaimValidationMatchesKafka(String setting, String value) throws Exception {
         publishKeys();
         settings.put("sasl.oauthbearer." + setting, value);
+        // These have no effect while the expected values are set.
+        settings.put("sasl.oauthbearer.allow.unverified.audience", "true");
+        settings.put("sasl.oauthbearer.allow.unverified.issuer", "true");
         Map<String, String> tokens = new HashMap<>();
         for (String claims : claimVariations()) {
             tokens.put(claims, signed("ec", "ES256", "", claims));
         }
         assertAgree(configured(new OAuthBearerValidatorCallbackHandler()), tokens);
+    }
+
+    @Test
+    void acceptsOnlyTokensWithoutAudienceIfNoneIsExpected() throws Exception {
+        publishKeys();
+        settings.remove("sasl.oauthbearer.expected.audience");
+        settings.remove("sasl.oauthbearer.expected.issuer");
+
+        assertThat(outcome(builtIn(), signed("ec", "ES256", "", claims("aud", ""))))
+                .startsWith("alice");
+        assertThat(outcome(builtIn(), signed("ec", "ES256", "", claims("aud", "\"web\""))))
+                .isEqualTo(INVALID);
     }
 
     @Test
