@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
+import java.security.Security;
 import java.security.UnrecoverableKeyException;
 import java.security.cert.Certificate;
 import java.util.List;
@@ -33,7 +34,8 @@ final class StoreReader {
     /// location must be set, but the file may be empty.
     private static final Set<String> FILE_TYPES = Set.of(PEM, "JKS", "JCEKS", "PKCS12");
 
-    /// The type of in-memory stores.
+    /// The type of in-memory stores, if the JVM has it. A JVM that is restricted to FIPS providers
+    /// may not, and uses its default type instead.
     private static final String IN_MEMORY = "JKS";
 
     private final TlsSettings settings;
@@ -203,7 +205,11 @@ final class StoreReader {
 
     /// Returns an empty in-memory store.
     static KeyStore inMemory() throws GeneralSecurityException, IOException {
-        KeyStore store = KeyStore.getInstance(IN_MEMORY);
+        KeyStore store =
+                KeyStore.getInstance(
+                        Security.getAlgorithms("KeyStore").contains(IN_MEMORY)
+                                ? IN_MEMORY
+                                : KeyStore.getDefaultType());
         store.load(null, null);
         return store;
     }
