@@ -35,6 +35,10 @@ import org.jspecify.annotations.Nullable;
 /// built-in default. Source: Kafka DynamicBrokerConfig.
 public final class BrokerConfig {
     private final Map<String, String> file;
+
+    /// The properties as they were given, before [#withNodeId] completed them.
+    private final Map<String, String> givenFile;
+
     private final Map<String, String> clusterDefaults;
     private final Map<String, String> brokerOverrides;
     private final Map<String, String> effective;
@@ -46,14 +50,15 @@ public final class BrokerConfig {
     private final DynamicVariables variables;
 
     private BrokerConfig(
-            Map<String, String> file,
+            Map<String, String> givenFile,
             Map<String, String> clusterDefaults,
             Map<String, String> brokerOverrides,
             List<String> problems,
             Consumer<BrokerConfig> validator,
             DynamicVariables variables) {
         this.variables = variables;
-        this.file = file;
+        this.givenFile = givenFile;
+        this.file = withNodeId(givenFile);
         this.clusterDefaults = Map.copyOf(clusterDefaults);
         this.brokerOverrides = Map.copyOf(brokerOverrides);
         this.effective =
@@ -83,7 +88,7 @@ public final class BrokerConfig {
     public static BrokerConfig ofTool(Map<String, String> properties) {
         var config =
                 new BrokerConfig(
-                        withNodeId(properties),
+                        new TreeMap<>(properties),
                         Map.of(),
                         Map.of(),
                         List.of(),
@@ -100,7 +105,7 @@ public final class BrokerConfig {
     /// @param validator throws [InvalidSettingException] for settings that the node cannot apply
     public BrokerConfig withUpdateValidator(Consumer<BrokerConfig> validator) {
         return new BrokerConfig(
-                file, clusterDefaults, brokerOverrides, problems, validator, variables);
+                givenFile, clusterDefaults, brokerOverrides, problems, validator, variables);
     }
 
     /// Returns a copy that can resolve variables in dynamic settings, as can the instances derived
@@ -112,7 +117,7 @@ public final class BrokerConfig {
     public BrokerConfig withProviders(
             Map<String, String> environment, ValueSource.Factory plugins) {
         return new BrokerConfig(
-                file,
+                givenFile,
                 clusterDefaults,
                 brokerOverrides,
                 problems,
@@ -228,7 +233,7 @@ public final class BrokerConfig {
             List<String> problems) {
         var config =
                 new BrokerConfig(
-                        file, clusterDefaults, brokerOverrides, problems, validator, resolved);
+                        givenFile, clusterDefaults, brokerOverrides, problems, validator, resolved);
         CrossChecks.check(config);
         GroupChecks.check(config);
         return config;
@@ -389,6 +394,11 @@ public final class BrokerConfig {
     public List<String> startupWarnings() {
         return Stream.concat(StartupWarnings.of(this).stream(), ValueWarnings.of(this).stream())
                 .toList();
+    }
+
+    /// Whether the properties file itself contains the setting.
+    boolean isInFile(Setting<?> setting) {
+        return givenFile.containsKey(setting.name());
     }
 
     List<String> logDirNames() {

@@ -3,12 +3,13 @@ package dev.odradek.broker.config;
 import dev.odradek.broker.config.setting.Scope;
 import dev.odradek.broker.config.setting.Setting;
 import dev.odradek.broker.config.setting.SettingType;
+import dev.odradek.broker.config.table.NodeSettings;
 import dev.odradek.broker.config.table.Settings;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Collects startup warnings about values that are valid but probably unintended.
+/// Collects startup warnings about values that are valid but deprecated or probably unintended.
 final class ValueWarnings {
     private ValueWarnings() {}
 
@@ -28,6 +29,11 @@ final class ValueWarnings {
                         warnings.add("No client can connect because " + name + "=0");
                     }
                 });
+        if (config.isInFile(NodeSettings.BROKER_ID)) {
+            warnings.add(
+                    "broker.id is deprecated, and Kafka 5.0 will not read it; set only node.id="
+                            + config.nodeId());
+        }
         return warnings;
     }
 

@@ -218,6 +218,19 @@ public class StartTest {
     }
 
     @Test
+    void warnsThatBrokerIdIsDeprecated() {
+        Map<String, String> properties = minimal();
+        properties.put("broker.id", "1");
+        String warning =
+                "broker.id is deprecated, and Kafka 5.0 will not read it; set only node.id=1";
+        assertThat(BrokerConfig.of(properties).startupWarnings()).containsExactly(warning);
+
+        properties.remove("node.id");
+        assertThat(BrokerConfig.of(properties).withUpdateValidator(_ -> {}).startupWarnings())
+                .containsExactly(warning);
+    }
+
+    @Test
     void warnsAboutSuspiciousValues() {
         Map<String, String> properties = minimal();
         properties.put("log.dirs", "/a,/a");

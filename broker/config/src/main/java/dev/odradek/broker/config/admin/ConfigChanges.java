@@ -4,6 +4,7 @@ import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.DynamicRules;
 import dev.odradek.broker.config.DynamicUpdateChecks;
 import dev.odradek.broker.config.DynamicVariables;
+import dev.odradek.broker.config.RemoteCopyLag;
 import dev.odradek.broker.config.TopicConfig;
 import dev.odradek.broker.config.UnsupportedSettings;
 import dev.odradek.broker.config.admin.ChangeOutcome.Accepted;
@@ -282,7 +283,8 @@ public final class ConfigChanges {
                     "It is invalid to disable remote storage without deleting remote data: set"
                             + " remote.log.delete.on.disable=true too");
         }
-        return null;
+        String lagError = isTiered ? RemoteCopyLag.validationError(before, topic) : null;
+        return lagError == null ? null : Rejected.invalidConfig(lagError);
     }
 
     private @Nullable Rejected validateBroker(
@@ -315,6 +317,12 @@ public final class ConfigChanges {
                                     changed(forAll, proposed, changed), forThis, variables);
             UnsupportedSettings.check(after);
             DynamicUpdateChecks.check(broker, after);
+            String lagError =
+                    RemoteCopyLag.validationError(
+                            TopicConfig.of(broker, Map.of()), TopicConfig.of(after, Map.of()));
+            if (lagError != null) {
+                throw new InvalidSettingException(lagError);
+            }
             broker.validateUpdate(after);
             return null;
         } catch (InvalidSettingException e) {

@@ -30,6 +30,14 @@ public final class GroupOverrideSettings {
                             "The heartbeat interval that the coordinator assigns to members of"
                                     + " this consumer group.");
 
+    public static final Setting<Boolean> CONSUMER_ASSIGNOR_OFFLOAD_ENABLE =
+            TABLE.booleanOf("consumer.assignor.offload.enable", true)
+                    .orFrom("group.consumer.assignor.offload.enable")
+                    .internal()
+                    .noEffect(NoEffectReasons.NO_ASSIGNOR_OFFLOAD)
+                    .doc(
+                            "Whether the assignments of this consumer group are computed on a background thread.");
+
     public static final Setting<Integer> CONSUMER_ASSIGNMENT_INTERVAL_MS =
             TABLE.intOf("consumer.assignment.interval.ms", 1000)
                     .atLeast(0)
@@ -104,6 +112,14 @@ public final class GroupOverrideSettings {
                     .doc(
                             "Whether members of this share group may renew the lock on an"
                                     + " acquired record.");
+
+    public static final Setting<Boolean> SHARE_ASSIGNOR_OFFLOAD_ENABLE =
+            TABLE.booleanOf("share.assignor.offload.enable", true)
+                    .orFrom("group.share.assignor.offload.enable")
+                    .internal()
+                    .noEffect(NoEffectReasons.NO_ASSIGNOR_OFFLOAD)
+                    .doc(
+                            "Whether the assignments of this share group are computed on a background thread.");
 
     public static final Setting<Integer> SHARE_ASSIGNMENT_INTERVAL_MS =
             TABLE.intOf("share.assignment.interval.ms", 1000)

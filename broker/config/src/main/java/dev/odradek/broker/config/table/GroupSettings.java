@@ -129,6 +129,14 @@ public final class GroupSettings {
                                     + " range or the names of custom classes. The first is the"
                                     + " default.");
 
+    public static final Setting<Boolean> GROUP_CONSUMER_ASSIGNOR_OFFLOAD_ENABLE =
+            TABLE.booleanOf("group.consumer.assignor.offload.enable", true)
+                    .clusterWide()
+                    .internal()
+                    .noEffect(NoEffectReasons.NO_ASSIGNOR_OFFLOAD)
+                    .doc(
+                            "Whether the assignments of consumer groups are computed on a background thread.");
+
     public static final Setting<Integer> GROUP_CONSUMER_ASSIGNMENT_INTERVAL_MS =
             TABLE.intOf("group.consumer.assignment.interval.ms", 1000)
                     .atLeast(0)

@@ -22,7 +22,7 @@ public final class NodeSettings {
     public static final Setting<Integer> BROKER_ID =
             TABLE.intOf("broker.id", -1)
                     .high()
-                    .doc("The older name of node.id. If both are set, they must be equal.");
+                    .doc("The deprecated name of node.id. If both are set, they must be equal.");
 
     public static final Setting<List<String>> PROCESS_ROLES =
             TABLE.requiredList("process.roles")

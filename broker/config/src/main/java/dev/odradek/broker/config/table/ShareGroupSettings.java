@@ -62,6 +62,14 @@ public final class ShareGroupSettings {
                             "The assignor for share groups: simple or the name of a custom"
                                     + " class. The list must have exactly one entry.");
 
+    public static final Setting<Boolean> GROUP_SHARE_ASSIGNOR_OFFLOAD_ENABLE =
+            TABLE.booleanOf("group.share.assignor.offload.enable", true)
+                    .clusterWide()
+                    .internal()
+                    .noEffect(NoEffectReasons.NO_ASSIGNOR_OFFLOAD)
+                    .doc(
+                            "Whether the assignments of share groups are computed on a background thread.");
+
     public static final Setting<Integer> GROUP_SHARE_ASSIGNMENT_INTERVAL_MS =
             TABLE.intOf("group.share.assignment.interval.ms", 1000)
                     .atLeast(0)

@@ -243,6 +243,24 @@ public final class TieredStorageSettings {
                             "The maximum time that a ListOffsets request waits for data from"
                                     + " remote storage.");
 
+    public static final Setting<Long> LOG_REMOTE_COPY_LAG_MS =
+            TABLE.longOf("log.remote.copy.lag.ms", 0)
+                    .atLeast(-1)
+                    .in(Unit.MILLISECONDS)
+                    .clusterWide()
+                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
+                    .doc(
+                            "The age at which a rolled segment is copied to remote storage; -1 uses the local retention time.");
+
+    public static final Setting<Long> LOG_REMOTE_COPY_LAG_BYTES =
+            TABLE.longOf("log.remote.copy.lag.bytes", -1)
+                    .atLeast(-1)
+                    .in(Unit.BYTES)
+                    .clusterWide()
+                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
+                    .doc(
+                            "The size of the newer local data at which a rolled segment is copied to remote storage; -1 uses the local retention size.");
+
     public static final Setting<Long> LOG_LOCAL_RETENTION_MS =
             TABLE.longOf("log.local.retention.ms", -2)
                     .atLeast(-2)

@@ -233,6 +233,24 @@ public final class TopicSettings {
                             "Whether disk space for the full segment size is preallocated when"
                                     + " a segment is created.");
 
+    public static final Setting<Long> REMOTE_COPY_LAG_MS =
+            TABLE.longOf("remote.copy.lag.ms", 0)
+                    .atLeast(-1)
+                    .in(Unit.MILLISECONDS)
+                    .orFrom("log.remote.copy.lag.ms")
+                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
+                    .doc(
+                            "The age at which a rolled segment is copied to remote storage; -1 uses the local retention time.");
+
+    public static final Setting<Long> REMOTE_COPY_LAG_BYTES =
+            TABLE.longOf("remote.copy.lag.bytes", -1)
+                    .atLeast(-1)
+                    .in(Unit.BYTES)
+                    .orFrom("log.remote.copy.lag.bytes")
+                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
+                    .doc(
+                            "The size of the newer local data at which a rolled segment is copied to remote storage; -1 uses the local retention size.");
+
     public static final Setting<Boolean> REMOTE_LOG_COPY_DISABLE =
             TABLE.booleanOf("remote.log.copy.disable", false)
                     .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
