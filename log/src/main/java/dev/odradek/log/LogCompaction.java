@@ -71,6 +71,7 @@ final class LogCompaction implements CleanableLog {
                     state.segments.all(),
                     offsets.logStartOffset(),
                     offsets.lastStableOffset(),
+                    offsets.highWatermark(),
                     state.end.offset(),
                     state.truncations);
         } finally {

@@ -19,7 +19,7 @@ import java.util.Map;
 /// | --- | --- |
 /// | all, and no delete horizon has to be set | the unchanged batch |
 /// | some | the retained records, with the same offsets, producer, codec and leader epoch |
-/// | none, in the last batch of an active producer or of the cleanable range | the batch header |
+/// | none, in the last batch of an active producer or before the high watermark | the batch header |
 /// | none | nothing |
 ///
 /// A record is removed if a later record has the same key, if it has no key, if its transaction was
@@ -27,7 +27,7 @@ import java.util.Map;
 /// retains a tombstone, or a marker whose transaction has no records left, sets the delete horizon
 /// of the batch to the current time plus `delete.retention.ms` (KIP-534).
 ///
-/// Source: Kafka 4.3.1 Cleaner.cleanInto, MemoryRecords.filterTo.
+/// Source: Kafka 4.4.0 Cleaner.cleanInto, MemoryRecords.filterTo.
 final class BatchFilter implements AutoCloseable {
     private static final long NO_HORIZON = -1;
 
@@ -37,7 +37,7 @@ final class BatchFilter implements AutoCloseable {
     private final CleaningStats stats;
     private final RecordCursor cursor;
     private final long latestOffset;
-    private final long roundEndOffset;
+    private final long highWatermark;
     private final long nowMs;
     private final long newHorizonMs;
     private final CleanRules rules;
@@ -65,7 +65,7 @@ final class BatchFilter implements AutoCloseable {
         this.stats = stats;
         this.latestOffset = latestOffset;
         this.lastBatches = lastBatches;
-        this.roundEndOffset = plan.firstUncleanableOffset();
+        this.highWatermark = plan.snapshot().highWatermark();
         this.nowMs = plan.nowMs();
         long horizon = nowMs + plan.rules().compaction().deleteRetentionMs();
         this.newHorizonMs = horizon < 0 ? NO_HORIZON : horizon;
@@ -223,10 +223,10 @@ final class BatchFilter implements AutoCloseable {
         target.writeBytes(batch.buffer(), batch.at(), batch.sizeBytes());
     }
 
-    /// Writes only the header of a batch with no retained records, if its offsets or sequence
-    /// number must be preserved.
+    /// Writes only the header of a batch with no retained records, if consumers need its offsets to
+    /// reach the high watermark, or if its sequence number must be preserved.
     private void keepHeaderIfNeeded(RecordBatchView batch, ByteBuf target) {
-        if (batch.nextOffset() == roundEndOffset || isLastOfProducer(batch)) {
+        if (batch.nextOffset() == highWatermark || isLastOfProducer(batch)) {
             EmptiedBatch.write(batch, target);
         }
     }

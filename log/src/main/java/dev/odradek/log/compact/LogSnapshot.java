@@ -15,6 +15,7 @@ public record LogSnapshot(
         List<Segment> segments,
         long startOffset,
         long lastStableOffset,
+        long highWatermark,
         long endOffset,
         int truncations) {
     public LogSnapshot {
