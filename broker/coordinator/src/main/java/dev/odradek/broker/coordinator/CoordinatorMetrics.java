@@ -70,6 +70,7 @@ public final class CoordinatorMetrics {
         var values = new LinkedHashMap<>(loads(groups.meters()));
         values.putAll(work(groups.meters()));
         values.putAll(events(meters));
+        values.put("offset-count", () -> (long) sum(counts, GroupCounts::offsets));
         putPercentiles(values, "background-queue-time-ms", background.times().queueTimes());
         putPercentiles(
                 values, "background-processing-time-ms", background.times().processingTimes());
@@ -86,15 +87,25 @@ public final class CoordinatorMetrics {
         }
     }
 
-    /// The states of consumer, share and streams groups, each with the group types that have it.
+    /// The group states, each with the group types that have it.
     private static final Map<String, List<GroupType>> STATES =
             Map.of(
-                    "Assigning", List.of(GroupType.CONSUMER, GroupType.STREAMS),
-                    "Reconciling", List.of(GroupType.CONSUMER, GroupType.STREAMS),
-                    "NotReady", List.of(GroupType.STREAMS),
-                    "Dead", List.of(GroupType.CONSUMER, GroupType.SHARE, GroupType.STREAMS),
-                    "Empty", List.of(GroupType.CONSUMER, GroupType.SHARE, GroupType.STREAMS),
-                    "Stable", List.of(GroupType.CONSUMER, GroupType.SHARE, GroupType.STREAMS));
+                    "Assigning",
+                    List.of(GroupType.CONSUMER, GroupType.STREAMS),
+                    "Reconciling",
+                    List.of(GroupType.CONSUMER, GroupType.STREAMS),
+                    "NotReady",
+                    List.of(GroupType.STREAMS),
+                    "PreparingRebalance",
+                    List.of(GroupType.CLASSIC),
+                    "CompletingRebalance",
+                    List.of(GroupType.CLASSIC),
+                    "Dead",
+                    List.of(GroupType.values()),
+                    "Empty",
+                    List.of(GroupType.values()),
+                    "Stable",
+                    List.of(GroupType.values()));
 
     private static int sum(Supplier<List<GroupCounts>> counts, ToIntFunction<GroupCounts> counted) {
         return counts.get().stream().mapToInt(counted).sum();

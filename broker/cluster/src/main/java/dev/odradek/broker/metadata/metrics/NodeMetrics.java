@@ -37,8 +37,11 @@ public final class NodeMetrics {
         metrics.gauge(type + "ClusterId", () -> clusterId);
         metrics.gauge(type + "yammer-metrics-count", metrics::count);
         if (DiskIoCounter.isAvailable()) {
-            metrics.gauge(type + "linux-disk-read-bytes", DiskIoCounter.READ::bytes);
-            metrics.gauge(type + "linux-disk-write-bytes", DiskIoCounter.WRITTEN::bytes);
+            for (DiskIoCounter counter : DiskIoCounter.values()) {
+                metrics.gauge(
+                        type + "linux-disk-" + counter.kernelName().replace('_', '-'),
+                        counter::value);
+            }
         }
     }
 
