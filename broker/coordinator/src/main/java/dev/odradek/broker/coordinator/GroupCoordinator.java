@@ -39,9 +39,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Builds the group coordinator from the broker settings.
 public final class GroupCoordinator {
+    private static final Logger log = LoggerFactory.getLogger(GroupCoordinator.class);
     private static final String KAFKA_ASSIGNOR_PACKAGE =
             "org.apache.kafka.coordinator.group.assignor.";
 
@@ -174,7 +177,8 @@ public final class GroupCoordinator {
                 || name.equals(KAFKA_ASSIGNOR_PACKAGE + assignor.getClass().getSimpleName());
     }
 
-    /// Returns the assignors that members may choose, the default first.
+    /// Returns the assignors that members may choose, the default first. Of several assignors with
+    /// the same name, only the first is used.
     ///
     /// @param loadCustom instantiates a custom assignor from its class name
     /// @throws InvalidSettingException if a configured assignor does not exist
@@ -183,11 +187,20 @@ public final class GroupCoordinator {
         List<Assignor> builtIn = List.of(new UniformAssignor(), new RangeAssignor());
         List<Assignor> assignors = new ArrayList<>();
         for (String name : config.get(GroupSettings.GROUP_CONSUMER_ASSIGNORS)) {
-            assignors.add(
+            Assignor assignor =
                     builtIn.stream()
                             .filter(each -> isNamed(each, name))
                             .findFirst()
-                            .orElseGet(() -> loadCustom.apply(name)));
+                            .orElseGet(() -> loadCustom.apply(name));
+            if (assignors.stream().anyMatch(earlier -> earlier.name().equals(assignor.name()))) {
+                log.warn(
+                        "Ignoring {} in {} because an earlier assignor is also named {}. Kafka 4.4 would refuse to start: remove or rename one of them",
+                        name,
+                        GroupSettings.GROUP_CONSUMER_ASSIGNORS,
+                        assignor.name());
+            } else {
+                assignors.add(assignor);
+            }
         }
         return assignors;
     }
