@@ -1,6 +1,11 @@
 package dev.odradek.broker;
 
+import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.message.TxnOffsetCommitResponse;
+import java.util.stream.Stream;
+import org.assertj.core.groups.Tuple;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.AddOffsetsToTxnRequest;
@@ -57,7 +62,7 @@ class ServerTransactionsTest {
                 .format();
     }
 
-    private static void createTopic(RunningNode node) throws IOException {
+    private static Uuid createTopic(RunningNode node) throws IOException {
         var create = new CreateTopicsRequest().timeoutMs(20_000);
         create.topics()
                 .add(
@@ -65,7 +70,7 @@ class ServerTransactionsTest {
                                 .name("t")
                                 .numPartitions(1)
                                 .replicationFactor((short) 1));
-        node.call(Apis.CREATE_TOPICS, 7, create);
+        return node.call(Apis.CREATE_TOPICS, 7, create).topics().getFirst().topicId();
     }
 
     private static void awaitCoordinator(RunningNode node, int keyType, String key)
@@ -143,15 +148,18 @@ class ServerTransactionsTest {
                 .offset();
     }
 
+    private static TxnOffsetCommitRequest offsetCommit(InitProducerIdResponse producer) {
+        return new TxnOffsetCommitRequest()
+                .transactionalId(ID)
+                .groupId(GROUP)
+                .producerId(producer.producerId())
+                .producerEpoch(producer.producerEpoch());
+    }
+
     private static ErrorCode commitOffset(
             RunningNode node, int version, InitProducerIdResponse producer) throws IOException {
         var partition = new TxnOffsetCommitRequestPartition().committedOffset(5);
-        var request =
-                new TxnOffsetCommitRequest()
-                        .transactionalId(ID)
-                        .groupId(GROUP)
-                        .producerId(producer.producerId())
-                        .producerEpoch(producer.producerEpoch());
+        TxnOffsetCommitRequest request = offsetCommit(producer);
         request.topics()
                 .add(new TxnOffsetCommitRequestTopic().name("t").partitions(List.of(partition)));
         var response = node.call(Apis.TXN_OFFSET_COMMIT, version, request);
@@ -192,6 +200,58 @@ class ServerTransactionsTest {
             assertThat(state(node)).isEqualTo("CompleteAbort");
             assertThat(stableOffsets(node).topics()).isEmpty();
         }
+    }
+
+    @Test
+    void commitsOffsetsByTopicId(@TempDir Path root) throws Exception {
+        try (var node = node(root).start()) {
+            Uuid known = createTopic(node);
+            Uuid unknown = new Uuid(4, 2);
+            awaitCoordinator(node, 0, GROUP);
+            assertThat(stableOffsets(node).topics()).isEmpty();
+            InitProducerIdResponse producer = init(node, 60_000);
+            var partitions =
+                    List.of(
+                            new TxnOffsetCommitRequestPartition().committedOffset(5),
+                            new TxnOffsetCommitRequestPartition().partitionIndex(1));
+            TxnOffsetCommitRequest request = offsetCommit(producer);
+            for (Uuid id : List.of(known, unknown)) {
+                request.topics()
+                        .add(new TxnOffsetCommitRequestTopic().topicId(id).partitions(partitions));
+            }
+
+            assertThat(errors(node.call(Apis.TXN_OFFSET_COMMIT, 6, request)))
+                    .containsExactlyInAnyOrder(
+                            tuple(known, 0, ErrorCode.NONE),
+                                    tuple(known, 1, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION),
+                            tuple(unknown, 0, ErrorCode.UNKNOWN_TOPIC_ID),
+                                    tuple(unknown, 1, ErrorCode.UNKNOWN_TOPIC_ID));
+            request.memberId("stranger").generationIdOrMemberEpoch(1);
+            assertThat(errors(node.call(Apis.TXN_OFFSET_COMMIT, 6, request)))
+                    .contains(tuple(known, 0, ErrorCode.UNKNOWN_MEMBER_ID));
+
+            assertThat(end(node, producer)).isEqualTo(ErrorCode.NONE);
+            until("CompleteCommit"::equals, () -> state(node));
+            assertThat(
+                            stableOffsets(node)
+                                    .topics()
+                                    .getFirst()
+                                    .partitions()
+                                    .getFirst()
+                                    .committedOffset())
+                    .isEqualTo(5);
+        }
+    }
+
+    private static Stream<Tuple> errors(TxnOffsetCommitResponse response) {
+        return response.topics().stream()
+                .flatMap(topic ->
+                        topic.partitions().stream()
+                                .map(each ->
+                                        tuple(
+                                                topic.topicId(),
+                                                each.partitionIndex(),
+                                                ErrorCode.of(each.errorCode()))));
     }
 
     @Test

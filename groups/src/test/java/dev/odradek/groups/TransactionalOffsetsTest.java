@@ -1,5 +1,6 @@
 package dev.odradek.groups;
 
+import dev.odradek.wire.codec.Uuid;
 import static dev.odradek.groups.GroupScenario.INITIAL_DELAY_MS;
 import static dev.odradek.groups.GroupScenario.RETENTION_MS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -117,6 +118,21 @@ class TransactionalOffsetsTest {
     @Test
     void rejectsGenerationForUnknownGroup() {
         assertThat(commit(request("m", 5, 1)).failure()).isEqualTo(ErrorCode.ILLEGAL_GENERATION);
+        assertThat(
+                        scenario.sendInTransaction(
+                                        Apis.TXN_OFFSET_COMMIT, 6, PRODUCER, request("m", 5, 1))
+                                .failure())
+                .isEqualTo(ErrorCode.GROUP_ID_NOT_FOUND);
+    }
+
+    @Test
+    void rejectsTopicIdOfAnEarlierTopic() {
+        TxnOffsetCommitRequest request = request("", -1, 17);
+        request.topics().getFirst().topicId(new Uuid(4, 2));
+
+        assertThat(error(scenario.sendInTransaction(Apis.TXN_OFFSET_COMMIT, 6, PRODUCER, request)))
+                .isEqualTo(ErrorCode.UNKNOWN_TOPIC_ID);
+        assertThat(stableOffset()).isEqualTo(-1);
     }
 
     @Test

@@ -476,6 +476,7 @@ final class TransactionalProducer {
             var topic =
                     new TxnOffsetCommitRequestTopic()
                             .name(identity.input().topic())
+                            .topicId(client.topicId(identity.input().topic()))
                             .partitions(List.of(partition));
             return new TxnOffsetCommitRequest()
                     .transactionalId(identity.transactionalId())

@@ -46,6 +46,10 @@ public final class GroupOffsets {
     private static final TimerKey EXPIRY = new ExpiryTimer();
     private static final int GROUP_ID_NOT_FOUND_SINCE = 9;
 
+    /// The first TxnOffsetCommit version that may receive GROUP_ID_NOT_FOUND and
+    /// STALE_MEMBER_EPOCH. Older versions receive ILLEGAL_GENERATION instead (KIP-1319).
+    private static final int TXN_GROUP_ERRORS_SINCE = 6;
+
     private final GroupDirectory directory;
     private final Function<String, Group> newSimpleGroup;
     private final Function<String, Uuid> topicIds;
@@ -178,7 +182,8 @@ public final class GroupOffsets {
 
     /// Handles TxnOffsetCommit. The offsets become visible when the transaction commits.
     ///
-    /// @param request contains only existing topics and partitions
+    /// @param request contains only existing topics and partitions, with names, and with IDs if the
+    ///   client sent them
     /// @param future fails immediately if the whole request is rejected
     public void commitInTransaction(
             TxnOffsetCommitRequest request,
@@ -188,7 +193,10 @@ public final class GroupOffsets {
         Group group = directory.get(request.groupId());
         if (group == null) {
             if (request.generationIdOrMemberEpoch() >= 0) {
-                future.fail(ErrorCode.ILLEGAL_GENERATION);
+                future.fail(
+                        apiVersion >= TXN_GROUP_ERRORS_SINCE
+                                ? ErrorCode.GROUP_ID_NOT_FOUND
+                                : ErrorCode.ILLEGAL_GENERATION);
                 return;
             }
             group = newSimpleGroup.apply(request.groupId());
@@ -203,7 +211,8 @@ public final class GroupOffsets {
                         true);
         ErrorCode error = group.checkCommit(caller);
         for (var topic : request.topics()) {
-            Uuid topicId = topicIds.apply(topic.name());
+            Uuid topicId =
+                    topic.topicId().isZero() ? topicIds.apply(topic.name()) : topic.topicId();
             for (var partition : topic.partitions()) {
                 if (error == ErrorCode.NONE) {
                     error = group.checkCommit(caller, topicId, partition.partitionIndex());
@@ -211,9 +220,10 @@ public final class GroupOffsets {
             }
         }
         if (error != ErrorCode.NONE) {
-            // TxnOffsetCommit has no error code for a stale member epoch.
             future.fail(
-                    error == ErrorCode.STALE_MEMBER_EPOCH ? ErrorCode.ILLEGAL_GENERATION : error);
+                    error == ErrorCode.STALE_MEMBER_EPOCH && apiVersion < TXN_GROUP_ERRORS_SINCE
+                            ? ErrorCode.ILLEGAL_GENERATION
+                            : error);
             return;
         }
         result.complete(future, offsetCommit.commit(request, result));

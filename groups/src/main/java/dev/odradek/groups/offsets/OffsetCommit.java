@@ -82,12 +82,14 @@ final class OffsetCommit {
         var response = new TxnOffsetCommitResponse();
         for (var topic : request.topics()) {
             var topicResponse =
-                    new TxnOffsetCommitResponse.TxnOffsetCommitResponseTopic().name(topic.name());
+                    new TxnOffsetCommitResponse.TxnOffsetCommitResponseTopic()
+                            .name(topic.name())
+                            .topicId(topic.topicId());
             response.topics().add(topicResponse);
             Uuid topicId = topicIds.apply(topic.name());
             for (var requested : topic.partitions()) {
                 String metadata = requested.committedMetadata();
-                ErrorCode error = checkTransactional(topicId, metadata);
+                ErrorCode error = checkTransactional(topic.topicId(), topicId, metadata);
                 topicResponse
                         .partitions()
                         .add(
@@ -117,9 +119,17 @@ final class OffsetCommit {
         return response;
     }
 
-    /// @param topicId [Uuid#ZERO] if the topic was deleted while the transaction was being verified
-    private ErrorCode checkTransactional(Uuid topicId, @Nullable String metadata) {
-        if (topicId.isZero()) {
+    /// Checks the topic again, because it may have been deleted or recreated while the transaction
+    /// was being verified.
+    ///
+    /// @param requestedId [Uuid#ZERO] if the client identified the topic by name
+    /// @param currentId [Uuid#ZERO] if the topic does not exist
+    private ErrorCode checkTransactional(
+            Uuid requestedId, Uuid currentId, @Nullable String metadata) {
+        if (!requestedId.isZero() && !requestedId.equals(currentId)) {
+            return ErrorCode.UNKNOWN_TOPIC_ID;
+        }
+        if (currentId.isZero()) {
             return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
         }
         return isTooLong(metadata) ? ErrorCode.OFFSET_METADATA_TOO_LARGE : ErrorCode.NONE;

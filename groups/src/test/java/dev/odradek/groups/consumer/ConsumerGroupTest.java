@@ -1,5 +1,6 @@
 package dev.odradek.groups.consumer;
 
+import dev.odradek.wire.message.TxnOffsetCommitRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.groups.GroupScenario;
@@ -106,6 +107,21 @@ class ConsumerGroupTest {
         assertThat(commit(epoch, 4).failure()).isEqualTo(ErrorCode.STALE_MEMBER_EPOCH);
         assertThat(commit(epoch - 1, 0).failure()).isEqualTo(ErrorCode.STALE_MEMBER_EPOCH);
         assertThat(commit(epoch + 2, 0).failure()).isEqualTo(ErrorCode.STALE_MEMBER_EPOCH);
+    }
+
+    @Test
+    void reportsStaleEpochInTransactionalCommitFromVersion6() {
+        int epoch = send(joinRequest("m")).get().memberEpoch();
+        var request =
+                new TxnOffsetCommitRequest()
+                        .groupId("g")
+                        .memberId("m")
+                        .generationIdOrMemberEpoch(epoch + 1);
+
+        assertThat(scenario.sendInTransaction(Apis.TXN_OFFSET_COMMIT, 5, 7, request).failure())
+                .isEqualTo(ErrorCode.ILLEGAL_GENERATION);
+        assertThat(scenario.sendInTransaction(Apis.TXN_OFFSET_COMMIT, 6, 7, request).failure())
+                .isEqualTo(ErrorCode.STALE_MEMBER_EPOCH);
     }
 
     private CapturedResponse<OffsetCommitResponse> commit(int epoch, int partition) {

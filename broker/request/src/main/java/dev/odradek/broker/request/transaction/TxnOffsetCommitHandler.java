@@ -26,16 +26,20 @@ import dev.odradek.wire.message.TxnOffsetCommitResponse.TxnOffsetCommitResponseT
 import dev.odradek.wire.record.BatchLayout;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Handles TxnOffsetCommit, which commits offsets in a transaction after verifying it with the
-/// transaction coordinator. Source: Kafka 4.3.1 KafkaApis; KIP-447, KIP-890.
+/// transaction coordinator. Source: Kafka 4.4.0 KafkaApis; KIP-447, KIP-890, KIP-1319.
 public final class TxnOffsetCommitHandler
         implements RequestHandler<TxnOffsetCommitRequest, TxnOffsetCommitResponse> {
     /// The first version that may receive COORDINATOR_LOAD_IN_PROGRESS. Older producers treat that
     /// error as fatal (KAFKA-7296).
     private static final int LOADING_KNOWN_SINCE = 2;
+
+    private static final int TOPIC_IDS_SINCE = 6;
 
     private final CoordinatorRuntime<?> groups;
     private final ClusterTopics topics;
@@ -63,57 +67,80 @@ public final class TxnOffsetCommitHandler
             RequestContext context,
             TxnOffsetCommitRequest request,
             Responder<TxnOffsetCommitResponse> reply) {
-        Map<String, TxnOffsetCommitResponseTopic> topicResponses = removeUnknownPartitions(request);
+        List<TxnOffsetCommitResponseTopic> entries = resolve(context, request);
         if (request.topics().isEmpty()) {
-            reply.send(
-                    new TxnOffsetCommitResponse().topics(new ArrayList<>(topicResponses.values())));
+            reply.send(merge(entries, context.apiVersion()));
             return;
         }
         commit(
                 context,
                 request,
                 response -> {
-                    for (TxnOffsetCommitResponseTopic topic : response.topics()) {
-                        topic.partitions().forEach(each -> forVersion(each, context.apiVersion()));
-                        topicResponses.merge(
-                                topic.name(),
-                                topic,
-                                (a, b) -> {
-                                    a.partitions().addAll(b.partitions());
-                                    return a;
-                                });
-                    }
-                    reply.send(response.topics(new ArrayList<>(topicResponses.values())));
+                    entries.addAll(response.topics());
+                    reply.send(merge(entries, context.apiVersion()));
                 });
     }
 
-    /// Removes the partitions that do not exist from the request, and returns them as error entries
-    /// for the response.
-    private Map<String, TxnOffsetCommitResponseTopic> removeUnknownPartitions(
-            TxnOffsetCommitRequest request) {
-        var unknown = new LinkedHashMap<String, TxnOffsetCommitResponseTopic>();
+    /// Adds the names of topics that are identified by ID, and removes the partitions that do not
+    /// exist from the request.
+    ///
+    /// @return the error entries for the removed partitions
+    private List<TxnOffsetCommitResponseTopic> resolve(
+            RequestContext context, TxnOffsetCommitRequest request) {
+        var missing = new ArrayList<TxnOffsetCommitResponseTopic>();
         for (TxnOffsetCommitRequestTopic topic : request.topics()) {
+            String name = nameOf(context, topic);
+            ErrorCode error =
+                    name == null
+                            ? ErrorCode.UNKNOWN_TOPIC_ID
+                            : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+            topic.name(name == null ? "" : name);
+            var errors =
+                    new TxnOffsetCommitResponseTopic().name(topic.name()).topicId(topic.topicId());
             topic.partitions()
                     .removeIf(partition -> {
                         int index = partition.partitionIndex();
-                        if (topics.hasPartition(topic.name(), index)) {
+                        if (name != null && topics.hasPartition(name, index)) {
                             return false;
                         }
-                        unknown.computeIfAbsent(
-                                        topic.name(),
-                                        name -> new TxnOffsetCommitResponseTopic().name(name))
-                                .partitions()
+                        errors.partitions()
                                 .add(
                                         new TxnOffsetCommitResponsePartition()
                                                 .partitionIndex(index)
-                                                .errorCode(
-                                                        ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
-                                                                .code()));
+                                                .errorCode(error.code()));
                         return true;
                     });
+            if (!errors.partitions().isEmpty()) {
+                missing.add(errors);
+            }
         }
         request.topics().removeIf(topic -> topic.partitions().isEmpty());
-        return unknown;
+        return missing;
+    }
+
+    /// Returns null for an unknown topic ID.
+    private @Nullable String nameOf(RequestContext context, TxnOffsetCommitRequestTopic topic) {
+        if (context.apiVersion() < TOPIC_IDS_SINCE) {
+            return topic.name();
+        }
+        return context.mayResolve(topic.topicId()) ? topics.nameOf(topic.topicId()) : null;
+    }
+
+    /// Builds a response in which each topic appears once, with all of its partitions.
+    private static TxnOffsetCommitResponse merge(
+            List<TxnOffsetCommitResponseTopic> entries, short version) {
+        Map<Object, TxnOffsetCommitResponseTopic> merged = new LinkedHashMap<>();
+        for (TxnOffsetCommitResponseTopic topic : entries) {
+            topic.partitions().forEach(each -> forVersion(each, version));
+            merged.merge(
+                    version < TOPIC_IDS_SINCE ? topic.name() : topic.topicId(),
+                    topic,
+                    (a, b) -> {
+                        a.partitions().addAll(b.partitions());
+                        return a;
+                    });
+        }
+        return new TxnOffsetCommitResponse().topics(new ArrayList<>(merged.values()));
     }
 
     private void commit(

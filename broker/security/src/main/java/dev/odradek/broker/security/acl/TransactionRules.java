@@ -3,6 +3,7 @@ package dev.odradek.broker.security.acl;
 import static dev.odradek.broker.security.acl.Rule.before;
 import static dev.odradek.broker.security.acl.Rule.cluster;
 import static dev.odradek.broker.security.acl.Rule.each;
+import static dev.odradek.broker.security.acl.Rule.eachWithin;
 import static dev.odradek.broker.security.acl.Rule.filterResponse;
 import static dev.odradek.broker.security.acl.Rule.orOnCluster;
 import static dev.odradek.broker.security.acl.Rule.request;
@@ -44,6 +45,8 @@ import java.util.Set;
 
 /// Rules for idempotent producers and transactions.
 final class TransactionRules {
+    private static final int TXN_OFFSET_COMMIT_IDS_SINCE = 6;
+
     private TransactionRules() {}
 
     static void addTo(RuleTable table) {
@@ -87,11 +90,13 @@ final class TransactionRules {
                 Apis.TXN_OFFSET_COMMIT,
                 request(WRITE, TRANSACTIONAL_ID, TxnOffsetCommitRequest::transactionalId),
                 request(READ, GROUP, TxnOffsetCommitRequest::groupId),
-                each(
+                eachWithin(
                         READ,
                         TOPIC,
                         TxnOffsetCommitRequest::topics,
-                        topic -> topic.name(),
+                        (checked, topic) ->
+                                checked.topicName(
+                                        TXN_OFFSET_COMMIT_IDS_SINCE, topic.topicId(), topic.name()),
                         TxnOffsetCommitResponse::topics));
         table.broker(
                 Apis.END_TXN, request(WRITE, TRANSACTIONAL_ID, EndTxnRequest::transactionalId));
