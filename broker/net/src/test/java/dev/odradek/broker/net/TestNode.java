@@ -60,7 +60,7 @@ public final class TestNode implements AutoCloseable {
             List<ListenerBinding> listeners,
             RequestHandler<?, ?>... handlers) {
         var all = new ArrayList<RequestHandler<?, ?>>(List.of(handlers));
-        all.add(new ApiVersionsHandler(List.of(handlers), () -> FeatureView.NONE));
+        all.add(new ApiVersionsHandler(List.of(handlers), () -> FeatureView.NONE, "cluster", 1));
         var dispatcher = new RequestDispatcher();
         dispatcher.install(all, RequestQuotas.NONE, largeResponses);
         try {

@@ -7,6 +7,7 @@ import dev.odradek.broker.fixture.KafkaBytes;
 import dev.odradek.broker.request.produce.ProduceHandler;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ApiKey;
+import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.FramePart;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.message.ApiVersionsRequest;
@@ -27,6 +28,7 @@ import org.apache.kafka.common.feature.Features;
 import org.apache.kafka.common.feature.SupportedVersionRange;
 import org.apache.kafka.common.message.ApiMessageType.ListenerType;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -49,18 +51,43 @@ class ApiVersionsHandlerTest {
         "BROKER,2",
         "BROKER,3",
         "BROKER,4",
+        "BROKER,5",
         "CONTROLLER,0",
         "CONTROLLER,3",
-        "CONTROLLER,4"
+        "CONTROLLER,4",
+        "CONTROLLER,5"
     })
     void responseMatchesKafka(ListenerRole role, short version) {
-        var handler = new ApiVersionsHandler(handlersOfAllApis(), () -> FEATURES);
+        var handler = new ApiVersionsHandler(handlersOfAllApis(), () -> FEATURES, "ours", 1);
         var reply = new CapturingResponder<ApiVersionsResponse>();
 
         handler.handle(context(role, version), request(), reply);
 
         var outgoing = new OutgoingResponse(5, (short) 0, version, reply.get());
         assertThat(bytes(outgoing)).isEqualTo(kafkaResponse(role, version));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "BROKER, ours, 1, NONE",
+        "BROKER, ours, 2, REBOOTSTRAP_REQUIRED",
+        "BROKER, other, 1, REBOOTSTRAP_REQUIRED",
+        "BROKER, ours, -1, INVALID_REQUEST",
+        "BROKER, , 1, INVALID_REQUEST",
+        "CONTROLLER, other, 2, NONE",
+        "CONTROLLER, ours, -1, INVALID_REQUEST",
+        "CONTROLLER, , 1, INVALID_REQUEST"
+    })
+    void checksTheClusterAndNodeThatTheClientExpects(
+            ListenerRole role, @Nullable String clusterId, int nodeId, ErrorCode expected) {
+        var handler = new ApiVersionsHandler(List.of(), () -> FEATURES, "ours", 1);
+        var reply = new CapturingResponder<ApiVersionsResponse>();
+
+        handler.handle(
+                context(role, (short) 5), request().clusterId(clusterId).nodeId(nodeId), reply);
+
+        assertThat(ErrorCode.of(reply.get().errorCode())).isEqualTo(expected);
+        assertThat(reply.get().apiKeys().isEmpty()).isEqualTo(expected != ErrorCode.NONE);
     }
 
     private static List<RequestHandler<?, ?>> handlersOfAllApis() {

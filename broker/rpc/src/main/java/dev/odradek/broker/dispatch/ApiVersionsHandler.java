@@ -15,20 +15,29 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /// Returns the APIs that have a handler on the listener, and the supported and finalized features.
-/// Source: KIP-511 (software names), KIP-584 (features), KIP-1022 (version 4).
+/// Source: KIP-511 (software names), KIP-584 (features), KIP-1022 (version 4), KIP-1242 (cluster
+/// and node ID).
 public final class ApiVersionsHandler
         implements RequestHandler<ApiVersionsRequest, ApiVersionsResponse> {
     private static final short SOFTWARE_NAME_SINCE = 3;
     private static final short LEVEL_ZERO_SINCE = 4;
+    private static final int NO_NODE = -1;
 
     private final Map<ListenerRole, List<ApiVersionsResponse.ApiVersion>> apiKeys =
             new EnumMap<>(ListenerRole.class);
     private final Supplier<FeatureView> features;
+    private final String clusterId;
+    private final int nodeId;
 
     /// @param others all other handlers of the node
     /// @param features called for each request on an event loop; must not block
     public ApiVersionsHandler(
-            List<? extends RequestHandler<?, ?>> others, Supplier<FeatureView> features) {
+            List<? extends RequestHandler<?, ?>> others,
+            Supplier<FeatureView> features,
+            String clusterId,
+            int nodeId) {
+        this.clusterId = clusterId;
+        this.nodeId = nodeId;
         this.features = features;
         var all = new ArrayList<RequestHandler<?, ?>>(others);
         all.add(this);
@@ -58,18 +67,36 @@ public final class ApiVersionsHandler
             RequestContext context,
             ApiVersionsRequest request,
             Responder<ApiVersionsResponse> responder) {
+        ErrorCode error = ErrorCode.NONE;
         if (context.apiVersion() >= SOFTWARE_NAME_SINCE) {
             var software =
                     new ClientSoftware(
                             request.clientSoftwareName(), request.clientSoftwareVersion());
-            if (!software.isValid()) {
-                responder.send(
-                        new ApiVersionsResponse().errorCode(ErrorCode.INVALID_REQUEST.code()));
-                return;
+            error = software.isValid() ? checkTarget(context, request) : ErrorCode.INVALID_REQUEST;
+            if (error == ErrorCode.NONE) {
+                context.connection().software(software);
             }
-            context.connection().software(software);
         }
-        responder.send(response(context));
+        responder.send(
+                error == ErrorCode.NONE
+                        ? response(context)
+                        : new ApiVersionsResponse().errorCode(error.code()));
+    }
+
+    /// Checks that the client has reached the broker that it meant to. If the address now belongs
+    /// to another broker or cluster, the client must discard its metadata. As in Kafka, controller
+    /// listeners do not compare.
+    private ErrorCode checkTarget(RequestContext context, ApiVersionsRequest request) {
+        boolean namesCluster = request.clusterId() != null;
+        boolean namesNode = request.nodeId() != NO_NODE;
+        if (namesCluster != namesNode) {
+            return ErrorCode.INVALID_REQUEST;
+        }
+        boolean isOtherNode =
+                namesNode && (request.nodeId() != nodeId || !clusterId.equals(request.clusterId()));
+        return isOtherNode && context.role() == ListenerRole.BROKER
+                ? ErrorCode.REBOOTSTRAP_REQUIRED
+                : ErrorCode.NONE;
     }
 
     private ApiVersionsResponse response(RequestContext context) {

@@ -10,8 +10,11 @@ import java.util.List;
 public record FeatureView(
         List<Supported> supported, List<Finalized> finalized, long finalizedEpoch) {
 
+    /// The epoch of a node that has not yet read a finalized `metadata.version`.
+    public static final long UNKNOWN_EPOCH = -1;
+
     /// No supported features and no known finalized features.
-    public static final FeatureView NONE = new FeatureView(List.of(), List.of(), -1);
+    public static final FeatureView NONE = new FeatureView(List.of(), List.of(), UNKNOWN_EPOCH);
 
     public FeatureView {
         supported = List.copyOf(supported);

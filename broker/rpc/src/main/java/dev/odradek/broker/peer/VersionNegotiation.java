@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The ApiVersions exchange at the start of a connection. A peer that does not support the version
 /// of our request responds with an error in version 0, and the request is repeated with a lower
-/// version. Source: KIP-35, KIP-511.
+/// version. The request names no cluster or node (KIP-1242), because the error that this enables
+/// only makes a client bootstrap again; Kafka's nodes name none either. Source: KIP-35, KIP-511.
 final class VersionNegotiation {
     private static final Api<ApiVersionsRequest, ApiVersionsResponse> API = Apis.API_VERSIONS;
 

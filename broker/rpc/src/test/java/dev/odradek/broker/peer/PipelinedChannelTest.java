@@ -88,9 +88,11 @@ class PipelinedChannelTest {
         var request = question.read(Apis.API_VERSIONS);
 
         assertThat(question.header().clientId()).isEqualTo("test-1");
-        assertThat(question.header().requestApiVersion()).isEqualTo((short) 4);
+        assertThat(question.header().requestApiVersion()).isEqualTo((short) 5);
         assertThat(request.clientSoftwareName()).isEqualTo("odradek");
         assertThat(request.clientSoftwareVersion()).isEqualTo(BuildVersions.ODRADEK);
+        assertThat(request.clusterId()).isNull();
+        assertThat(request.nodeId()).isEqualTo(-1);
         assertThat(peers.last().pendingRequests()).isZero();
     }
 

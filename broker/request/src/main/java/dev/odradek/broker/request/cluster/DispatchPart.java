@@ -35,7 +35,8 @@ public final class DispatchPart implements NodePart {
         handlers.addAll(
                 ControllerHandlers.of(
                         partHandlers, controller.awaitingApplied(), controller.active()));
-        handlers.add(new ApiVersionsHandler(handlers, this::features));
+        handlers.add(
+                new ApiVersionsHandler(handlers, this::features, node.clusterId(), node.nodeId()));
         return handlers;
     }
 
@@ -46,6 +47,9 @@ public final class DispatchPart implements NodePart {
                 .forEach((name, range) ->
                         supported.add(new FeatureView.Supported(name, range.min(), range.max())));
         ClusterImage image = node.image();
+        if (image.features().metadataVersion().isEmpty()) {
+            return new FeatureView(supported, List.of(), FeatureView.UNKNOWN_EPOCH);
+        }
         List<FeatureView.Finalized> finalized = new ArrayList<>();
         image.features()
                 .finalizedLevels()
