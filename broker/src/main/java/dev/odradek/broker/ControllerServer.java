@@ -140,15 +140,15 @@ final class ControllerServer implements NodePart {
     ///
     /// @param active the client that sends the registration
     void start(ControllerClient active) {
-        var registrar =
-                new ControllerRegistrar(
+        new ControllerRegistrar(
                         node.nodeId(),
                         node.environment().randomId(),
                         node.lifecycleQueue(),
-                        controller::committedImage,
+                        node.metadata().publisher(),
+                        node::image,
                         node.registrations()::controller,
-                        active::registerController);
-        var _ = node.metadata().publisher().first().thenRun(registrar::begin);
+                        active::registerController)
+                .begin();
     }
 
     @Override

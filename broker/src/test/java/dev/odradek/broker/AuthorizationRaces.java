@@ -250,6 +250,7 @@ final class AuthorizationRaces {
                 Apis.LIST_PARTITION_REASSIGNMENTS,
                 Apis.UPDATE_FEATURES,
                 Apis.UNREGISTER_BROKER,
+                Apis.UNREGISTER_CONTROLLER,
                 Apis.DESCRIBE_QUORUM,
                 Apis.ADD_RAFT_VOTER,
                 Apis.REMOVE_RAFT_VOTER,

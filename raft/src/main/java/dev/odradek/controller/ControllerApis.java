@@ -79,6 +79,10 @@ public final class ControllerApis {
                 (c, view, _, q) -> c.registrations.unregister(view, q));
 
         register(
+                Apis.UNREGISTER_CONTROLLER,
+                CLIENTS,
+                (c, view, _, q) -> c.registrations.unregister(view, q));
+        register(
                 Apis.BROKER_REGISTRATION,
                 NODES,
                 (c, view, from, q) ->

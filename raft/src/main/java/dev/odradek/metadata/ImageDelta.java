@@ -24,6 +24,7 @@ import dev.odradek.wire.metadata.RemoveUserScramCredentialRecord;
 import dev.odradek.wire.metadata.TopicRecord;
 import dev.odradek.wire.metadata.UnfenceBrokerRecord;
 import dev.odradek.wire.metadata.UnregisterBrokerRecord;
+import dev.odradek.wire.metadata.UnregisterControllerRecord;
 import dev.odradek.wire.metadata.UserScramCredentialRecord;
 import dev.odradek.wire.metadata.ZkMigrationStateRecord;
 import java.util.List;
@@ -101,7 +102,8 @@ public final class ImageDelta {
         return brokers.changes();
     }
 
-    /// Returns the changed controller registrations.
+    /// Returns the changed controller registrations. An empty value means that the controller was
+    /// unregistered.
     public Map<Integer, Optional<ControllerRegistration>> controllers() {
         return controllers.changes();
     }
@@ -152,6 +154,7 @@ public final class ImageDelta {
                             r.cordonedLogDirs());
             case RegisterControllerRecord r ->
                     controllers.put(r.controllerId(), ControllerRegistration.of(r));
+            case UnregisterControllerRecord r -> controllers.remove(r.controllerId());
             case TopicRecord r -> topics.replay(r);
             case PartitionRecord r -> topics.replay(r);
             case PartitionChangeRecord r -> topics.replay(r);

@@ -15,6 +15,7 @@ import dev.odradek.wire.message.AssignReplicasToDirsRequest;
 import dev.odradek.wire.message.ControllerRegistrationRequest;
 import dev.odradek.wire.message.CreateDelegationTokenRequest;
 import dev.odradek.wire.message.UnregisterBrokerRequest;
+import dev.odradek.wire.message.UnregisterControllerRequest;
 import io.netty.buffer.Unpooled;
 import java.util.List;
 import java.util.stream.Stream;
@@ -30,7 +31,7 @@ class OlderMetadataVersionsTest {
     private static final Uuid SECOND_DIRECTORY = new Uuid(2000, 2000);
 
     @ParameterizedTest
-    @EnumSource(value = MetadataVersion.class, mode = EnumSource.Mode.EXCLUDE, names = "V4_4_IV0")
+    @EnumSource(value = MetadataVersion.class, mode = EnumSource.Mode.EXCLUDE, names = "V4_5_IV0")
     void logAndSnapshotContainOnlySupportedRecords(MetadataVersion version) {
         var cluster = TestCluster.at(version).brokers(2, 3);
         useDirectories(cluster);
@@ -109,6 +110,10 @@ class OlderMetadataVersionsTest {
         cluster.restart(2, -1);
         cluster.reassign("t", List.of(2, 3));
         cluster.call(Apis.UNREGISTER_BROKER, new UnregisterBrokerRequest().brokerId(3));
+        cluster.call(
+                Apis.CONTROLLER_REGISTRATION, new ControllerRegistrationRequest().controllerId(10));
+        cluster.call(
+                Apis.UNREGISTER_CONTROLLER, new UnregisterControllerRequest().controllerId(10));
         cluster.loseLeadership(2);
         cluster.lead(3);
     }
@@ -133,6 +138,8 @@ class OlderMetadataVersionsTest {
             case DELEGATION_TOKEN_RECORD, REMOVE_DELEGATION_TOKEN_RECORD ->
                     onlyIf(kafka.isDelegationTokenSupported());
             case REGISTER_CONTROLLER_RECORD -> onlyIf(kafka.isControllerRegistrationSupported());
+            case UNREGISTER_CONTROLLER_RECORD ->
+                    onlyIf(kafka.isControllerUnregistrationSupported());
             case CLEAR_ELR_RECORD -> onlyIf(kafka.isElrSupported());
             case BEGIN_TRANSACTION_RECORD, END_TRANSACTION_RECORD ->
                     onlyIf(kafka.isMetadataTransactionSupported());

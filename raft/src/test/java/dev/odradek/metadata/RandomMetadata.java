@@ -24,6 +24,7 @@ import dev.odradek.wire.metadata.RemoveUserScramCredentialRecord;
 import dev.odradek.wire.metadata.TopicRecord;
 import dev.odradek.wire.metadata.UnfenceBrokerRecord;
 import dev.odradek.wire.metadata.UnregisterBrokerRecord;
+import dev.odradek.wire.metadata.UnregisterControllerRecord;
 import dev.odradek.wire.metadata.UserScramCredentialRecord;
 import dev.odradek.wire.metadata.ZkMigrationStateRecord;
 import java.util.ArrayList;
@@ -84,7 +85,7 @@ public final class RandomMetadata {
             case 2 -> unregistration(image);
             case 3 -> fencing(image);
             case 4, 5 -> registrationChange(image, version);
-            case 6 -> controller(version);
+            case 6 -> controller(image, version);
             case 7, 8 -> v0(new TopicRecord().name("topic-" + topicCount++).topicId(uuid()));
             case 9, 10, 11 -> partition(image, version);
             case 12, 13, 14 -> partitionChange(image, version);
@@ -205,9 +206,16 @@ public final class RandomMetadata {
         return List.of(VersionedRecord.of(record, recordVersion));
     }
 
-    private List<VersionedRecord> controller(MetadataVersion version) {
+    private List<VersionedRecord> controller(ClusterImage image, MetadataVersion version) {
         if (!version.isControllerRegistrationSupported()) {
             return List.of();
+        }
+        if (version.isControllerUnregistrationSupported()
+                && !image.controllers().isEmpty()
+                && random.nextBoolean()) {
+            return v0(
+                    new UnregisterControllerRecord()
+                            .controllerId(pick(image.controllers().keySet())));
         }
         var record =
                 new RegisterControllerRecord()

@@ -2,6 +2,7 @@ package dev.odradek.controller.broker;
 
 import dev.odradek.controller.decision.ClusterView;
 import dev.odradek.controller.decision.Decision;
+import dev.odradek.controller.spi.ApiError;
 import dev.odradek.controller.spi.ControllerContext;
 import dev.odradek.controller.spi.ControllerSettings;
 import dev.odradek.metadata.BrokerRegistration;
@@ -19,9 +20,12 @@ import dev.odradek.wire.message.ControllerRegistrationRequest;
 import dev.odradek.wire.message.ControllerRegistrationResponse;
 import dev.odradek.wire.message.UnregisterBrokerRequest;
 import dev.odradek.wire.message.UnregisterBrokerResponse;
+import dev.odradek.wire.message.UnregisterControllerRequest;
+import dev.odradek.wire.message.UnregisterControllerResponse;
 import dev.odradek.wire.metadata.RegisterBrokerRecord;
 import dev.odradek.wire.metadata.RegisterControllerRecord;
 import dev.odradek.wire.metadata.UnregisterBrokerRecord;
+import dev.odradek.wire.metadata.UnregisterControllerRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -276,5 +280,39 @@ public final class RegistrationControl {
                                     .maxSupportedVersion(f.maxSupportedVersion()));
         }
         return Decision.atomic(List.of(VersionedRecord.of(record, 0)), response);
+    }
+
+    /// Removes the registration of a controller, so that its feature ranges no longer block
+    /// upgrades (KIP-1312). The voter set does not change.
+    public Decision<UnregisterControllerResponse> unregister(
+            ClusterView view, UnregisterControllerRequest request) {
+        int id = request.controllerId();
+        ApiError error = checkUnregistration(view, id);
+        var response = new UnregisterControllerResponse();
+        if (error.isFailure()) {
+            return Decision.responseOnly(
+                    response.errorCode(error.code().code()).errorMessage(error.message()));
+        }
+        var record = new UnregisterControllerRecord().controllerId(id);
+        return Decision.atomic(List.of(VersionedRecord.of(record, 0)), response.errorMessage(null));
+    }
+
+    private ApiError checkUnregistration(ClusterView view, int controllerId) {
+        if (controllerId == settings.nodeId()) {
+            return new ApiError(
+                    ErrorCode.INVALID_REQUEST,
+                    "Controller cannot unregister itself while it is active.");
+        }
+        if (!view.version().isControllerUnregistrationSupported()) {
+            return new ApiError(
+                    ErrorCode.UNSUPPORTED_VERSION,
+                    "The current MetadataVersion is too old to support controller unregistration.");
+        }
+        if (!view.image().controllers().containsKey(controllerId)) {
+            return new ApiError(
+                    ErrorCode.CONTROLLER_ID_NOT_REGISTERED,
+                    "Controller ID " + controllerId + " is not currently registered.");
+        }
+        return ApiError.NONE;
     }
 }

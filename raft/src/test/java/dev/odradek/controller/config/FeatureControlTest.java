@@ -10,10 +10,13 @@ import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.ControllerRegistrationRequest;
+import dev.odradek.wire.message.UnregisterControllerRequest;
 import dev.odradek.wire.message.UpdateFeaturesRequest;
 import dev.odradek.wire.message.UpdateFeaturesResponse;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class FeatureControlTest {
     private static final short INVALID = ErrorCode.INVALID_UPDATE_VERSION.code();
@@ -28,6 +31,11 @@ class FeatureControlTest {
     }
 
     private UpdateFeaturesResponse update(UpdateFeaturesRequest.FeatureUpdateKey... updates) {
+        return update(cluster, updates);
+    }
+
+    private static UpdateFeaturesResponse update(
+            TestCluster cluster, UpdateFeaturesRequest.FeatureUpdateKey... updates) {
         var request = new UpdateFeaturesRequest();
         for (var update : updates) {
             request.featureUpdates().add(update);
@@ -35,7 +43,7 @@ class FeatureControlTest {
         return cluster.call(Apis.UPDATE_FEATURES, request);
     }
 
-    private void registerController(int id, MetadataVersion newest) {
+    private static void registerController(TestCluster cluster, int id, MetadataVersion newest) {
         var request =
                 new ControllerRegistrationRequest()
                         .controllerId(id)
@@ -65,7 +73,7 @@ class FeatureControlTest {
         assertThat(update(upgrade(MetadataVersion.FEATURE_NAME, newest)).errorMessage())
                 .endsWith("controller 10 has not registered, and may not support this feature");
 
-        registerController(10, MetadataVersion.V4_0_IV0);
+        registerController(cluster, 10, MetadataVersion.V4_0_IV0);
         assertThat(update(upgrade(MetadataVersion.FEATURE_NAME, newest)).errorMessage())
                 .contains("Controller 10 only supports versions");
         assertThat(
@@ -76,7 +84,7 @@ class FeatureControlTest {
                                 .errorCode())
                 .isZero();
 
-        registerController(10, MetadataVersion.LATEST_PRODUCTION);
+        registerController(cluster, 10, MetadataVersion.LATEST_PRODUCTION);
         assertThat(update(upgrade(MetadataVersion.FEATURE_NAME, newest)).errorCode()).isZero();
         assertThat(cluster.image().features().metadataVersion())
                 .contains(MetadataVersion.LATEST_PRODUCTION);
@@ -110,5 +118,69 @@ class FeatureControlTest {
 
         assertThat(update(lowered).errorMessage())
                 .endsWith("Can't downgrade the version of this feature.");
+    }
+
+    @Test
+    void unregisteredControllerNoLongerBlocksUpgrades() {
+        var latest = TestCluster.at(MetadataVersion.V4_4_IV2);
+        registerController(latest, 10, MetadataVersion.V4_4_IV2);
+        var streams = upgrade(Feature.STREAMS_VERSION.featureName(), 1);
+        assertThat(update(latest, streams).errorMessage())
+                .endsWith("Controller 10 does not support this feature.");
+
+        assertThat(unregister(latest, 10)).isEqualTo(ErrorCode.NONE);
+
+        assertThat(latest.image().controllers()).isEmpty();
+        assertThat(update(latest, streams).errorCode()).isZero();
+        assertThat(unregister(latest, 10)).isEqualTo(ErrorCode.CONTROLLER_ID_NOT_REGISTERED);
+    }
+
+    @Test
+    void rejectsUnregistrationOfTheActiveControllerOrAtAnOlderLevel() {
+        var older = TestCluster.at(MetadataVersion.V4_4_IV1);
+        registerController(older, 10, MetadataVersion.V4_4_IV2);
+
+        assertThat(unregister(older, 10)).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
+        assertThat(unregister(older, TestCluster.CONTROLLER)).isEqualTo(ErrorCode.INVALID_REQUEST);
+        assertThat(older.image().controllers()).containsOnlyKeys(10);
+    }
+
+    /// The upgrade types are 2 for a safe downgrade and 3 for an unsafe one.
+    @ParameterizedTest
+    @CsvSource({
+        "V4_4_IV0, 30, 2, true",
+        "V4_4_IV1, 31, 2, false",
+        "V4_4_IV1, 31, 3, false",
+        "V4_4_IV2, 32, 2, false",
+        "V4_4_IV2, 32, 3, false"
+    })
+    void downgradesMetadataVersionOnlyIfNoRecordChanged(
+            MetadataVersion from, int to, byte type, boolean isAllowed) {
+        var lowered = upgrade(MetadataVersion.FEATURE_NAME, to).upgradeType(type);
+
+        assertThat(update(TestCluster.at(from), lowered).errorCode())
+                .isEqualTo(isAllowed ? 0 : INVALID);
+    }
+
+    @Test
+    void rejectsUnstableMetadataVersion() {
+        var unstable = upgrade(MetadataVersion.FEATURE_NAME, MetadataVersion.V4_5_IV0.level());
+
+        assertThat(update(unstable).errorMessage()).endsWith("only supports versions 7-33");
+    }
+
+    @Test
+    void shareVersionTwoNeedsNoOtherLevelAndCanBeLowered() {
+        var older = TestCluster.at(MetadataVersion.V4_3_IV0);
+        String share = Feature.SHARE_VERSION.featureName();
+
+        assertThat(update(older, upgrade(share, 2)).errorCode()).isZero();
+        assertThat(update(older, upgrade(share, 1).upgradeType((byte) 2)).errorCode()).isZero();
+        assertThat(older.image().features().finalizedLevels()).containsEntry(share, (short) 1);
+    }
+
+    private static ErrorCode unregister(TestCluster cluster, int id) {
+        var request = new UnregisterControllerRequest().controllerId(id);
+        return ErrorCode.of(cluster.call(Apis.UNREGISTER_CONTROLLER, request).errorCode());
     }
 }

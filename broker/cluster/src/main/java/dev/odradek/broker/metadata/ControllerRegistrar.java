@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Registers this node's controller with the cluster (KIP-919), including its endpoints and
-/// supported features. Registers once per process, as soon as the finalized `metadata.version`
-/// supports it. Source: Kafka ControllerRegistrationManager.
+/// supported features. Registers as soon as the finalized `metadata.version` supports it, and again
+/// if the controller is unregistered while it is running (KIP-1312), because feature upgrades must
+/// take every live controller into account. Source: Kafka ControllerRegistrationManager.
 @OwnedBy("the lifecycle queue")
 public final class ControllerRegistrar {
     private static final Logger log = LoggerFactory.getLogger(ControllerRegistrar.class);
@@ -35,37 +36,63 @@ public final class ControllerRegistrar {
     private final int nodeId;
     private final Uuid incarnation;
     private final TaskQueue queue;
-    private final Supplier<ClusterImage> committed;
+    private final MetadataPublisher publisher;
+    private final Supplier<ClusterImage> published;
     private final Supplier<ControllerRegistrationRequest> request;
     private final Channel channel;
 
     /// @param request builds the request for each attempt; this class sets the incarnation ID
-    /// @param committed the latest committed image
+    /// @param published the image that `publisher` last published
     public ControllerRegistrar(
             int nodeId,
             Uuid incarnation,
             TaskQueue queue,
-            Supplier<ClusterImage> committed,
+            MetadataPublisher publisher,
+            Supplier<ClusterImage> published,
             Supplier<ControllerRegistrationRequest> request,
             Channel channel) {
         this.nodeId = nodeId;
         this.incarnation = incarnation;
         this.queue = queue;
-        this.committed = committed;
+        this.publisher = publisher;
+        this.published = published;
         this.request = request;
         this.channel = channel;
     }
 
-    /// Starts the registration attempts.
+    /// Starts the registration attempts as soon as the cluster metadata is available.
     public void begin() {
+        var _ = publisher.first().thenRun(this::register);
+    }
+
+    private void register() {
+        var _ =
+                publisher
+                        .whenImageMatches(this::isRegistered)
+                        .thenCompose(_ ->
+                                publisher.whenImageMatches(
+                                        image -> !image.controllers().containsKey(nodeId)))
+                        .thenRun(this::onUnregistered);
         queue.execute(this::attempt);
     }
 
-    private void attempt() {
-        var image = committed.get();
-        var version = image.features().metadataVersion();
+    private void onUnregistered() {
+        log.info(
+                "Controller {} was unregistered while it is running, and registers again. To remove"
+                        + " it for good, stop it before unregistering it",
+                nodeId);
+        register();
+    }
+
+    private boolean isRegistered(ClusterImage image) {
         ControllerRegistration known = image.controllers().get(nodeId);
-        if (known != null && known.incarnationId().equals(incarnation)) {
+        return known != null && known.incarnationId().equals(incarnation);
+    }
+
+    private void attempt() {
+        var image = published.get();
+        var version = image.features().metadataVersion();
+        if (isRegistered(image)) {
             return;
         }
         if (version.isEmpty()) {

@@ -31,6 +31,7 @@ final class ClusterRules {
         table.controller(Apis.LIST_PARTITION_REASSIGNMENTS, cluster(DESCRIBE));
         table.controller(Apis.UPDATE_FEATURES, cluster(ALTER));
         table.controller(Apis.UNREGISTER_BROKER, cluster(ALTER));
+        table.controller(Apis.UNREGISTER_CONTROLLER, cluster(ALTER));
 
         // The metadata quorum.
         table.controller(Apis.DESCRIBE_QUORUM, cluster(DESCRIBE));
