@@ -159,8 +159,7 @@ class ToolScriptsIT {
     private static boolean callsATool(Path script) {
         try {
             return script.getFileName().toString().startsWith("kafka-")
-                    && Files.readString(script)
-                            .matches("(?s).*/kafka-run-class.sh\" (org|kafka\\.admin)\\..*");
+                    && Files.readString(script).matches("(?s).*/kafka-run-class.sh\" org\\..*");
         } catch (IOException e) {
             throw new java.io.UncheckedIOException(e);
         }
