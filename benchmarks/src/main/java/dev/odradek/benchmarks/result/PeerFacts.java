@@ -6,7 +6,7 @@ import java.util.SortedMap;
 /// A description of a peer, for the reports.
 ///
 /// @param key a short identifier, such as `kafka`
-/// @param title the display name, such as `Apache Kafka 4.3.1, stock`
+/// @param title the display name, such as `Apache Kafka 4.4.0, stock`
 /// @param jvm the JVM's command line up to the main class, without the class path
 /// @param durability the effective values, including defaults, of the settings that determine what
 ///   an acknowledgement guarantees
