@@ -33,6 +33,10 @@ public final class AddPartitionsToTxn {
     /// first produce request of all the others.
     private static final long NO_WAIT = 0;
 
+    /// Brokers of Kafka 3.6 and 3.7 send version 4. They do not know TRANSACTION_ABORTABLE, and
+    /// would pass it to the producer as UNKNOWN_SERVER_ERROR.
+    private static final int ABORTABLE_SINCE = 5;
+
     private final TransactionCluster cluster;
     private final Transactions transactions;
     private final CompletionWaiters waiters;
@@ -169,6 +173,10 @@ public final class AddPartitionsToTxn {
         } else if (known.state().isPrepared()) {
             result.fail(future, ErrorCode.CONCURRENT_TRANSACTIONS);
         } else {
+            ErrorCode missing =
+                    apiVersion >= ABORTABLE_SINCE
+                            ? ErrorCode.TRANSACTION_ABORTABLE
+                            : ErrorCode.INVALID_TXN_STATE;
             result.complete(
                     future,
                     response(
@@ -177,7 +185,7 @@ public final class AddPartitionsToTxn {
                             partition ->
                                     known.partitions().contains(partition)
                                             ? ErrorCode.NONE
-                                            : ErrorCode.TRANSACTION_ABORTABLE));
+                                            : missing));
         }
     }
 }

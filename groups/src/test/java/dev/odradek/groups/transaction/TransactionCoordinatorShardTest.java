@@ -282,6 +282,16 @@ class TransactionCoordinatorShardTest {
     }
 
     @Test
+    void failedVerificationUsesAnErrorThatTheBrokerKnows() {
+        Producer producer = old.init();
+
+        assertThat(added(old.sendVerification(4, producer, P)))
+                .isEqualTo(ErrorCode.INVALID_TXN_STATE);
+        assertThat(added(old.sendVerification(5, producer, P)))
+                .isEqualTo(ErrorCode.TRANSACTION_ABORTABLE);
+    }
+
+    @Test
     void verifiesOnlyPartitionsInTransaction() {
         Producer producer = old.init();
         var unknownProducer = new Producer(1, 0);

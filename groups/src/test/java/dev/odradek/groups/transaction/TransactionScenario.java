@@ -414,6 +414,11 @@ final class TransactionScenario implements TransactionCluster {
         return sendAddFromLocalBroker(new Client(5, false), producer, false, partition);
     }
 
+    CapturedResponse<AddPartitionsToTxnResponse> sendVerification(
+            int apiVersion, Producer producer, TopicPartition partition) {
+        return sendAddFromLocalBroker(new Client(apiVersion, false), producer, true, partition);
+    }
+
     private CapturedResponse<AddPartitionsToTxnResponse> sendAddFromLocalBroker(
             Client broker, Producer producer, boolean verifyOnly, TopicPartition partition) {
         return send(
