@@ -99,7 +99,7 @@ public final class Groups {
                                         group.groupId(),
                                         new Item(
                                                 group.groupId(),
-                                                group.groupType().toLowerCase(Locale.ROOT),
+                                                typeOf(group),
                                                 group.groupState(),
                                                 group.protocolType(),
                                                 broker)));
@@ -114,5 +114,10 @@ public final class Groups {
         var listing = new GroupListing(sorted, missing, clock.nanoTime());
         user.groups(listing);
         return listing;
+    }
+
+    /// Before Kafka 3.8, brokers report no type, and all their groups are classic.
+    private static String typeOf(ListGroupsResponse.ListedGroup group) {
+        return group.groupType().isEmpty() ? "classic" : group.groupType().toLowerCase(Locale.ROOT);
     }
 }

@@ -227,13 +227,20 @@ public final class NodeRequests {
                                 pending.complete(
                                         () -> permissions.complete(user, checked, response));
                             } else {
-                                pending.completeExceptionally(
-                                        ConsoleException.of(
-                                                ErrorCode.BROKER_NOT_AVAILABLE,
-                                                "Broker " + broker + " did not respond"));
+                                pending.completeExceptionally(failure(broker, api, outcome));
                             }
                         });
         return pending;
+    }
+
+    private static ConsoleException failure(int broker, Api<?, ?> api, PeerOutcome<?> outcome) {
+        return outcome instanceof PeerOutcome.Unsupported
+                ? ConsoleException.of(
+                        ErrorCode.UNSUPPORTED_VERSION,
+                        "Broker %d runs an older release that does not support this %s request"
+                                .formatted(broker, api))
+                : ConsoleException.of(
+                        ErrorCode.BROKER_NOT_AVAILABLE, "Broker " + broker + " did not respond");
     }
 
     /// Prepares a response from another broker. Copies the records of a Fetch response, because
