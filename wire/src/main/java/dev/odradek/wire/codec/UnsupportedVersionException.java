@@ -4,7 +4,7 @@ package dev.odradek.wire.codec;
 /// represent its content.
 public final class UnsupportedVersionException extends RuntimeException {
 
-    private UnsupportedVersionException(String what) {
+    public UnsupportedVersionException(String what) {
         super(what);
     }
 

@@ -104,9 +104,7 @@ sealed interface ControllerRequest<Q extends Message, R extends Message> {
                                                 read(forwarded, responded.response());
                                         case PeerOutcome.Unsupported<EnvelopeResponse> _ ->
                                                 new ControllerOutcome.Failed<>(
-                                                        forwarded.isDowngraded()
-                                                                ? ErrorCode.UNSUPPORTED_VERSION
-                                                                : ErrorCode.UNKNOWN_SERVER_ERROR);
+                                                        ErrorCode.UNSUPPORTED_VERSION);
                                         case PeerOutcome.Failed<EnvelopeResponse> failed ->
                                                 new ControllerOutcome.Retry<>(failed.reason());
                                     }));

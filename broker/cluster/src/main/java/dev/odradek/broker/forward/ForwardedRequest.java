@@ -15,7 +15,7 @@ import dev.odradek.wire.message.UpdateFeaturesResponse;
 ///
 /// The client chose its request version from those that this broker supports, but the controller
 /// may run an older release. If the controller does not support that version, the request is
-/// forwarded at the controller's highest version.
+/// forwarded at the controller's highest version. If it lacks the API, nothing is sent.
 @OwnedBy("the channel's event loop")
 final class ForwardedRequest<Q extends Message, R extends Message>
         implements PeerChannel.RequestBuilder<EnvelopeRequest> {
@@ -35,21 +35,13 @@ final class ForwardedRequest<Q extends Message, R extends Message>
 
     @Override
     public EnvelopeRequest build(short envelopeVersion, NodeApiVersions controller) {
-        short common = controller.highest(api, origin.apiVersion());
-        if (common != NodeApiVersions.NONE) {
-            version = common;
-        }
+        version = controller.highest(api, origin.apiVersion());
         return build(envelopeVersion);
     }
 
     @Override
     public EnvelopeRequest build(short envelopeVersion) {
         return Envelope.wrap(api, version, origin, request);
-    }
-
-    /// Whether the controller does not support the client's version.
-    boolean isDowngraded() {
-        return version < origin.apiVersion();
     }
 
     /// Decodes the controller's response.

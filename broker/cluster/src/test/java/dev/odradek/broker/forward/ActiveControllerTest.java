@@ -96,7 +96,8 @@ class ActiveControllerTest {
     }
 
     private void agree() {
-        peers.last().negotiateVersions(9, Apis.BROKER_HEARTBEAT, Apis.ENVELOPE);
+        peers.last()
+                .negotiateVersions(9, Apis.BROKER_HEARTBEAT, Apis.ENVELOPE, Apis.UNREGISTER_BROKER);
         tasks.runDue();
     }
 
@@ -214,7 +215,7 @@ class ActiveControllerTest {
                 .containsExactlyInAnyOrder(
                         heartbeatError(ErrorCode.UNSUPPORTED_VERSION),
                         new UnregisterBrokerResponse()
-                                .errorCode(ErrorCode.UNKNOWN_SERVER_ERROR.code()));
+                                .errorCode(ErrorCode.UNSUPPORTED_VERSION.code()));
     }
 
     @Test

@@ -20,6 +20,7 @@ import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.DescribeQuorumRequest;
 import dev.odradek.wire.message.DescribeQuorumResponse;
 import dev.odradek.wire.message.EnvelopeResponse;
+import dev.odradek.wire.message.UnregisterControllerRequest;
 import dev.odradek.wire.message.UpdateFeaturesRequest;
 import dev.odradek.wire.message.UpdateFeaturesResponse;
 import java.net.InetAddress;
@@ -66,6 +67,18 @@ class OlderControllerTest {
                 .containsExactly(new ControllerOutcome.Failed<>(ErrorCode.UNSUPPORTED_VERSION));
     }
 
+    /// Kafka would fail the envelope, and the client would see UNKNOWN_SERVER_ERROR.
+    @Test
+    void rejectsAnApiThatTheControllerLacks() {
+        send(Apis.UNREGISTER_CONTROLLER, new UnregisterControllerRequest());
+        peers.last().negotiateVersions(0, Apis.ENVELOPE);
+        tasks.runDue();
+
+        assertThat(peers.last().pendingRequests()).isZero();
+        assertThat(outcomes)
+                .containsExactly(new ControllerOutcome.Failed<>(ErrorCode.UNSUPPORTED_VERSION));
+    }
+
     @Test
     void forwardsDescribeQuorumAtTheControllersVersion() {
         forward(Apis.DESCRIBE_QUORUM, new DescribeQuorumRequest(), 1);
@@ -97,6 +110,12 @@ class OlderControllerTest {
 
     private <Q extends Message, R extends Message> void forward(
             Api<Q, R> api, Q request, int controllerVersion) {
+        send(api, request);
+        peers.last().negotiateVersions(controllerVersion, Apis.ENVELOPE, api);
+        tasks.runDue();
+    }
+
+    private <Q extends Message, R extends Message> void send(Api<Q, R> api, Q request) {
         var connection =
                 new ConnectionState(
                         "c",
@@ -110,8 +129,6 @@ class OlderControllerTest {
                         .channel("forwarding", new PeerAddress("127.0.0.1", 9093));
         new ControllerRequest.FromClient<>(api, origin, request)
                 .sendTo(channel, 1000, outcomes::add);
-        tasks.runDue();
-        peers.last().negotiateVersions(controllerVersion, Apis.ENVELOPE, api);
         tasks.runDue();
     }
 

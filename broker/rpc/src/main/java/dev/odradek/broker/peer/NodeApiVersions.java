@@ -2,14 +2,13 @@ package dev.odradek.broker.peer;
 
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ApiKey;
+import dev.odradek.wire.codec.UnsupportedVersionException;
 import dev.odradek.wire.message.ApiVersionsResponse;
 import java.util.EnumMap;
 import java.util.Map;
 
 /// The API versions that another node reported when the connection was established.
 public final class NodeApiVersions {
-    /// Returned when the two nodes have no version in common.
-    public static final short NONE = -1;
 
     private record Range(short lowest, short highest) {}
 
@@ -24,15 +23,26 @@ public final class NodeApiVersions {
         }
     }
 
-    /// Returns the highest version that both nodes support, or [#NONE].
+    /// Returns the highest version that both nodes support.
     ///
     /// @param cap the highest version that this node may use
+    /// @throws UnsupportedVersionException if the nodes have no version in common
     public short highest(Api<?, ?> api, short cap) {
         Range range = peerRanges.get(api.key());
         if (range == null) {
-            return NONE;
+            throw new UnsupportedVersionException("the node does not support " + api);
         }
         short highest = (short) Math.min(range.highest(), cap);
-        return highest >= Math.max(range.lowest(), api.lowestVersion()) ? highest : NONE;
+        if (highest < Math.max(range.lowest(), api.lowestVersion())) {
+            throw new UnsupportedVersionException(
+                    "the node supports versions %d-%d of %s, and this node %d-%d"
+                            .formatted(
+                                    range.lowest(),
+                                    range.highest(),
+                                    api,
+                                    api.lowestVersion(),
+                                    cap));
+        }
+        return highest;
     }
 }

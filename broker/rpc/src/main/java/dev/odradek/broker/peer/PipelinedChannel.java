@@ -171,21 +171,15 @@ final class PipelinedChannel implements PeerChannel {
     }
 
     private void transmit(PendingRequest<?, ?> pending, Link open, NodeApiVersions negotiated) {
-        short version = negotiated.highest(pending.api(), cap.highest(pending.api()));
-        if (version == NodeApiVersions.NONE) {
-            failUnsupported(pending, "the node supports no usable version of this API");
-            return;
-        }
         ByteBuf frame;
         try {
+            short version = negotiated.highest(pending.api(), cap.highest(pending.api()));
             frame = pending.write(requests, version, negotiated);
         } catch (UnsupportedVersionException e) {
             failUnsupported(pending, String.valueOf(e.getMessage()));
             return;
         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
-            bugs.report(
-                    "writing a %s v%d request to %s".formatted(pending.api(), version, address),
-                    bug);
+            bugs.report("writing a %s request to %s".formatted(pending.api(), address), bug);
             deliverLater(() -> pending.fail(false, "the request could not be written"));
             return;
         }

@@ -181,7 +181,7 @@ class OlderPeersTest {
                                             .containsIgnoringCase("preVote"),
                             line ->
                                     assertThat(line)
-                                            .contains(Apis.FETCH.toString(), "no usable version"));
+                                            .contains("the node does not support " + Apis.FETCH));
         }
     }
 

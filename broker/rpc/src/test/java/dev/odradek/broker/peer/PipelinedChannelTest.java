@@ -1,6 +1,7 @@
 package dev.odradek.broker.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.base.net.PeerEvents.DisconnectCause;
@@ -9,6 +10,7 @@ import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import dev.odradek.wire.BuildVersions;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.codec.UnsupportedVersionException;
 import dev.odradek.wire.message.ApiVersionsRequest;
 import dev.odradek.wire.message.ApiVersionsResponse;
 import dev.odradek.wire.message.Apis;
@@ -431,7 +433,8 @@ class PipelinedChannelTest {
                                 .minVersion((short) 5)
                                 .maxVersion((short) 7));
 
-        assertThat(new NodeApiVersions(response).highest(Apis.BROKER_HEARTBEAT, (short) 2))
-                .isEqualTo(NodeApiVersions.NONE);
+        assertThatThrownBy(() ->
+                        new NodeApiVersions(response).highest(Apis.BROKER_HEARTBEAT, (short) 2))
+                .isInstanceOf(UnsupportedVersionException.class);
     }
 }
