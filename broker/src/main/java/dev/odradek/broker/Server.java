@@ -22,6 +22,7 @@ import dev.odradek.broker.node.DirectoryStalls;
 import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.node.NodePart;
 import dev.odradek.broker.node.NodeParts;
+import dev.odradek.broker.node.StartFailedException;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.plugin.Plugins;
 import dev.odradek.broker.plugin.ReportedNode;
@@ -34,6 +35,7 @@ import dev.odradek.broker.request.security.QuotasPart;
 import dev.odradek.broker.storage.NodeDirectories;
 import dev.odradek.groups.sharestate.ShareStates;
 import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.ZkMigration;
 import dev.odradek.wire.message.CreateTopicsRequest;
 import dev.odradek.wire.message.CreateTopicsResponse;
 import java.io.IOException;
@@ -156,10 +158,24 @@ final class Server {
     }
 
     /// Joins the cluster and starts serving. Completes when clients are served or, on a
-    /// controller-only node, when it takes part in the quorum. Fails with a
-    /// [dev.odradek.broker.node.StartFailedException].
+    /// controller-only node, when it takes part in the quorum. Fails with a [StartFailedException].
     CompletableFuture<Void> start() {
-        return join().thenRun(all::onStarted);
+        CompletableFuture<Void> started = join().thenRun(all::onStarted);
+        var _ =
+                node.metadata()
+                        .publisher()
+                        .first()
+                        .thenAccept(image -> failIfMigrating(image, started));
+        return started;
+    }
+
+    /// A new node has no metadata to check before it joins, and learns of a migration only here.
+    private static void failIfMigrating(ClusterImage image, CompletableFuture<Void> started) {
+        if (ZkMigration.isInProgress(image)) {
+            started.completeExceptionally(
+                    new StartFailedException(
+                            "Cannot join this cluster: " + ZkMigration.UNFINISHED));
+        }
     }
 
     private CompletableFuture<Void> join() {

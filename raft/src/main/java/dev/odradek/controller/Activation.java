@@ -6,6 +6,7 @@ import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.Feature;
 import dev.odradek.metadata.MetadataVersion;
 import dev.odradek.metadata.VersionRange;
+import dev.odradek.metadata.ZkMigration;
 import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.wire.metadata.AbortTransactionRecord;
 import dev.odradek.wire.metadata.BeginTransactionRecord;
@@ -25,12 +26,15 @@ final class Activation {
     ///   at the latest production version apply
     /// @param transactionOpen whether the log ends inside a metadata transaction
     /// @throws IllegalStateException if the log is empty and `bootstrap` sets a feature level that
-    ///   is not `supported`
+    ///   is not `supported`, or if a migration from ZooKeeper is in progress
     static List<VersionedRecord> records(
             ClusterView view,
             List<VersionedRecord> bootstrap,
             Map<String, VersionRange> supported,
             boolean transactionOpen) {
+        if (ZkMigration.isInProgress(view.image())) {
+            throw new IllegalStateException("Cannot lead this cluster: " + ZkMigration.UNFINISHED);
+        }
         var records = new ArrayList<VersionedRecord>();
         if (transactionOpen) {
             records.add(

@@ -2,6 +2,8 @@ package dev.odradek.broker.storage;
 
 import dev.odradek.broker.config.table.TopicSettings;
 import dev.odradek.metadata.ConfigResource;
+import dev.odradek.metadata.MetadataVersion;
+import dev.odradek.metadata.ZkMigration;
 import dev.odradek.raft.record.RecordSerde;
 import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.raft.store.MetadataStore;
@@ -11,6 +13,7 @@ import dev.odradek.wire.metadata.ConfigRecord;
 import dev.odradek.wire.metadata.FeatureLevelRecord;
 import dev.odradek.wire.metadata.RemoveTopicRecord;
 import dev.odradek.wire.metadata.TopicRecord;
+import dev.odradek.wire.metadata.ZkMigrationStateRecord;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,14 +21,15 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 
-/// The feature levels, and the topics with tiered storage enabled, in a node's local copy of the
-/// metadata log. Much cheaper to build than a metadata image, because most records are skipped
-/// after their header.
+/// The feature levels, the state of a migration from ZooKeeper, and the topics with tiered storage
+/// enabled, in a node's local copy of the metadata log. Much cheaper to build than a metadata
+/// image, because most records are skipped after their header.
 final class MetadataOutline implements RecordSerde.Filter {
     private final Map<String, Short> features = new LinkedHashMap<>();
     private final Set<String> tieredTopics = new HashSet<>();
     private final Map<Uuid, String> topicNames = new HashMap<>();
     private final Set<Integer> parsedSchemas = new HashSet<>();
+    private byte zkMigrationState;
 
     private MetadataOutline() {}
 
@@ -47,13 +51,20 @@ final class MetadataOutline implements RecordSerde.Filter {
         return tieredTopics;
     }
 
+    /// Whether a migration from ZooKeeper was in progress at the end of the log.
+    boolean isMigrating() {
+        return ZkMigration.isInProgress(
+                zkMigrationState, features.getOrDefault(MetadataVersion.FEATURE_NAME, (short) 0));
+    }
+
     @Override
     public boolean accepts(short type, short version) {
         return switch (type) {
             case FeatureLevelRecord.API_KEY,
                     ConfigRecord.API_KEY,
                     TopicRecord.API_KEY,
-                    RemoveTopicRecord.API_KEY ->
+                    RemoveTopicRecord.API_KEY,
+                    ZkMigrationStateRecord.API_KEY ->
                     true;
             // Parse only the first record of each other type and version, to verify that this
             // release can read that schema.
@@ -64,6 +75,7 @@ final class MetadataOutline implements RecordSerde.Filter {
     private void replay(VersionedRecord record) {
         switch (record.message()) {
             case FeatureLevelRecord r -> features.put(r.name(), r.featureLevel());
+            case ZkMigrationStateRecord r -> zkMigrationState = r.zkMigrationState();
             case TopicRecord r -> topicNames.put(r.topicId(), r.name());
             case RemoveTopicRecord r -> tieredTopics.remove(topicNames.remove(r.topicId()));
             case ConfigRecord r when isTieringSwitch(r) -> {

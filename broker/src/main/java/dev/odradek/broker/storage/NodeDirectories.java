@@ -187,6 +187,7 @@ public record NodeDirectories(
             throw new StorageException(
                     "The metadata directory " + metadata + " cannot be used: " + failure);
         }
+        ZooKeeperChecks.requireKraftDirectories(disk, config, found.formatted);
         if (!found.empty.isEmpty()) {
             throw new StorageException(found.notFormattedMessage(config, formatCommand));
         }

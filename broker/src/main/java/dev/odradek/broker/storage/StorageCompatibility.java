@@ -34,6 +34,7 @@ public final class StorageCompatibility {
     public static void check(BrokerConfig config, MetadataStore store, boolean soleVoter)
             throws IOException {
         MetadataOutline outline = MetadataOutline.read(store);
+        ZooKeeperChecks.requireNoMigration(config, outline);
         Map<String, VersionRange> supported =
                 Feature.supported(config.get(NodeSettings.UNSTABLE_FEATURE_VERSIONS_ENABLE));
         Short level = outline.features().get(MetadataVersion.FEATURE_NAME);

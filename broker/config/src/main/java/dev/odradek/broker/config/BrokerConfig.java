@@ -86,6 +86,7 @@ public final class BrokerConfig {
     ///
     /// @throws InvalidSettingException as [#of] does
     public static BrokerConfig ofTool(Map<String, String> properties) {
+        ZooKeeperSettings.requireKraftMode(properties);
         var config =
                 new BrokerConfig(
                         new TreeMap<>(properties),
