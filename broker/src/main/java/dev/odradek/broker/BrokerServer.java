@@ -3,6 +3,7 @@ package dev.odradek.broker;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.table.NodeSettings;
 import dev.odradek.broker.console.ConsolePart;
+import dev.odradek.broker.coordinator.StreamsGroupSupport.StreamsPlugins;
 import dev.odradek.broker.coordinator.cluster.CoordinatorsPart;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.metadata.BrokerLifecycle;
@@ -80,6 +81,9 @@ final class BrokerServer {
                 new CoordinatorsPart.GroupPolicies(
                         authorization::describable,
                         authorization::creatable,
+                        new StreamsPlugins(
+                                plugins.taskAssignors(node.config()),
+                                plugins.topologyDescriptions(node.config())),
                         name -> plugins.assignor(node.config(), name));
 
         // These parts are created first, because the others depend on them.

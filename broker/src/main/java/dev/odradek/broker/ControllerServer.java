@@ -28,6 +28,7 @@ import dev.odradek.controller.Controller;
 import dev.odradek.controller.spi.ControllerSettings;
 import dev.odradek.controller.spi.MutationQuotas;
 import dev.odradek.controller.spi.Quorum;
+import dev.odradek.groups.streams.TaskAssignor;
 import dev.odradek.metadata.Feature;
 import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.raft.store.BootstrapFile;
@@ -65,7 +66,11 @@ final class ControllerServer implements NodePart {
                         environment.clock(),
                         Quorum.of(node.metadata().quorum()),
                         settings(config, node.clusterId(), plugins),
-                        new ClusterConfigRules(node.live()::current),
+                        new ClusterConfigRules(
+                                node.live()::current,
+                                plugins.taskAssignors(config).stream()
+                                        .map(TaskAssignor::name)
+                                        .toList()),
                         bootstrap,
                         mutations,
                         environment.random());

@@ -49,7 +49,12 @@ final class ClassicRequests {
                 return;
             }
             boolean canJoin = !q.protocolType().isEmpty() && !q.protocols().isEmpty();
-            if (canJoin && isEmptyStreams) {
+            if (canJoin && streams.descriptionDeletions().isRequired(q.groupId())) {
+                streams.descriptionDeletions()
+                        .deleteForConversion(
+                                q.groupId(), future, next -> join(client, q, future, next), result);
+                return;
+            } else if (canJoin && isEmptyStreams) {
                 streams.deleteForConversion(q.groupId(), result);
             } else if (canJoin) {
                 consumer.deleteForConversion(q.groupId(), result);

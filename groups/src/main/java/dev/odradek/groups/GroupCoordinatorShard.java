@@ -15,7 +15,6 @@ import dev.odradek.groups.offsets.GroupOffsets;
 import dev.odradek.groups.shard.CoordinatorRecord;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.groups.shard.CoordinatorShard;
-import dev.odradek.groups.shard.ResponseFuture;
 import dev.odradek.groups.shard.ShardContext;
 import dev.odradek.groups.shard.TimerKey;
 import dev.odradek.groups.shard.UndoLog;
@@ -24,7 +23,6 @@ import dev.odradek.groups.sharestate.ShareStates;
 import dev.odradek.groups.streams.InitialDelayTimer;
 import dev.odradek.groups.streams.InternalTopics;
 import dev.odradek.groups.streams.StreamsGroups;
-import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.coordinator.GroupMetadataKey;
@@ -33,9 +31,6 @@ import dev.odradek.wire.coordinator.LegacyOffsetCommitKey;
 import dev.odradek.wire.coordinator.LegacyOffsetCommitValue;
 import dev.odradek.wire.coordinator.OffsetCommitKey;
 import dev.odradek.wire.coordinator.OffsetCommitValue;
-import dev.odradek.wire.message.DeleteGroupsRequest;
-import dev.odradek.wire.message.DeleteGroupsResponse;
-import dev.odradek.wire.message.DeleteGroupsResponse.DeletableGroupResult;
 import dev.odradek.wire.message.ListGroupsRequest;
 import dev.odradek.wire.message.ListGroupsResponse;
 import dev.odradek.wire.message.ListGroupsResponse.ListedGroup;
@@ -62,6 +57,7 @@ public final class GroupCoordinatorShard implements CoordinatorShard {
     private final ClassicRequests classicRequests;
     private final ShareGroups share;
     private final GroupOffsets offsets;
+    private final GroupDeletion deletion;
 
     /// @param context the shard's context, whose undo log is shared with the enclosing
     ///   [dev.odradek.groups.shard.ShardCore]
@@ -107,11 +103,11 @@ public final class GroupCoordinatorShard implements CoordinatorShard {
         streams =
                 new StreamsGroups(
                         directory,
-                        undo,
+                        context,
                         settings.streams(),
                         dependencies.topics(),
                         internalTopics,
-                        () -> events.accept(GroupEvent.STREAMS_REBALANCE, 1));
+                        events);
         classicRequests = new ClassicRequests(classic, consumer, streams);
         offsets =
                 new GroupOffsets(
@@ -122,6 +118,7 @@ public final class GroupCoordinatorShard implements CoordinatorShard {
                         settings.offsets(),
                         undo,
                         events);
+        deletion = new GroupDeletion(directory, offsets, share, streams.descriptionDeletions());
     }
 
     @Override
@@ -181,7 +178,10 @@ public final class GroupCoordinatorShard implements CoordinatorShard {
             case ClassicTimer timer -> classic.onTimer(timer, result);
             case MemberTimer timer -> onMemberTimer(timer, result);
             case InitialDelayTimer timer -> streams.onTimer(timer, result);
-            case GroupOffsets.ExpiryTimer _ -> offsets.onExpiry(result);
+            case GroupOffsets.ExpiryTimer _ -> {
+                offsets.onExpiry(result);
+                streams.onExpiry(groupId -> !offsets.of(groupId).isEmpty(), result);
+            }
             default -> Invariant.check(false, "no handler for timer %s", key);
         }
     }
@@ -232,6 +232,10 @@ public final class GroupCoordinatorShard implements CoordinatorShard {
         return classicRequests;
     }
 
+    GroupDeletion deletion() {
+        return deletion;
+    }
+
     GroupOffsets offsets() {
         return offsets;
     }
@@ -273,41 +277,6 @@ public final class GroupCoordinatorShard implements CoordinatorShard {
             all.add(new GroupProgress(groupId, group.memberCount(), positions));
         }
         return all;
-    }
-
-    /// Handles DeleteGroups. Also deletes the groups' committed offsets and their state in the
-    /// share coordinators.
-    void delete(
-            DeleteGroupsRequest request,
-            ResponseFuture<DeleteGroupsResponse> future,
-            CoordinatorResult result) {
-        result.allowSplit();
-        share.deleteShareState(
-                request.groupsNames(),
-                future,
-                (errors, next) -> next.complete(future, delete(request, errors, next)),
-                result);
-    }
-
-    /// @param errors the errors of the groups that cannot be deleted, by group ID
-    private DeleteGroupsResponse delete(
-            DeleteGroupsRequest request, Map<String, ErrorCode> errors, CoordinatorResult result) {
-        var response = new DeleteGroupsResponse();
-        for (String groupId : request.groupsNames()) {
-            Group group = directory.get(groupId);
-            ErrorCode error =
-                    group == null
-                            ? ErrorCode.GROUP_ID_NOT_FOUND
-                            : errors.getOrDefault(groupId, group.checkDelete());
-            if (group != null && error == ErrorCode.NONE) {
-                offsets.deleteAll(groupId, result);
-                result.appendTogether(group.tombstones());
-                group.onDelete(result);
-            }
-            response.results()
-                    .add(new DeletableGroupResult().groupId(groupId).errorCode(error.code()));
-        }
-        return response;
     }
 
     private static @Nullable OffsetCommitValue fromLegacy(@Nullable LegacyOffsetCommitValue value) {

@@ -4,6 +4,8 @@ import dev.odradek.groups.classic.ClassicGroupSettings;
 import dev.odradek.groups.offsets.GroupOffsets;
 import dev.odradek.groups.shard.OperationTable;
 import dev.odradek.groups.share.ShareGroupOffsets;
+import dev.odradek.groups.streams.DescriptionUpdates;
+import dev.odradek.groups.streams.StreamsSettings;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.AlterShareGroupOffsetsRequest;
 import dev.odradek.wire.message.Apis;
@@ -20,6 +22,7 @@ import dev.odradek.wire.message.OffsetDeleteRequest;
 import dev.odradek.wire.message.OffsetDeleteResponse;
 import dev.odradek.wire.message.ShareGroupHeartbeatRequest;
 import dev.odradek.wire.message.StreamsGroupHeartbeatRequest;
+import dev.odradek.wire.message.StreamsGroupTopologyDescriptionUpdateRequest;
 import dev.odradek.wire.message.SyncGroupRequest;
 import dev.odradek.wire.message.TxnOffsetCommitRequest;
 
@@ -81,21 +84,14 @@ public final class GroupOperations {
                 (shard, _, q, _) -> shard.consumer().describe().describe(q));
 
         addShareGroups(table);
-        table.onDeferred(
-                Apis.STREAMS_GROUP_HEARTBEAT,
-                StreamsGroupHeartbeatRequest::groupId,
-                (shard, client, q, future, result) ->
-                        shard.streams().heartbeat().heartbeat(client, q, future, result));
-        table.on(
-                Apis.STREAMS_GROUP_DESCRIBE,
-                q -> q.groupIds().getFirst(),
-                (shard, _, q, _) -> shard.streams().describe().describe(q));
+        addStreamsGroups(table, settings.streams());
 
         table.onEveryShard(Apis.LIST_GROUPS, (shard, _, q, _) -> shard.list(q));
         table.onDeferred(
                 Apis.DELETE_GROUPS,
                 q -> q.groupsNames().getFirst(),
-                (shard, _, q, future, result) -> shard.delete(q, future, result));
+                (shard, client, q, future, result) ->
+                        shard.deletion().delete(q, client.apiVersion(), future, result));
 
         table.onDeferred(
                 Apis.OFFSET_COMMIT,
@@ -120,6 +116,27 @@ public final class GroupOperations {
                 .checkedBy((q, _) -> checkGroupId(q.groupId()))
                 .failingWith((_, _, error) -> new OffsetDeleteResponse().errorCode(error.code()));
         return table;
+    }
+
+    private static void addStreamsGroups(
+            OperationTable<GroupCoordinatorShard> table, StreamsSettings settings) {
+        table.onDeferred(
+                Apis.STREAMS_GROUP_HEARTBEAT,
+                StreamsGroupHeartbeatRequest::groupId,
+                (shard, client, q, future, result) ->
+                        shard.streams().heartbeat().heartbeat(client, q, future, result));
+        table.onDeferred(
+                Apis.STREAMS_GROUP_DESCRIBE,
+                q -> q.groupIds().getFirst(),
+                (shard, _, q, future, result) ->
+                        shard.streams().describe().describe(q, future, result));
+        table.onDeferred(
+                        Apis.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE,
+                        StreamsGroupTopologyDescriptionUpdateRequest::groupId,
+                        (shard, _, q, future, result) ->
+                                shard.streams().descriptionUpdates().update(q, future, result))
+                .checkedBy((q, _) -> DescriptionUpdates.checkRequest(q, settings))
+                .failingWith(DescriptionUpdates::errorResponse);
     }
 
     private static void addShareGroups(OperationTable<GroupCoordinatorShard> table) {

@@ -337,7 +337,7 @@ class CommittedOffsetsTest {
                             new ClassicGroupSettings(0, 100, 6_000, 60_000),
                             GroupScenario.consumerSettings(100, MigrationPolicy.BIDIRECTIONAL),
                             new ShareSettings(100, 30_000, _ -> GroupScenario.CONSUMER_TIMES),
-                            new StreamsSettings(100, _ -> GroupScenario.STREAMS),
+                            new StreamsSettings(100, _ -> GroupScenario.STREAMS, null),
                             new CommittedOffsetSettings(4096, RETENTION_MS, 600_000));
             var undo = new UndoLog();
             var topics = new ScenarioTopics();

@@ -20,6 +20,8 @@ import dev.odradek.groups.shard.ShardCore;
 import dev.odradek.groups.shard.UndoLog;
 import dev.odradek.groups.share.ShareSettings;
 import dev.odradek.groups.streams.StreamsSettings;
+import dev.odradek.groups.streams.TaskAssignor;
+import dev.odradek.groups.streams.TopologyDescriptionStore;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Message;
@@ -125,12 +127,13 @@ public final class GroupScenario {
 
     /// The default settings of streams groups.
     public static final StreamsSettings.PerGroup STREAMS =
-            new StreamsSettings.PerGroup(45_000, 5_000, 1_000, 3_000, 0);
+            streamsSettings(1_000, 3_000, 0, TaskAssignor.STICKY, List.of());
 
     private static final long START_MS = 1_000_000;
 
     private final ScenarioTimers timers;
     private final ScenarioTopics topics;
+    private final @Nullable TopologyDescriptionStore descriptions;
     private final ScenarioShareStates shareStates = new ScenarioShareStates();
     private final List<CoordinatorRecord> log = new ArrayList<>();
     private final OperationTable<GroupCoordinatorShard> operations;
@@ -157,7 +160,18 @@ public final class GroupScenario {
             MigrationPolicy migrationPolicy,
             List<CoordinatorRecord> initialLog,
             ScenarioTopics topics) {
-        this(maxSize, migrationPolicy, initialLog, topics, 0);
+        this(maxSize, migrationPolicy, initialLog, topics, null, 0);
+    }
+
+    /// Creates a coordinator with a topology description plug-in.
+    public GroupScenario(TopologyDescriptionStore descriptions) {
+        this(
+                Integer.MAX_VALUE,
+                MigrationPolicy.BIDIRECTIONAL,
+                List.of(),
+                new ScenarioTopics(),
+                descriptions,
+                0);
     }
 
     private GroupScenario(
@@ -165,7 +179,9 @@ public final class GroupScenario {
             MigrationPolicy migrationPolicy,
             List<CoordinatorRecord> initialLog,
             ScenarioTopics topics,
+            @Nullable TopologyDescriptionStore descriptions,
             long elapsedMs) {
+        this.descriptions = descriptions;
         this.topics = topics;
         timers = new ScenarioTimers(elapsedMs);
         var settings =
@@ -173,7 +189,7 @@ public final class GroupScenario {
                         new ClassicGroupSettings(INITIAL_DELAY_MS, maxSize, 6_000, 1_800_000),
                         consumerSettings(maxSize, migrationPolicy),
                         new ShareSettings(SHARE_SIZE_MAX, SHARE_RETRY_MS, _ -> CONSUMER_TIMES),
-                        new StreamsSettings(maxSize, _ -> streams),
+                        new StreamsSettings(maxSize, _ -> streams, descriptions),
                         new CommittedOffsetSettings(4096, RETENTION_MS, 600_000));
         operations = GroupOperations.of(settings);
         var undo = new UndoLog();
@@ -210,6 +226,25 @@ public final class GroupScenario {
         var scenario = new GroupScenario();
         scenario.topics().put("t", 4);
         return scenario;
+    }
+
+    /// Returns settings for streams groups, with the broker's defaults for all other values.
+    public static StreamsSettings.PerGroup streamsSettings(
+            int assignmentIntervalMs,
+            int initialDelayMs,
+            int standbys,
+            TaskAssignor assignor,
+            List<String> rackAwareTags) {
+        return new StreamsSettings.PerGroup(
+                45_000,
+                5_000,
+                assignmentIntervalMs,
+                initialDelayMs,
+                standbys,
+                assignor,
+                rackAwareTags,
+                60_000,
+                10_000);
     }
 
     /// Replaces the settings of streams groups.
@@ -519,7 +554,9 @@ public final class GroupScenario {
 
     /// Like [#failover()], but the new coordinator has the given settings.
     public GroupScenario failover(int maxSize, MigrationPolicy migrationPolicy) {
-        var next = new GroupScenario(maxSize, migrationPolicy, log, topics, timers.nowMs());
+        var next =
+                new GroupScenario(
+                        maxSize, migrationPolicy, log, topics, descriptions, timers.nowMs());
         next.memberCount = memberCount;
         return next;
     }

@@ -22,6 +22,7 @@ import dev.odradek.groups.shard.UndoLog;
 import dev.odradek.groups.share.ShareSettings;
 import dev.odradek.groups.sharestate.NoShareStates;
 import dev.odradek.groups.streams.StreamsSettings;
+import dev.odradek.groups.streams.TaskAssignor;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.MessageWriter;
 import dev.odradek.wire.codec.Uuid;
@@ -83,7 +84,18 @@ public class OffsetCommitBenchmark extends PartBenchmark {
                         new ShareSettings(200, 30_000, _ -> TIMES),
                         new StreamsSettings(
                                 Integer.MAX_VALUE,
-                                _ -> new StreamsSettings.PerGroup(45_000, 5_000, 1_000, 3_000, 0)),
+                                _ ->
+                                        new StreamsSettings.PerGroup(
+                                                45_000,
+                                                5_000,
+                                                1_000,
+                                                3_000,
+                                                0,
+                                                TaskAssignor.STICKY,
+                                                List.of(),
+                                                60_000,
+                                                10_000),
+                                null),
                         new CommittedOffsetSettings(4096, RETENTION_MS, 600_000));
         operation = GroupOperations.of(settings).of(Apis.OFFSET_COMMIT);
         var topics = new SingleTopic("orders", TOPIC, partitions);

@@ -36,6 +36,7 @@ class SettingReadersTest {
             Set.of(
                     "CrossChecks",
                     "GroupChecks",
+                    "StreamsGroupChecks",
                     "GroupOverrides",
                     "ClientMetricsOverrides",
                     "DynamicUpdateChecks",

@@ -88,7 +88,7 @@ final class PlantedGroupBugs {
                     bug(REBALANCES, "TASK_GIVEN_BEFORE_IT_IS_REVOKED")
                             .describedAs(
                                     "KIP-1071: a task is assigned while another member still runs it")
-                            .plantedBy(dropCall(TASK_RECONCILIATION, "withNewTasks", "isActive"))
+                            .plantedBy(dropCall(TASK_RECONCILIATION, "available", "isActive"))
                             .foundBy(GroupHistory.ONE_OWNER, 6, LONG),
                     bug(REBALANCES, "TASK_REVOCATION_NOT_WAITED_FOR")
                             .describedAs(
@@ -103,7 +103,11 @@ final class PlantedGroupBugs {
                     bug(REBALANCES, "TASK_TWICE_IN_A_PROCESS")
                             .describedAs(
                                     "KAFKA-4175: threads of one process have the same standby task")
-                            .plantedBy(dropCall(TASK_RECONCILIATION, "withAvailable", "has"))
+                            .plantedBy(
+                                    dropCall(
+                                            TASK_RECONCILIATION,
+                                            "isHeldByAnotherThread",
+                                            "hasBeyond"))
                             .foundBy(StreamsApplication.ONCE_IN_A_PROCESS, 41, SEARCH),
                     bug(REBALANCES, "STANDBY_TASKS_WITHOUT_A_HOST")
                             .describedAs(

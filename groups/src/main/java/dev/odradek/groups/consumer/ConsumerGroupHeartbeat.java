@@ -194,15 +194,10 @@ public final class ConsumerGroupHeartbeat {
                 holder.usesClassicProtocol() || holder.epoch() == MemberEpochs.LEAVING_TEMPORARILY;
         return isFree
                 ? null
-                : new HeartbeatError(
-                        ErrorCode.UNRELEASED_INSTANCE_ID,
-                        "Static member "
-                                + request.memberId()
-                                + " with instance id "
-                                + request.instanceId()
-                                + " cannot join the group because the instance id is owned by "
-                                + holder.memberId()
-                                + " member.");
+                : HeartbeatError.unreleasedInstance(
+                        request.memberId(),
+                        String.valueOf(request.instanceId()),
+                        holder.memberId());
     }
 
     private static @Nullable HeartbeatError checkMember(
@@ -221,21 +216,12 @@ public final class ConsumerGroupHeartbeat {
         }
         ConsumerMember holder = group.staticMember(request.instanceId());
         if (holder == null) {
-            return new HeartbeatError(
-                    ErrorCode.UNKNOWN_MEMBER_ID,
-                    "Instance id " + request.instanceId() + " is unknown.");
+            return HeartbeatError.unknownInstance(request.instanceId());
         }
         return holder.memberId().equals(request.memberId())
                 ? null
-                : new HeartbeatError(
-                        ErrorCode.FENCED_INSTANCE_ID,
-                        "Static member "
-                                + request.memberId()
-                                + " with instance id "
-                                + request.instanceId()
-                                + " was fenced by member "
-                                + holder.memberId()
-                                + ".");
+                : HeartbeatError.fencedInstance(
+                        request.memberId(), request.instanceId(), holder.memberId());
     }
 
     private static @Nullable HeartbeatError checkEpoch(

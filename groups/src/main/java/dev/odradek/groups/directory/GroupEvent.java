@@ -15,5 +15,18 @@ public enum GroupEvent {
     /// A heartbeat bumped the epoch of a share group.
     SHARE_REBALANCE,
     /// A heartbeat bumped the epoch of a streams group.
-    STREAMS_REBALANCE
+    STREAMS_REBALANCE,
+    /// The topology description plug-in stored a description.
+    DESCRIPTION_SET_SUCCESS,
+    DESCRIPTION_SET_ERROR,
+    /// The topology description plug-in returned a description, or that it has none.
+    DESCRIPTION_GET_SUCCESS,
+    DESCRIPTION_GET_ERROR,
+    /// The topology description plug-in deleted a description.
+    DESCRIPTION_DELETE_SUCCESS,
+    DESCRIPTION_DELETE_ERROR,
+    /// A shard searched for expired groups that still have a topology description.
+    DESCRIPTION_CLEANUP_CYCLE,
+    /// That search found a group.
+    DESCRIPTION_CLEANUP_ELIGIBLE
 }

@@ -50,6 +50,29 @@ public record HeartbeatError(ErrorCode error, String message) {
                 "Member " + memberId + " is not a member of group " + groupId + ".");
     }
 
+    public static HeartbeatError unknownInstance(String instanceId) {
+        return new HeartbeatError(
+                ErrorCode.UNKNOWN_MEMBER_ID, "Instance id " + instanceId + " is unknown.");
+    }
+
+    /// Returns the error for a static member that joins while another member holds its instance ID.
+    public static HeartbeatError unreleasedInstance(
+            String memberId, String instanceId, String holderId) {
+        return new HeartbeatError(
+                ErrorCode.UNRELEASED_INSTANCE_ID,
+                "Static member %s with instance id %s cannot join the group because the instance id is owned by %s member."
+                        .formatted(memberId, instanceId, holderId));
+    }
+
+    /// Returns the error for a static member whose instance ID has passed to another member.
+    public static HeartbeatError fencedInstance(
+            String memberId, String instanceId, String holderId) {
+        return new HeartbeatError(
+                ErrorCode.FENCED_INSTANCE_ID,
+                "Static member %s with instance id %s was fenced by member %s."
+                        .formatted(memberId, instanceId, holderId));
+    }
+
     public static HeartbeatError groupFull(GroupType type, int maxSize) {
         return new HeartbeatError(
                 ErrorCode.GROUP_MAX_SIZE_REACHED,

@@ -18,11 +18,6 @@ record ConfiguredTopology(
         Map<String, Integer> partitionCounts,
         Map<String, CreatableTopic> missing,
         @Nullable Problem problem) {
-    /// The tasks of one subtopology.
-    ///
-    /// @param isStateful whether the tasks have state, which standby tasks replicate
-    record SubtopologyTasks(int taskCount, boolean isStateful) {}
-
     /// @param status null if the topology is invalid and the application must change it
     record Problem(@Nullable StatusCode status, String detail) {}
 

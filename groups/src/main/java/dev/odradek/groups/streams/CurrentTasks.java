@@ -1,6 +1,7 @@
 package dev.odradek.groups.streams;
 
 import dev.odradek.groups.heartbeat.MemberEpochs;
+import java.util.HashMap;
 
 /// The current assignment and reconciliation state of a member.
 ///
@@ -26,6 +27,20 @@ record CurrentTasks(
                     MemberState.STABLE,
                     AssignedTasks.NONE,
                     AssignedTasks.NONE);
+
+    /// Returns the state of a static member that has left and may return. It has closed all its
+    /// tasks, so none is pending revocation. The assignment epochs are reset, because the next
+    /// member with its instance ID starts at epoch 0.
+    CurrentTasks leftTemporarily() {
+        var active = new HashMap<>(assigned.active());
+        active.replaceAll((_, _) -> MemberEpochs.JOINING);
+        return new CurrentTasks(
+                MemberEpochs.LEAVING_TEMPORARILY,
+                previousEpoch,
+                state,
+                new AssignedTasks(active, assigned.standby(), assigned.warmup()),
+                AssignedTasks.NONE);
+    }
 
     boolean isReconciledTo(int targetEpoch) {
         return state == MemberState.STABLE && epoch == targetEpoch;

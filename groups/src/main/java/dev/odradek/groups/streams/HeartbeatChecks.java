@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The validation of a StreamsGroupHeartbeat that needs no coordinator state.
 ///
-/// Source of checks, order and messages: Kafka 4.3.1 GroupCoordinatorService.
+/// Source of checks, order and messages: Kafka 4.4.0 GroupCoordinatorService.
 final class HeartbeatChecks {
     private static final int UNCHANGED = -1;
 
@@ -36,15 +36,7 @@ final class HeartbeatChecks {
     }
 
     private static @Nullable String unsupported(StreamsGroupHeartbeatRequest request) {
-        if (request.instanceId() != null) {
-            return "Static membership is not yet supported.";
-        } else if (request.taskOffsets() != null) {
-            return "TaskOffsets are not supported yet.";
-        } else if (request.taskEndOffsets() != null) {
-            return "TaskEndOffsets are not supported yet.";
-        } else if (request.warmupTasks() != null && !request.warmupTasks().isEmpty()) {
-            return "WarmupTasks are not supported yet.";
-        } else if (request.topology() != null) {
+        if (request.topology() != null) {
             for (Subtopology subtopology : request.topology().subtopologies()) {
                 if (!subtopology.sourceTopicRegex().isEmpty()) {
                     return "Regular expressions for source topics are not supported yet.";
@@ -60,6 +52,8 @@ final class HeartbeatChecks {
             return "MemberId can't be empty.";
         } else if (request.groupId().isBlank()) {
             return "GroupId can't be empty.";
+        } else if (request.instanceId() != null && request.instanceId().isBlank()) {
+            return "InstanceId can't be empty.";
         } else if (request.rackId() != null && request.rackId().isBlank()) {
             return "RackId can't be empty.";
         } else if (joins && request.rebalanceTimeoutMs() == UNCHANGED) {
@@ -72,7 +66,8 @@ final class HeartbeatChecks {
             return "WarmupTasks must be empty when (re-)joining.";
         } else if (joins && request.topology() == null) {
             return "Topology must be non-null when (re-)joining.";
-        } else if (request.memberEpoch() == MemberEpochs.LEAVING_TEMPORARILY) {
+        } else if (request.memberEpoch() == MemberEpochs.LEAVING_TEMPORARILY
+                && request.instanceId() == null) {
             return "InstanceId can't be null.";
         } else if (request.memberEpoch() < MemberEpochs.LEAVING_TEMPORARILY) {
             return "MemberEpoch is "

@@ -8,7 +8,6 @@ import dev.odradek.groups.shard.ClientContext;
 import dev.odradek.groups.shard.CoordinatorRecord;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.groups.streams.ConfiguredTopology.Problem;
-import dev.odradek.groups.streams.ConfiguredTopology.SubtopologyTasks;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.coordinator.StreamsGroupTopologyValue;
 import dev.odradek.wire.message.StreamsGroupHeartbeatRequest;
@@ -32,18 +31,24 @@ import org.jspecify.annotations.Nullable;
 /// member -> topology -> its topics -> group epoch -> target assignment -> member's tasks
 /// ```
 ///
-/// Source: Kafka 4.3.1 GroupMetadataManager.streamsGroupHeartbeat.
+/// Source: Kafka 4.4.0 GroupMetadataManager.streamsGroupHeartbeat.
 final class HeartbeatProcessor {
     private static final int JOINING = 0;
     private static final int UNCHANGED = -1;
     private static final int NOT_READY = -1;
+    private static final int MISSING_TAGS_SINCE = 1;
 
     /// The member's target tasks and the group epoch for which they were computed.
     private record Target(int epoch, TaskSet tasks) {}
 
     private final StreamsGroupHeartbeatRequest request;
     private final StreamsGroup group;
+    private final int apiVersion;
     private final StreamsMember before;
+
+    /// The ID under which the group knows the member; see [MemberUpdate].
+    private final String previousId;
+
     private final StreamsSettings.PerGroup settings;
     private final TopicsView topics;
     private final InitialDelays delays;
@@ -56,29 +61,44 @@ final class HeartbeatProcessor {
     private boolean needsEpochBump;
 
     /// @param group the member's group; [StreamsGroupStore#newDetachedGroup] if the group is new
-    /// @param before the member's state before this heartbeat
+    /// @param known the member that sent the heartbeat or, if a static member returns, its
+    ///   predecessor; null for a new member
     /// @param topics the topic metadata for this operation
     HeartbeatProcessor(
             ClientContext client,
             StreamsGroupHeartbeatRequest request,
             StreamsGroup group,
-            StreamsMember before,
+            @Nullable StreamsMember known,
             StreamsSettings.PerGroup settings,
             TopicsView topics,
             InitialDelays delays) {
         this.request = request;
         this.group = group;
-        this.before = before;
+
         this.settings = settings;
         this.topics = topics;
         this.delays = delays;
+        apiVersion = client.apiVersion();
+        previousId = known == null ? request.memberId() : known.memberId();
+        if (known == null) {
+            before = StreamsMember.unknown(request.memberId());
+        } else if (known.hasLeftTemporarily() && request.instanceId() != null) {
+            before = known.successor(request.memberId());
+            records.addAll(StreamsRecords.replacement(group, previousId, before));
+        } else {
+            before = known;
+        }
         member = before.with(profile(before.profile(), client, request));
     }
 
-    /// Merges the fields that the request sets into the member's previous profile.
+    /// Merges the fields that the request sets into the member's previous profile. A join without
+    /// an endpoint removes the previous one.
     private static MemberProfile profile(
             MemberProfile before, ClientContext client, StreamsGroupHeartbeatRequest q) {
-        StreamsGroupHeartbeatRequest.Endpoint endpoint = q.userEndpoint();
+        MemberProfile.Endpoint endpoint = q.memberEpoch() == JOINING ? null : before.endpoint();
+        if (q.userEndpoint() != null) {
+            endpoint = new MemberProfile.Endpoint(q.userEndpoint().host(), q.userEndpoint().port());
+        }
         Map<String, String> tags = before.clientTags();
         if (q.clientTags() != null) {
             tags = new HashMap<>();
@@ -87,7 +107,7 @@ final class HeartbeatProcessor {
             }
         }
         return new MemberProfile(
-                before.instanceId(),
+                q.instanceId() == null ? before.instanceId() : q.instanceId(),
                 q.rackId() == null ? before.rackId() : q.rackId(),
                 client.clientId(),
                 client.clientHost(),
@@ -96,9 +116,7 @@ final class HeartbeatProcessor {
                         : q.rebalanceTimeoutMs(),
                 q.topology() == null ? before.topologyEpoch() : q.topology().epoch(),
                 q.processId() == null ? before.processId() : q.processId(),
-                endpoint == null
-                        ? before.endpoint()
-                        : new MemberProfile.Endpoint(endpoint.host(), endpoint.port()),
+                endpoint,
                 tags);
     }
 
@@ -125,7 +143,10 @@ final class HeartbeatProcessor {
         String groupId = group.groupId();
         if (!member.equals(before)) {
             records.add(StreamsRecords.profile(groupId, member));
-            needsEpochBump = true;
+            // A static member that restarts on another host must not cause a rebalance.
+            needsEpochBump =
+                    request.instanceId() == null
+                            || !member.profile().isAssignedLike(before.profile());
         }
         Topology topology = group.topology();
         StreamsGroupTopologyValue sent =
@@ -160,10 +181,16 @@ final class HeartbeatProcessor {
         if (rejection != null) {
             return rejection;
         }
+        if (request.taskOffsets() != null || request.taskEndOffsets() != null) {
+            group.taskOffsets(
+                    member.memberId(),
+                    group.taskOffsets(member.memberId()).with(request, topology));
+        }
         int epoch =
                 maybeBumpEpoch(metadataHash, configured.isReady() ? topology.epoch() : NOT_READY);
         reconcile(assign(epoch, configured, result), result);
         respond(topology, configured.problem());
+        checkClientTags();
         return null;
     }
 
@@ -187,19 +214,23 @@ final class HeartbeatProcessor {
 
     private @Nullable HeartbeatError check(ConfiguredTopology configured) {
         Problem problem = configured.problem();
-        if (problem != null) {
-            return problem.status() == null
-                    ? new HeartbeatError(ErrorCode.STREAMS_INVALID_TOPOLOGY, problem.detail())
-                    : null;
+        if (problem != null && problem.status() == null) {
+            return new HeartbeatError(ErrorCode.STREAMS_INVALID_TOPOLOGY, problem.detail());
         }
-        String validationError = validationError(request.activeTasks(), configured.subtopologies());
-        validationError =
-                validationError == null
-                        ? validationError(request.standbyTasks(), configured.subtopologies())
-                        : validationError;
-        return validationError == null
-                ? null
-                : new HeartbeatError(ErrorCode.INVALID_REQUEST, validationError);
+        var errors = new ArrayList<@Nullable String>();
+        if (configured.isReady()) {
+            errors.add(validationError(request.activeTasks(), configured.subtopologies()));
+            errors.add(validationError(request.standbyTasks(), configured.subtopologies()));
+            errors.add(validationError(request.warmupTasks(), configured.subtopologies()));
+        }
+        errors.add(TaskOffsets.validationError(request.taskOffsets()));
+        errors.add(TaskOffsets.validationError(request.taskEndOffsets()));
+        for (String error : errors) {
+            if (error != null) {
+                return new HeartbeatError(ErrorCode.INVALID_REQUEST, error);
+            }
+        }
+        return null;
     }
 
     private static @Nullable String validationError(
@@ -250,28 +281,35 @@ final class HeartbeatProcessor {
                     "Assignment delayed due to the configured initial rebalance delay.");
             return new Target(epochs.assignment(), TaskSet.NONE);
         }
-        boolean hasIntervalElapsed =
-                TargetTasks.hasIntervalElapsed(
-                        group, settings.assignmentIntervalMs(), result.nowMs());
-        if (epochs.assignment() >= epoch || !hasIntervalElapsed) {
-            if (epochs.assignment() < epoch) {
-                addStatus(
-                        StatusCode.ASSIGNMENT_DELAYED,
-                        "Assignment delayed due to the configured assignment interval.");
-            }
-            TaskSet last = group.target(member.memberId());
-            return new Target(epochs.assignment(), last == null ? TaskSet.NONE : last);
+        if (epochs.assignment() >= epoch) {
+            return lastTarget();
+        }
+        if (!TargetTasks.hasIntervalElapsed(
+                group, settings.assignmentIntervalMs(), result.nowMs())) {
+            addStatus(
+                    StatusCode.ASSIGNMENT_DELAYED,
+                    "Assignment delayed due to the configured assignment interval.");
+            return lastTarget();
         }
         Map<String, TaskSet> assigned =
-                TargetTasks.assign(
-                        group,
-                        member,
-                        configured,
-                        epoch,
-                        TargetTasks.configs(settings),
-                        result.nowMs(),
-                        records);
+                new TargetTasks(group, settings.assignor(), TargetTasks.configs(settings))
+                        .assign(update(), configured, epoch, result.nowMs(), records);
+        if (assigned == null) {
+            // An error would stop the application. The next heartbeat calls the assignor again.
+            addStatus(
+                    StatusCode.ASSIGNMENT_DELAYED,
+                    "Assignment delayed because the task assignor "
+                            + settings.assignor().name()
+                            + " failed. See the log of the group coordinator.");
+            return lastTarget();
+        }
         return new Target(epoch, assigned.getOrDefault(member.memberId(), TaskSet.NONE));
+    }
+
+    private Target lastTarget() {
+        return new Target(
+                group.epochs().assignment(),
+                Objects.requireNonNullElse(group.target(previousId), TaskSet.NONE));
     }
 
     private void reconcile(Target target, CoordinatorResult result) {
@@ -301,22 +339,28 @@ final class HeartbeatProcessor {
         response.memberId(member.memberId())
                 .memberEpoch(member.epoch())
                 .heartbeatIntervalMs(settings.heartbeatIntervalMs())
+                .taskOffsetIntervalMs(settings.taskOffsetIntervalMs())
+                .acceptableRecoveryLag(settings.acceptableRecoveryLag())
                 .status(statuses);
-        boolean isNew =
-                request.memberEpoch() == JOINING || !assigned.equals(before.current().assigned());
-        if (isNew && member.profile().endpoint() != null) {
+        boolean hasNewTasks = !assigned.equals(before.current().assigned());
+        MemberProfile.Endpoint endpoint = member.profile().endpoint();
+        if (!Objects.equals(endpoint, before.profile().endpoint())
+                || (hasNewTasks && endpoint != null)) {
             group.bumpEndpointsEpoch();
         }
         // Also resend the assignment if the tasks that the member reports differ from it. The last
         // response may have been lost, and the tasks that it assigned would otherwise never run.
         TaskSet owned = owned(request);
-        if (isNew || (owned != null && !owned.equals(assigned.tasks()))) {
+        if (request.memberEpoch() == JOINING
+                || hasNewTasks
+                || (owned != null && !owned.equals(assigned.tasks()))) {
             response.activeTasks(taskIds(assigned.active().keySet()))
                     .standbyTasks(taskIds(assigned.standby()))
                     .warmupTasks(taskIds(assigned.warmup()));
         }
         if (group.endpointsEpoch() != request.endpointInformationEpoch()) {
-            response.partitionsByUserEndpoint(UserEndpoints.of(group, member, topology, topics));
+            response.partitionsByUserEndpoint(
+                    UserEndpoints.of(update().membersOf(group), topology, topics));
         }
         if (problem != null && problem.status() != null) {
             addStatus(problem.status(), problem.detail());
@@ -329,6 +373,24 @@ final class HeartbeatProcessor {
                             + " encountered a fatal error and requested a shutdown for the entire"
                             + " application.");
         }
+    }
+
+    private void checkClientTags() {
+        List<String> missing =
+                settings.rackAwareTags().stream()
+                        .filter(tag -> !member.profile().clientTags().containsKey(tag))
+                        .toList();
+        if (!missing.isEmpty() && apiVersion >= MISSING_TAGS_SINCE) {
+            addStatus(
+                    StatusCode.MISSING_CLIENT_TAGS,
+                    "Missing required client tags for rack-aware standby assignment: "
+                            + missing
+                            + ". Configure them via 'client.tag.<tagKey>' in your Streams config.");
+        }
+    }
+
+    private MemberUpdate update() {
+        return new MemberUpdate(member, previousId);
     }
 
     private void addStatus(StatusCode status, String detail) {
@@ -349,6 +411,11 @@ final class HeartbeatProcessor {
     /// Returns the records to append.
     List<CoordinatorRecord> records() {
         return records;
+    }
+
+    /// Returns the epoch of the topology that the member runs.
+    int topologyEpoch() {
+        return member.profile().topologyEpoch();
     }
 
     /// Returns whether the group epoch was bumped.

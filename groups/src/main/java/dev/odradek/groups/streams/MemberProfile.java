@@ -1,12 +1,12 @@
 package dev.odradek.groups.streams;
 
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The metadata that a member reports about itself.
 ///
-/// @param instanceId null unless a later release wrote it, because static members are not supported
-///   yet
+/// @param instanceId the `group.instance.id` of a static member, otherwise null
 /// @param clientHost in Kafka's format, such as `/127.0.0.1`
 /// @param rebalanceTimeoutMs how long the member may take to revoke tasks, or -1 if unknown
 /// @param topologyEpoch the epoch of the member's topology, or -1 if unknown
@@ -30,5 +30,13 @@ record MemberProfile(
 
     MemberProfile {
         clientTags = Map.copyOf(clientTags);
+    }
+
+    /// Returns whether the two profiles are equal in everything that can affect an assignment.
+    boolean isAssignedLike(MemberProfile other) {
+        return topologyEpoch == other.topologyEpoch
+                && Objects.equals(rackId, other.rackId)
+                && processId.equals(other.processId)
+                && clientTags.equals(other.clientTags);
     }
 }

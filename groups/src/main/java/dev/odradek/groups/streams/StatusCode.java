@@ -2,7 +2,7 @@ package dev.odradek.groups.streams;
 
 import dev.odradek.wire.message.StreamsGroupHeartbeatResponse.Status;
 
-/// The status codes that a heartbeat response reports along with the tasks. Source: Kafka 4.3.1
+/// The status codes that a heartbeat response reports along with the tasks. Source: Kafka 4.4.0
 /// StreamsGroupHeartbeatResponse.Status.
 enum StatusCode {
     STALE_TOPOLOGY(0),
@@ -10,7 +10,9 @@ enum StatusCode {
     INCORRECTLY_PARTITIONED_TOPICS(2),
     MISSING_INTERNAL_TOPICS(3),
     SHUTDOWN_APPLICATION(4),
-    ASSIGNMENT_DELAYED(5);
+    ASSIGNMENT_DELAYED(5),
+    /// Reported only to version 1 and later, because older clients fail on an unknown code.
+    MISSING_CLIENT_TAGS(6);
 
     private final byte code;
 

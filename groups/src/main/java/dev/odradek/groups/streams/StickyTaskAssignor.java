@@ -1,14 +1,15 @@
 package dev.odradek.groups.streams;
 
-import dev.odradek.groups.streams.ConfiguredTopology.SubtopologyTasks;
 import dev.odradek.groups.streams.StreamsClient.Worker;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Assigns each active task to one member and its standby tasks to members in other processes.
@@ -17,10 +18,18 @@ import org.jspecify.annotations.Nullable;
 /// Ties are broken by hash table iteration order. The tables have the same capacities as Kafka's,
 /// so moving a group between a Kafka coordinator and this one revokes no task needlessly.
 ///
-/// Source of the rules: Kafka 4.3.2 StickyTaskAssignor, ProcessState.
+/// Source of the rules: Kafka 4.4.0 StickyTaskAssignor, ProcessState.
 final class StickyTaskAssignor {
-    /// @param before the member's tasks in the previous assignment
-    record Member(String processId, TaskSet before) {}
+    /// A member that has state of a task, as a standby or left on its disk.
+    ///
+    /// @param offset how far the member has restored the task
+    private record StateHolder(Worker worker, boolean isStandby, long offset) {
+        /// Standbys come first, and then the members with the least left to restore.
+        static final Comparator<StateHolder> RANK =
+                Comparator.comparing(StateHolder::isStandby)
+                        .thenComparingLong(StateHolder::offset)
+                        .reversed();
+    }
 
     /// The maximum number of tasks per member. When a member reaches it, the quota is recomputed
     /// for the remaining tasks and members.
@@ -62,49 +71,53 @@ final class StickyTaskAssignor {
     private final Map<String, Worker> workers = new HashMap<>();
     private final Map<String, StreamsClient> clients;
     private final Map<TaskId, Worker> activeBefore = new HashMap<>();
-    private final Map<TaskId, List<Worker>> standbyBefore = new HashMap<>();
+    private final Map<TaskId, List<StateHolder>> stateHolders = new HashMap<>();
 
-    private StickyTaskAssignor(
-            Map<String, Member> members,
-            Map<String, SubtopologyTasks> subtopologies,
-            int standbyReplicas) {
-        this.standbyReplicas = standbyReplicas;
+    private StickyTaskAssignor(AssignmentSpec spec) {
+        Map<String, AssignmentSpec.Member> members = spec.members();
+        standbyReplicas = spec.standbyReplicas();
         int active = 0;
         int all = 0;
-        for (SubtopologyTasks subtopology : subtopologies.values()) {
+        for (SubtopologyTasks subtopology : spec.subtopologies().values()) {
             active += subtopology.taskCount();
             all += subtopology.taskCount() * (subtopology.isStateful() ? 1 + standbyReplicas : 1);
         }
         activeQuota = new Quota(active, members.size());
         quota = new Quota(all, members.size());
         clients = new HashMap<>(members.size());
-        members.forEach((memberId, member) -> {
-            // Avoid computeIfAbsent(), which inserts at the head of a bucket and so changes the
-            // iteration order.
-            var newClient = new StreamsClient();
-            StreamsClient known = clients.putIfAbsent(member.processId(), newClient);
-            Worker worker = (known == null ? newClient : known).addMember(memberId);
-            workers.put(memberId, worker);
-            member.before().active().forEach(task -> activeBefore.put(task, worker));
-            for (TaskId task : member.before().standby()) {
-                standbyBefore.computeIfAbsent(task, _ -> new ArrayList<>()).add(worker);
-            }
-        });
+        members.forEach(this::addMember);
+        stateHolders.values().forEach(holders -> holders.sort(StateHolder.RANK));
     }
 
-    /// @param members at least one member, by ID
-    /// @param subtopologies the subtopologies, by ID
-    /// @param standbyReplicas the desired number of standbys per stateful task; fewer are assigned
-    ///   if there are not enough processes
+    private void addMember(String memberId, AssignmentSpec.Member member) {
+        Worker worker =
+                clients.computeIfAbsent(member.processId(), _ -> new StreamsClient())
+                        .addMember(memberId);
+        workers.put(memberId, worker);
+        member.assigned().active().forEach(task -> activeBefore.put(task, worker));
+        Set<TaskId> standbys = member.assigned().standby();
+        Map<TaskId, Long> offsets = member.offsets().offsets();
+        var withState = new HashSet<>(standbys);
+        withState.addAll(offsets.keySet());
+        for (TaskId task : withState) {
+            stateHolders
+                    .computeIfAbsent(task, _ -> new ArrayList<>())
+                    .add(
+                            new StateHolder(
+                                    worker,
+                                    standbys.contains(task),
+                                    offsets.getOrDefault(task, 0L)));
+        }
+    }
+
+    /// Assigns fewer standbys than desired if there are not enough processes.
+    ///
     /// @return the tasks of every member
-    static Map<String, TaskSet> assign(
-            Map<String, Member> members,
-            Map<String, SubtopologyTasks> subtopologies,
-            int standbyReplicas) {
-        var assignor = new StickyTaskAssignor(members, subtopologies, standbyReplicas);
-        assignor.assignActive(tasks(subtopologies, false));
-        if (standbyReplicas > 0) {
-            assignor.assignStandby(tasks(subtopologies, true));
+    static Map<String, TaskSet> assign(AssignmentSpec spec) {
+        var assignor = new StickyTaskAssignor(spec);
+        assignor.assignActive(tasks(spec.subtopologies(), false));
+        if (spec.standbyReplicas() > 0) {
+            assignor.assignStandby(tasks(spec.subtopologies(), true));
         }
         var assigned = new HashMap<String, TaskSet>();
         assignor.workers.forEach((memberId, worker) -> assigned.put(memberId, worker.tasks()));
@@ -129,7 +142,7 @@ final class StickyTaskAssignor {
     private void assignActive(List<TaskId> tasks) {
         tasks.sort(BY_PARTITION);
         tasks.removeIf(task -> tryKeepActive(activeBefore.get(task), task));
-        tasks.removeIf(task -> tryKeepActive(leastLoaded(standbyBefore.get(task), null), task));
+        tasks.removeIf(task -> tryKeepActive(leastLoaded(stateHolders.get(task), null), task));
         // Assign the remaining tasks in task ID order, so that the tasks of one subtopology are
         // spread across processes.
         tasks.sort(null);
@@ -160,18 +173,18 @@ final class StickyTaskAssignor {
         return byLoad;
     }
 
-    /// Returns the least loaded eligible member of `before`, or null if none is eligible.
+    /// Returns the least loaded eligible member of `holders`, or null if none is eligible.
     ///
-    /// @param before the members that had a standby of the task in the previous assignment, or null
-    ///   for none
+    /// @param holders the members that have state of the task, best first, or null for none
     /// @param absent a task that the member's process must not have, or null for no restriction
     private static @Nullable Worker leastLoaded(
-            @Nullable List<Worker> before, @Nullable TaskId absent) {
-        if (before == null) {
+            @Nullable List<StateHolder> holders, @Nullable TaskId absent) {
+        if (holders == null) {
             return null;
         }
         Worker least = null;
-        for (Worker worker : before) {
+        for (StateHolder holder : holders) {
+            Worker worker = holder.worker();
             boolean isEligible = absent == null || !worker.client().has(absent);
             boolean hasLess =
                     least == null
@@ -206,14 +219,14 @@ final class StickyTaskAssignor {
         }
     }
 
-    /// Tries to assign a standby to a member that previously had the task as active or standby.
+    /// Tries to assign a standby to a member that ran the task or has its state.
     private boolean tryKeepStandby(TaskId task) {
         Worker active = activeBefore.get(task);
         if (active != null && !active.client().has(task) && quota.hasRoom(active)) {
             quota.onAssigned(active.assign(task, false));
             return true;
         }
-        Worker standby = leastLoaded(standbyBefore.get(task), task);
+        Worker standby = leastLoaded(stateHolders.get(task), task);
         if (standby != null && quota.hasRoom(standby)) {
             quota.onAssigned(standby.assign(task, false));
             return true;

@@ -16,6 +16,7 @@ import dev.odradek.groups.shard.UndoValue;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Uuid;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// The state of a streams group, built from its records, plus some transient state that is lost
 /// with the shard.
 ///
-/// Source of the results: Kafka 4.3.1 StreamsGroup.
+/// Source of the results: Kafka 4.4.0 StreamsGroup.
 @OwnedBy("coordinator queue")
 final class StreamsGroup extends HeartbeatGroup {
     /// The epochs of the group and of its target assignment.
@@ -40,14 +41,17 @@ final class StreamsGroup extends HeartbeatGroup {
     ///   target assignment was deleted
     /// @param assignedAtMs the wall-clock time at which the target assignment was computed, or 0 if
     ///   no time was recorded
+    /// @param description the state of the topology description
     record Epochs(
             int group,
             long metadataHash,
             int validatedTopology,
             Map<String, String> assignmentConfigs,
             int assignment,
-            long assignedAtMs) {
-        static final Epochs INITIAL = new Epochs(1, 0, 0, Map.of(), 1, 0);
+            long assignedAtMs,
+            DescriptionEpochs description) {
+        static final Epochs INITIAL =
+                new Epochs(1, 0, 0, Map.of(), 1, 0, DescriptionEpochs.INITIAL);
 
         Epochs {
             assignmentConfigs = Map.copyOf(assignmentConfigs);
@@ -64,12 +68,30 @@ final class StreamsGroup extends HeartbeatGroup {
                     newValidatedTopology,
                     newConfigs,
                     assignment,
-                    assignedAtMs);
+                    assignedAtMs,
+                    description);
         }
 
         Epochs withAssignmentEpoch(int newAssignment, long atMs) {
             return new Epochs(
-                    group, metadataHash, validatedTopology, assignmentConfigs, newAssignment, atMs);
+                    group,
+                    metadataHash,
+                    validatedTopology,
+                    assignmentConfigs,
+                    newAssignment,
+                    atMs,
+                    description);
+        }
+
+        Epochs with(DescriptionEpochs newDescription) {
+            return new Epochs(
+                    group,
+                    metadataHash,
+                    validatedTopology,
+                    assignmentConfigs,
+                    assignment,
+                    assignedAtMs,
+                    newDescription);
         }
     }
 
@@ -78,7 +100,9 @@ final class StreamsGroup extends HeartbeatGroup {
     private final String groupId;
     private final Supplier<TopicsView> topics;
     private final InitialDelays delays;
+    private final boolean hasDescriptionStore;
     private final UndoMap<String, StreamsMember> members;
+    private final UndoMap<String, String> memberIdByInstanceId;
     private final UndoMap<String, TaskSet> targets;
     private final TaskOwners owners;
     private final UndoValue<Epochs> epochs;
@@ -93,13 +117,22 @@ final class StreamsGroup extends HeartbeatGroup {
     private @Nullable String shutdownRequester;
 
     private int endpointsEpoch;
+    private final Map<String, TaskOffsets> taskOffsets = new HashMap<>();
 
     /// @param topics supplies the latest topic metadata on each call
-    StreamsGroup(String groupId, Supplier<TopicsView> topics, InitialDelays delays, UndoLog undo) {
+    /// @param hasDescriptionStore whether a topology description plug-in is configured
+    StreamsGroup(
+            String groupId,
+            Supplier<TopicsView> topics,
+            InitialDelays delays,
+            boolean hasDescriptionStore,
+            UndoLog undo) {
         this.groupId = groupId;
         this.topics = topics;
         this.delays = delays;
+        this.hasDescriptionStore = hasDescriptionStore;
         members = new UndoMap<>(undo);
+        memberIdByInstanceId = new UndoMap<>(undo);
         targets = new UndoMap<>(undo);
         owners = new TaskOwners(undo);
         epochs = new UndoValue<>(undo, Epochs.INITIAL);
@@ -117,16 +150,48 @@ final class StreamsGroup extends HeartbeatGroup {
         return memberId == null ? null : members.get(memberId);
     }
 
+    /// Returns the static member that holds an instance ID, or null if there is none.
+    @Nullable StreamsMember staticMember(@Nullable String instanceId) {
+        return instanceId == null ? null : member(memberIdByInstanceId.get(instanceId));
+    }
+
     /// Adds a member or replaces its previous state.
     void put(StreamsMember member) {
-        owners.onMemberChanged(members.put(member.memberId(), member), member);
+        onMemberChanged(members.put(member.memberId(), member), member);
     }
 
     void remove(String memberId) {
-        owners.onMemberChanged(members.remove(memberId), null);
+        onMemberChanged(members.remove(memberId), null);
+        taskOffsets.remove(memberId);
         if (members.isEmpty()) {
             shutdownRequester = null;
         }
+    }
+
+    private void onMemberChanged(@Nullable StreamsMember before, @Nullable StreamsMember now) {
+        owners.onMemberChanged(before, now);
+        // In a compacted log, the tombstone of a static member may follow its successor's records.
+        if (before != null
+                && before.profile().instanceId() instanceof String instanceId
+                && before.memberId().equals(memberIdByInstanceId.get(instanceId))) {
+            memberIdByInstanceId.remove(instanceId);
+        }
+        if (now != null && now.profile().instanceId() instanceof String instanceId) {
+            memberIdByInstanceId.put(instanceId, now.memberId());
+        }
+    }
+
+    TaskOffsets taskOffsets(String memberId) {
+        return taskOffsets.getOrDefault(memberId, TaskOffsets.NONE);
+    }
+
+    /// @param memberId an existing or joining member
+    void taskOffsets(String memberId, TaskOffsets offsets) {
+        if (taskOffsets.size() > members.size()) {
+            // A join whose records could not be written leaves an entry behind.
+            taskOffsets.keySet().retainAll(members.view().keySet());
+        }
+        taskOffsets.put(memberId, offsets);
     }
 
     TaskOwners owners() {
@@ -163,6 +228,12 @@ final class StreamsGroup extends HeartbeatGroup {
 
     void topology(@Nullable Topology newTopology) {
         topology.set(Optional.ofNullable(newTopology));
+    }
+
+    /// Returns whether the plug-in may hold a description of this group, which must be deleted
+    /// before the group.
+    boolean mayHaveDescription() {
+        return hasDescriptionStore && epochs().description().stored() != DescriptionEpochs.NONE;
     }
 
     /// Returns the topology as last resolved against the existing topics, or null if it has not
@@ -307,6 +378,6 @@ final class StreamsGroup extends HeartbeatGroup {
 
     @Override
     public boolean expires() {
-        return true;
+        return !mayHaveDescription();
     }
 }

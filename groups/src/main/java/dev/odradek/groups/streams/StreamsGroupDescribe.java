@@ -2,6 +2,11 @@ package dev.odradek.groups.streams;
 
 import dev.odradek.groups.directory.Group;
 import dev.odradek.groups.directory.GroupDirectory;
+import dev.odradek.groups.shard.CoordinatorResult;
+import dev.odradek.groups.shard.ResponseFuture;
+import dev.odradek.groups.streams.TopologyDescriptionStore.Failure;
+import dev.odradek.groups.streams.TopologyDescriptionStore.Outcome;
+import dev.odradek.groups.streams.TopologyDescriptionStore.Success;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.coordinator.StreamsGroupTopologyValue;
 import dev.odradek.wire.message.StreamsGroupDescribeRequest;
@@ -13,28 +18,82 @@ import dev.odradek.wire.message.StreamsGroupDescribeResponse.KeyValue;
 import dev.odradek.wire.message.StreamsGroupDescribeResponse.Member;
 import dev.odradek.wire.message.StreamsGroupDescribeResponse.Subtopology;
 import dev.odradek.wire.message.StreamsGroupDescribeResponse.TaskIds;
+import dev.odradek.wire.message.StreamsGroupDescribeResponse.TaskOffset;
 import dev.odradek.wire.message.StreamsGroupDescribeResponse.TopicInfo;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Handles StreamsGroupDescribe.
 ///
-/// Source: Kafka 4.3.1 StreamsGroup.asDescribedGroup.
+/// Source: Kafka 4.4.0 StreamsGroup.asDescribedGroup.
 public final class StreamsGroupDescribe {
-    private final GroupDirectory directory;
+    // The values of TopologyDescriptionStatus if the description is requested.
+    private static final byte NOT_STORED = 1;
+    private static final byte ERROR = 2;
+    private static final byte AVAILABLE = 3;
 
-    StreamsGroupDescribe(GroupDirectory directory) {
+    private final GroupDirectory directory;
+    private final StreamsSettings settings;
+    private final DescriptionCalls calls;
+
+    StreamsGroupDescribe(
+            GroupDirectory directory, StreamsSettings settings, DescriptionCalls calls) {
         this.directory = directory;
+        this.settings = settings;
+        this.calls = calls;
     }
 
-    public StreamsGroupDescribeResponse describe(StreamsGroupDescribeRequest request) {
+    public void describe(
+            StreamsGroupDescribeRequest request,
+            ResponseFuture<StreamsGroupDescribeResponse> future,
+            CoordinatorResult result) {
         var response = new StreamsGroupDescribeResponse();
         request.groupIds().forEach(id -> response.groups().add(describe(id)));
-        return response;
+        if (!request.includeTopologyDescription()) {
+            result.complete(future, response);
+            return;
+        }
+        Map<String, Integer> epochs = storedDescriptions(request.groupIds());
+        calls.read(
+                epochs.keySet(),
+                (descriptions, id, then) ->
+                        descriptions.get(id, Objects.requireNonNull(epochs.get(id)), then),
+                future,
+                (outcomes, next) -> {
+                    response.groups()
+                            .forEach(group -> attach(outcomes.get(group.groupId()), group));
+                    next.complete(future, response);
+                },
+                result);
+    }
+
+    /// Returns the topology epochs of the groups whose current topology has a stored description.
+    private Map<String, Integer> storedDescriptions(List<String> groupIds) {
+        var epochs = new LinkedHashMap<String, Integer>();
+        for (String groupId : groupIds) {
+            if (directory.get(groupId) instanceof StreamsGroup group
+                    && group.mayHaveDescription()
+                    && group.topology() instanceof Topology topology
+                    && topology.epoch() == group.epochs().description().stored()) {
+                epochs.put(groupId, topology.epoch());
+            }
+        }
+        return epochs;
+    }
+
+    /// @param outcome null if the plug-in was not called for the group
+    private static void attach(@Nullable Outcome outcome, DescribedGroup group) {
+        if (outcome instanceof Success success && success.description() != null) {
+            group.topologyDescription(success.description()).topologyDescriptionStatus(AVAILABLE);
+        } else if (group.errorCode() == ErrorCode.NONE.code()) {
+            group.topologyDescriptionStatus(outcome instanceof Failure ? ERROR : NOT_STORED);
+        }
     }
 
     private DescribedGroup describe(String groupId) {
@@ -53,9 +112,16 @@ public final class StreamsGroupDescribe {
                 .groupState(group.stateName())
                 .groupEpoch(group.epochs().group())
                 .assignmentEpoch(group.epochs().assignment())
+                .assignorName(settings.of(groupId).assignor().name())
                 .topology(topology == null ? null : describe(topology, group.configured()));
         for (StreamsMember member : group.members()) {
-            described.members().add(describe(member, group.target(member.memberId())));
+            TaskOffsets offsets = group.taskOffsets(member.memberId());
+            described
+                    .members()
+                    .add(
+                            describe(member, group.target(member.memberId()))
+                                    .taskOffsets(taskOffsets(offsets.offsets()))
+                                    .taskEndOffsets(taskOffsets(offsets.endOffsets())));
         }
         return described;
     }
@@ -146,6 +212,17 @@ public final class StreamsGroupDescribe {
                 .forEach((key, value) ->
                         described.clientTags().add(new KeyValue().key(key).value(value)));
         return described;
+    }
+
+    private static List<TaskOffset> taskOffsets(Map<TaskId, Long> offsets) {
+        var all = new ArrayList<TaskOffset>();
+        offsets.forEach((task, offset) ->
+                all.add(
+                        new TaskOffset()
+                                .subtopologyId(task.subtopologyId())
+                                .partition(task.partition())
+                                .offset(offset)));
+        return all;
     }
 
     private static Assignment assignment(

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// Handles StreamsGroupHeartbeat, with which a member joins, reports its state or leaves, and
 /// receives its tasks.
 ///
-/// Source of checks, errors and messages: Kafka 4.3.1 GroupMetadataManager,
+/// Source of checks, errors and messages: Kafka 4.4.0 GroupMetadataManager,
 /// GroupCoordinatorService.
 public final class StreamsGroupHeartbeat {
 
@@ -34,6 +34,7 @@ public final class StreamsGroupHeartbeat {
     private final StreamsMembers members;
     private final InitialDelays delays;
     private final InternalTopics internalTopics;
+    private final DescriptionUpdates descriptions;
     private final Supplier<TopicsView> topics;
     private final Runnable onRebalance;
 
@@ -44,6 +45,7 @@ public final class StreamsGroupHeartbeat {
             StreamsMembers members,
             InitialDelays delays,
             InternalTopics internalTopics,
+            DescriptionUpdates descriptions,
             Supplier<TopicsView> topics,
             Runnable onRebalance) {
         this.directory = directory;
@@ -52,6 +54,7 @@ public final class StreamsGroupHeartbeat {
         this.members = members;
         this.delays = delays;
         this.internalTopics = internalTopics;
+        this.descriptions = descriptions;
         this.topics = topics;
         this.onRebalance = onRebalance;
     }
@@ -87,7 +90,8 @@ public final class StreamsGroupHeartbeat {
                 known instanceof StreamsGroup streams
                         ? streams
                         : store.newDetachedGroup(request.groupId());
-        StreamsMember member = group.member(request.memberId());
+        rejection = rejection == null ? checkInstance(group, request) : rejection;
+        StreamsMember member = knownMember(group, request);
         rejection = rejection == null ? checkMember(member, request) : rejection;
         if (rejection != null) {
             result.complete(future, errorResponse(rejection));
@@ -98,7 +102,7 @@ public final class StreamsGroupHeartbeat {
                         client,
                         request,
                         group,
-                        member == null ? StreamsMember.unknown(request.memberId()) : member,
+                        member,
                         settings.of(request.groupId()),
                         topics.get(),
                         delays);
@@ -121,6 +125,9 @@ public final class StreamsGroupHeartbeat {
                 settings.of(request.groupId()).sessionTimeoutMs(),
                 result);
         StreamsGroupHeartbeatResponse response = processor.response();
+        response.topologyDescriptionRequired(
+                descriptions.shouldRequest(
+                        group, processor.topologyEpoch(), client.apiVersion(), result.nowMs()));
         if (known != null) {
             response.endpointInformationEpoch(group.endpointsEpoch());
         }
@@ -142,7 +149,7 @@ public final class StreamsGroupHeartbeat {
             @Nullable Group known, StreamsGroupHeartbeatRequest request) {
         boolean joins = request.memberEpoch() == MemberEpochs.JOINING;
         if (known instanceof StreamsGroup group) {
-            boolean isNew = joins && group.member(request.memberId()) == null;
+            boolean isNew = joins && knownMember(group, request) == null;
             return !isNew || group.memberCount() < settings.maxSize()
                     ? null
                     : HeartbeatError.groupFull(GroupType.STREAMS, settings.maxSize());
@@ -150,6 +157,35 @@ public final class StreamsGroupHeartbeat {
             return null;
         }
         return HeartbeatError.groupNotFound(GroupType.STREAMS, known, request.groupId());
+    }
+
+    /// Returns the holder of the request's instance ID, or else the member with its member ID.
+    private static @Nullable StreamsMember knownMember(
+            StreamsGroup group, StreamsGroupHeartbeatRequest request) {
+        StreamsMember holder = group.staticMember(request.instanceId());
+        return holder != null ? holder : group.member(request.memberId());
+    }
+
+    /// Checks that a static member may use its instance ID. Unlike in Kafka, the holder may rejoin,
+    /// as it must after it was fenced or the response to its join was lost.
+    private static @Nullable HeartbeatError checkInstance(
+            StreamsGroup group, StreamsGroupHeartbeatRequest request) {
+        String instanceId = request.instanceId();
+        if (instanceId == null) {
+            return null;
+        }
+        boolean joins = request.memberEpoch() == MemberEpochs.JOINING;
+        StreamsMember holder = group.staticMember(instanceId);
+        if (holder == null) {
+            return joins ? null : HeartbeatError.unknownInstance(instanceId);
+        } else if (holder.memberId().equals(request.memberId())
+                || (joins && holder.hasLeftTemporarily())) {
+            return null;
+        }
+        return joins
+                ? HeartbeatError.unreleasedInstance(
+                        request.memberId(), instanceId, holder.memberId())
+                : HeartbeatError.fencedInstance(request.memberId(), instanceId, holder.memberId());
     }
 
     private static @Nullable HeartbeatError checkMember(
@@ -233,12 +269,20 @@ public final class StreamsGroupHeartbeat {
         if (request.shutdownApplication()) {
             group.requestShutdown(request.memberId());
         }
+        HeartbeatError rejection = checkInstance(group, request);
+        if (rejection != null) {
+            return errorResponse(rejection);
+        }
         StreamsMember member = group.member(request.memberId());
         if (member == null) {
             return errorResponse(
                     HeartbeatError.unknownMember(request.groupId(), request.memberId()));
         }
-        members.remove(group, member, result);
+        if (request.memberEpoch() == MemberEpochs.LEAVING_TEMPORARILY) {
+            members.leaveTemporarily(group, member, result);
+        } else {
+            members.remove(group, member, result);
+        }
         return new StreamsGroupHeartbeatResponse()
                 .memberId(request.memberId())
                 .memberEpoch(request.memberEpoch())

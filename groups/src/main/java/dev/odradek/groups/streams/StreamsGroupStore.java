@@ -4,6 +4,7 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.groups.directory.GroupDirectory;
 import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.shard.CoordinatorRecord;
+import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.groups.shard.UndoLog;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.coordinator.StreamsGroupCurrentMemberAssignmentKey;
@@ -27,16 +28,19 @@ final class StreamsGroupStore {
     private final GroupDirectory directory;
     private final Supplier<TopicsView> topics;
     private final InitialDelays delays;
+    private final boolean hasDescriptionStore;
     private final UndoLog undo;
 
     StreamsGroupStore(
             GroupDirectory directory,
             Supplier<TopicsView> topics,
             InitialDelays delays,
+            boolean hasDescriptionStore,
             UndoLog undo) {
         this.directory = directory;
         this.topics = topics;
         this.delays = delays;
+        this.hasDescriptionStore = hasDescriptionStore;
         this.undo = undo;
     }
 
@@ -48,7 +52,20 @@ final class StreamsGroupStore {
     /// Returns a temporary group that is not in the directory. The permanent group is created when
     /// its first record is replayed.
     StreamsGroup newDetachedGroup(String groupId) {
-        return new StreamsGroup(groupId, topics, delays, undo);
+        return new StreamsGroup(groupId, topics, delays, hasDescriptionStore, undo);
+    }
+
+    /// Appends a record and applies it at once, so that the rest of the operation sees it.
+    void write(CoordinatorRecord record, CoordinatorResult result) {
+        replay(record);
+        result.appendWithoutReplay(record);
+    }
+
+    /// Writes the state of the group's topology description, unless it is unchanged.
+    void write(StreamsGroup group, DescriptionEpochs description, CoordinatorResult result) {
+        if (!description.equals(group.epochs().description())) {
+            write(StreamsRecords.group(group.groupId(), group.epochs().with(description)), result);
+        }
     }
 
     /// @return false if the record is not a streams group record
@@ -64,7 +81,11 @@ final class StreamsGroupStore {
                                             v.epoch(),
                                             v.metadataHash(),
                                             v.validatedTopologyEpoch(),
-                                            StreamsRecords.assignmentConfigs(v)));
+                                            StreamsRecords.assignmentConfigs(v))
+                                    .with(
+                                            new DescriptionEpochs(
+                                                    v.storedDescriptionTopologyEpoch(),
+                                                    v.failedDescriptionTopologyEpoch())));
                 } else if (get(key.groupId()) != null) {
                     directory.remove(key.groupId());
                 }

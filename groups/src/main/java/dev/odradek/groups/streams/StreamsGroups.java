@@ -3,13 +3,16 @@ package dev.odradek.groups.streams;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.groups.directory.Group;
 import dev.odradek.groups.directory.GroupDirectory;
+import dev.odradek.groups.directory.GroupEvent;
 import dev.odradek.groups.heartbeat.MemberTimer;
 import dev.odradek.groups.heartbeat.MemberTimers;
 import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.shard.CoordinatorRecord;
 import dev.odradek.groups.shard.CoordinatorResult;
-import dev.odradek.groups.shard.UndoLog;
+import dev.odradek.groups.shard.ShardContext;
 import java.util.ArrayList;
+import java.util.function.ObjIntConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// The streams groups of a shard. Handles record replay and timers, and has one delegate for each
@@ -23,19 +26,26 @@ public final class StreamsGroups {
     private final StreamsMembers members;
     private final StreamsGroupHeartbeat heartbeat;
     private final StreamsGroupDescribe describe;
+    private final DescriptionUpdates descriptionUpdates;
+    private final DescriptionDeletions descriptionDeletions;
 
     /// @param topics supplies the latest topic metadata on each call
-    /// @param onRebalance called when a heartbeat bumps a group's epoch
+    /// @param events receives each event with its count
     public StreamsGroups(
             GroupDirectory directory,
-            UndoLog undo,
+            ShardContext context,
             StreamsSettings settings,
             Supplier<TopicsView> topics,
             InternalTopics internalTopics,
-            Runnable onRebalance) {
+            ObjIntConsumer<GroupEvent> events) {
         this.directory = directory;
         this.settings = settings;
-        store = new StreamsGroupStore(directory, topics, delays, undo);
+        store =
+                new StreamsGroupStore(
+                        directory, topics, delays, settings.descriptions() != null, context.undo());
+        var calls = new DescriptionCalls(settings.descriptions(), store, context.executor());
+        descriptionUpdates = new DescriptionUpdates(directory, store, calls);
+        descriptionDeletions = new DescriptionDeletions(directory, store, calls, events);
         members = new StreamsMembers(store, settings);
         heartbeat =
                 new StreamsGroupHeartbeat(
@@ -45,9 +55,10 @@ public final class StreamsGroups {
                         members,
                         delays,
                         internalTopics,
+                        descriptionUpdates,
                         topics,
-                        onRebalance);
-        describe = new StreamsGroupDescribe(directory);
+                        () -> events.accept(GroupEvent.STREAMS_REBALANCE, 1));
+        describe = new StreamsGroupDescribe(directory, settings, calls);
     }
 
     public StreamsGroupHeartbeat heartbeat() {
@@ -56,6 +67,22 @@ public final class StreamsGroups {
 
     public StreamsGroupDescribe describe() {
         return describe;
+    }
+
+    public DescriptionUpdates descriptionUpdates() {
+        return descriptionUpdates;
+    }
+
+    public DescriptionDeletions descriptionDeletions() {
+        return descriptionDeletions;
+    }
+
+    /// Called with each check for expired offsets and groups.
+    ///
+    /// @param hasOffsets tests whether a group has committed offsets
+    public void onExpiry(Predicate<String> hasOffsets, CoordinatorResult result) {
+        descriptionUpdates.prune();
+        descriptionDeletions.cleanUp(hasOffsets, result);
     }
 
     /// Returns whether `groupId` names a streams group without members.
@@ -69,10 +96,7 @@ public final class StreamsGroups {
     public void deleteForConversion(String groupId, CoordinatorResult result) {
         if (store.get(groupId) instanceof StreamsGroup group) {
             group.onDelete(result);
-            for (CoordinatorRecord tombstone : group.tombstones()) {
-                store.replay(tombstone);
-                result.appendWithoutReplay(tombstone);
-            }
+            group.tombstones().forEach(tombstone -> store.write(tombstone, result));
         }
     }
 
@@ -104,26 +128,22 @@ public final class StreamsGroups {
     }
 
     /// Computes the first assignment after the initial delay. If the topology has not been resolved
-    /// since the first member joined, the next heartbeat computes it instead.
+    /// since the first member joined, or the assignor fails, the next heartbeat computes it
+    /// instead.
     private void assign(StreamsGroup group, CoordinatorResult result) {
         StreamsGroup.Epochs epochs = group.epochs();
         ConfiguredTopology configured = group.configured();
-        int intervalMs = settings.of(group.groupId()).assignmentIntervalMs();
+        StreamsSettings.PerGroup own = settings.of(group.groupId());
         if (group.isEmpty()
                 || configured == null
                 || epochs.assignment() >= epochs.group()
-                || !TargetTasks.hasIntervalElapsed(group, intervalMs, result.nowMs())) {
+                || !TargetTasks.hasIntervalElapsed(
+                        group, own.assignmentIntervalMs(), result.nowMs())) {
             return;
         }
         var records = new ArrayList<CoordinatorRecord>();
-        TargetTasks.assign(
-                group,
-                null,
-                configured,
-                epochs.group(),
-                epochs.assignmentConfigs(),
-                result.nowMs(),
-                records);
+        new TargetTasks(group, own.assignor(), epochs.assignmentConfigs())
+                .assign(null, configured, epochs.group(), result.nowMs(), records);
         records.forEach(result::append);
     }
 }

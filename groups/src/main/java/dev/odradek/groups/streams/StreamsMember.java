@@ -1,12 +1,30 @@
 package dev.odradek.groups.streams;
 
 import dev.odradek.groups.heartbeat.HeartbeatMember;
+import dev.odradek.groups.heartbeat.MemberEpochs;
 
 /// A member of a streams group: one thread of a Streams client.
 record StreamsMember(String memberId, MemberProfile profile, CurrentTasks current)
         implements HeartbeatMember {
     static StreamsMember unknown(String memberId) {
         return new StreamsMember(memberId, MemberProfile.UNKNOWN, CurrentTasks.EMPTY);
+    }
+
+    /// Returns the member that takes the place of this static member, with all its tasks.
+    StreamsMember successor(String newMemberId) {
+        return new StreamsMember(
+                newMemberId,
+                profile,
+                new CurrentTasks(
+                        MemberEpochs.JOINING,
+                        MemberEpochs.JOINING,
+                        current.state(),
+                        current.assigned(),
+                        current.revoking()));
+    }
+
+    boolean hasLeftTemporarily() {
+        return epoch() == MemberEpochs.LEAVING_TEMPORARILY;
     }
 
     StreamsMember with(MemberProfile newProfile) {

@@ -1,5 +1,6 @@
 package dev.odradek.groups.streams;
 
+import dev.odradek.groups.heartbeat.MemberTimer;
 import dev.odradek.groups.heartbeat.MemberTimers;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.wire.ErrorCode;
@@ -18,12 +19,7 @@ final class StreamsMembers {
     /// Removes a member that left or timed out. Its tasks are reassigned to the remaining members.
     void remove(StreamsGroup group, StreamsMember member, CoordinatorResult result) {
         String groupId = group.groupId();
-        // This operation cancels timers, so restart them if its records are not committed.
-        result.whenCommitted((error, next) -> {
-            if (error != ErrorCode.NONE) {
-                startTimers(groupId, next);
-            }
-        });
+        restartTimersOnFailure(groupId, result);
         StreamsRecords.memberTombstones(groupId, member.memberId()).forEach(result::append);
         StreamsGroup.Epochs epochs = group.epochs();
         result.append(
@@ -40,6 +36,25 @@ final class StreamsMembers {
             result.append(StreamsRecords.assignmentEpoch(groupId, epochs.group() + 1, 0));
         }
         MemberTimers.cancel(group, member.memberId(), result);
+    }
+
+    /// Lets a static member leave without a rebalance. Its tasks are reserved for its instance ID
+    /// until its session expires.
+    void leaveTemporarily(StreamsGroup group, StreamsMember member, CoordinatorResult result) {
+        restartTimersOnFailure(group.groupId(), result);
+        result.append(
+                StreamsRecords.current(
+                        group.groupId(), member.with(member.current().leftTemporarily())));
+        result.cancel(MemberTimer.of(MemberTimer.Kind.REVOCATION, group, member.memberId()));
+    }
+
+    /// Restarts the timers that this operation cancels if its records are not committed.
+    private void restartTimersOnFailure(String groupId, CoordinatorResult result) {
+        result.whenCommitted((error, next) -> {
+            if (error != ErrorCode.NONE) {
+                startTimers(groupId, next);
+            }
+        });
     }
 
     /// Starts the session and revocation timers of all members, for example after the shard is

@@ -21,12 +21,13 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 
 /// Converts between streams groups and records of `__consumer_offsets`.
 ///
-/// Source: Kafka 4.3.1 StreamsCoordinatorRecordHelpers.
+/// Source: Kafka 4.4.0 StreamsCoordinatorRecordHelpers.
 final class StreamsRecords {
     private StreamsRecords() {}
 
@@ -37,7 +38,9 @@ final class StreamsRecords {
                 new StreamsGroupMetadataValue()
                         .epoch(epochs.group())
                         .metadataHash(epochs.metadataHash())
-                        .validatedTopologyEpoch(epochs.validatedTopology());
+                        .validatedTopologyEpoch(epochs.validatedTopology())
+                        .storedDescriptionTopologyEpoch(epochs.description().stored())
+                        .failedDescriptionTopologyEpoch(epochs.description().failed());
         var configs = new ArrayList<StreamsGroupMetadataValue.LastAssignmentConfig>();
         new TreeMap<>(epochs.assignmentConfigs())
                 .forEach((key, text) ->
@@ -234,6 +237,18 @@ final class StreamsRecords {
                                 .memberId(memberId)),
                 CoordinatorRecord.tombstone(
                         new StreamsGroupMemberMetadataKey().groupId(groupId).memberId(memberId)));
+    }
+
+    /// Returns the records with which a static member takes the place of its predecessor.
+    static List<CoordinatorRecord> replacement(
+            StreamsGroup group, String previousId, StreamsMember successor) {
+        String groupId = group.groupId();
+        TaskSet target = Objects.requireNonNullElse(group.target(previousId), TaskSet.NONE);
+        var records = new ArrayList<>(memberTombstones(groupId, previousId));
+        records.add(profile(groupId, successor));
+        records.add(target(groupId, successor.memberId(), target));
+        records.add(current(groupId, successor));
+        return records;
     }
 
     // Target assignments

@@ -74,13 +74,17 @@ final class TaskOwners {
         return active.contains(task);
     }
 
-    /// Returns whether a Streams client owns the task in any role.
-    boolean has(String processId, TaskId task) {
-        return processId.equals(active.get(task)) || hasStandbyOrWarmup(processId, task);
+    /// Returns whether a Streams client owns the task as an active task.
+    boolean isActiveIn(String processId, TaskId task) {
+        return processId.equals(active.get(task));
     }
 
-    /// Returns whether a Streams client owns the task as a standby or warm-up task.
-    boolean hasStandbyOrWarmup(String processId, TaskId task) {
-        return of(standby, task).contains(processId) || of(warmup, task).contains(processId);
+    /// Returns whether a Streams client owns the task in a role in which `own` does not contain it.
+    ///
+    /// @param own the assigned tasks of one of the client's threads
+    boolean hasBeyond(String processId, TaskId task, AssignedTasks own) {
+        return (isActiveIn(processId, task) && !own.active().containsKey(task))
+                || (of(standby, task).contains(processId) && !own.standby().contains(task))
+                || (of(warmup, task).contains(processId) && !own.warmup().contains(task));
     }
 }

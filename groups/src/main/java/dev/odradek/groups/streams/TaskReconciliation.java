@@ -8,9 +8,16 @@ import org.jspecify.annotations.Nullable;
 
 /// Computes one step of a member toward the target assignment. The member must revoke the tasks
 /// that it loses before it moves to the new epoch. It never receives a task that another member
-/// still runs, or that its own Streams client still owns in another role.
+/// still runs, or that another thread of its Streams client still owns in any role.
 ///
-/// Source: KIP-1071; Kafka 4.3.1 streams.CurrentAssignmentBuilder.
+/// A task that stays with the member in another role is not closed in between, so that the member
+/// keeps its state in memory:
+///
+/// - An active task becomes a standby in the same step in which it is revoked.
+/// - A standby becomes a warm-up task, or the reverse, without a revocation.
+/// - A standby or warm-up task keeps that role until the member can run it.
+///
+/// Source: KIP-1071; Kafka 4.4.0 streams.CurrentAssignmentBuilder.
 final class TaskReconciliation {
     private final TaskOwners owners;
     private final StreamsMember member;
@@ -48,29 +55,43 @@ final class TaskReconciliation {
 
     /// @param epoch the epoch that the member keeps while it has tasks to revoke
     private CurrentTasks advanceFrom(int epoch) {
-        AssignedTasks previous = member.current().assigned();
-        var keptActive = new HashMap<>(previous.active());
-        keptActive.keySet().retainAll(target.active());
-        var kept =
-                new AssignedTasks(
-                        keptActive,
-                        intersection(previous.standby(), target.standby()),
-                        intersection(previous.warmup(), target.warmup()));
-        var revokedActive = new HashMap<>(previous.active());
+        TaskSet previous = member.current().assigned().tasks();
+        TaskSet available = available(previous);
+        // The replicas that the member keeps even while it has other tasks to revoke.
+        Set<TaskId> standby =
+                union(
+                        intersection(previous.standby(), union(target.standby(), target.active())),
+                        intersection(
+                                available.standby(), union(previous.active(), previous.warmup())));
+        Set<TaskId> warmup =
+                union(
+                        intersection(previous.warmup(), union(target.warmup(), target.active())),
+                        intersection(available.warmup(), previous.standby()));
+        Set<TaskId> replicas = union(standby, warmup);
+        var active = new HashMap<>(member.current().assigned().active());
+        var revokedActive = new HashMap<>(active);
+        active.keySet().retainAll(target.active());
         revokedActive.keySet().removeAll(target.active());
         var revoked =
                 new AssignedTasks(
                         revokedActive,
-                        without(previous.standby(), target.standby()),
-                        without(previous.warmup(), target.warmup()));
+                        without(previous.standby(), replicas),
+                        without(previous.warmup(), replicas));
         if (!revoked.isEmpty() && (owned == null || owned.hasAnyOf(revoked))) {
-            return next(epoch, MemberState.UNREVOKED_TASKS, kept, revoked);
+            return next(
+                    epoch,
+                    MemberState.UNREVOKED_TASKS,
+                    new AssignedTasks(active, standby, warmup),
+                    revoked);
         }
-        AssignedTasks all = withNewTasks(kept);
+        available.active().forEach(task -> active.put(task, targetEpoch));
         return next(
                 targetEpoch,
                 isComplete ? MemberState.STABLE : MemberState.UNRELEASED_TASKS,
-                all,
+                new AssignedTasks(
+                        active,
+                        without(union(standby, available.standby()), available.active()),
+                        without(union(warmup, available.warmup()), available.active())),
                 AssignedTasks.NONE);
     }
 
@@ -79,34 +100,36 @@ final class TaskReconciliation {
         return new CurrentTasks(epoch, member.epoch(), state, assigned, revoking);
     }
 
-    /// Adds the target tasks that have no conflicting owner.
-    private AssignedTasks withNewTasks(AssignedTasks kept) {
-        String processId = member.processId();
-        var active = new HashMap<>(kept.active());
-        for (TaskId task :
+    /// Returns the target tasks that the member does not have in their target role yet, and that
+    /// have no conflicting owner.
+    private TaskSet available(TaskSet previous) {
+        return new TaskSet(
                 retainAvailable(
-                        without(target.active(), kept.active().keySet()),
+                        without(target.active(), previous.active()),
+                        task -> !owners.isActive(task) && !isHeldByAnotherThread(task)),
+                retainAvailable(
+                        without(target.standby(), previous.standby()),
+                        task -> !isHeldByAnotherThread(task)),
+                retainAvailable(
+                        without(target.warmup(), previous.warmup()),
                         task ->
-                                !owners.isActive(task)
-                                        && !owners.hasStandbyOrWarmup(processId, task))) {
-            active.put(task, targetEpoch);
-        }
-        return new AssignedTasks(
-                active,
-                withAvailable(kept.standby(), target.standby(), processId),
-                withAvailable(kept.warmup(), target.warmup(), processId));
+                                !owners.isActiveIn(member.processId(), task)
+                                        && !isHeldByAnotherThread(task)));
     }
 
-    private Set<TaskId> withAvailable(Set<TaskId> kept, Set<TaskId> targetTasks, String processId) {
-        Set<TaskId> all =
-                retainAvailable(without(targetTasks, kept), task -> !owners.has(processId, task));
-        all.addAll(kept);
-        return all;
+    private boolean isHeldByAnotherThread(TaskId task) {
+        return owners.hasBeyond(member.processId(), task, member.current().assigned());
     }
 
     private Set<TaskId> retainAvailable(Set<TaskId> tasks, Predicate<TaskId> isAvailable) {
         isComplete &= !tasks.retainAll(tasks.stream().filter(isAvailable).toList());
         return tasks;
+    }
+
+    private static Set<TaskId> union(Set<TaskId> some, Set<TaskId> others) {
+        var union = new HashSet<>(some);
+        union.addAll(others);
+        return union;
     }
 
     private static Set<TaskId> intersection(Set<TaskId> some, Set<TaskId> others) {

@@ -9,10 +9,10 @@ import java.util.TreeSet;
 /// @param active the tasks that the member runs
 /// @param standby the tasks whose state the member replicates
 /// @param warmup the tasks whose state the member restores in order to run them soon
-record TaskSet(Set<TaskId> active, Set<TaskId> standby, Set<TaskId> warmup) {
+public record TaskSet(Set<TaskId> active, Set<TaskId> standby, Set<TaskId> warmup) {
     static final TaskSet NONE = new TaskSet(Set.of(), Set.of(), Set.of());
 
-    TaskSet {
+    public TaskSet {
         active = sorted(active);
         standby = sorted(standby);
         warmup = sorted(warmup);

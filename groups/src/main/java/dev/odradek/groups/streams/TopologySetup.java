@@ -86,12 +86,12 @@ final class TopologySetup {
                                         + found));
             }
         }
-        var subtopologyTasks = new TreeMap<String, ConfiguredTopology.SubtopologyTasks>();
+        var subtopologyTasks = new TreeMap<String, SubtopologyTasks>();
         topology.subtopologies()
                 .forEach((id, each) ->
                         subtopologyTasks.put(
                                 id,
-                                new ConfiguredTopology.SubtopologyTasks(
+                                new SubtopologyTasks(
                                         maxInputPartitions(each),
                                         !each.stateChangelogTopics().isEmpty())));
         return new ConfiguredTopology(

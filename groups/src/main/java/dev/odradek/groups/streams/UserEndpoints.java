@@ -13,29 +13,27 @@ import java.util.List;
 
 /// Maps each member's interactive query endpoint to the partitions whose state it hosts.
 ///
-/// Source: Kafka 4.3.2 EndpointToPartitionsManager.
+/// Source: Kafka 4.4.0 EndpointToPartitionsManager.
 final class UserEndpoints {
     private UserEndpoints() {}
 
-    /// @param updated a new or changed member whose state is not in the group yet
     /// @return one entry per member that has an endpoint
     static List<EndpointToPartitions> of(
-            StreamsGroup group, StreamsMember updated, Topology topology, TopicsView topics) {
-        var members = new ArrayList<>(group.members());
-        members.removeIf(member -> member.memberId().equals(updated.memberId()));
-        members.add(updated);
+            List<StreamsMember> members, Topology topology, TopicsView topics) {
         var endpoints = new ArrayList<EndpointToPartitions>();
         for (StreamsMember member : members) {
             MemberProfile.Endpoint endpoint = member.profile().endpoint();
             if (endpoint != null) {
                 AssignedTasks tasks = member.current().assigned();
+                var replicas = new HashSet<>(tasks.standby());
+                replicas.addAll(tasks.warmup());
                 endpoints.add(
                         new EndpointToPartitions()
                                 .userEndpoint(
                                         new Endpoint().host(endpoint.host()).port(endpoint.port()))
                                 .activePartitions(
                                         partitions(tasks.active().keySet(), topology, topics))
-                                .standbyPartitions(partitions(tasks.standby(), topology, topics)));
+                                .standbyPartitions(partitions(replicas, topology, topics)));
             }
         }
         return endpoints;

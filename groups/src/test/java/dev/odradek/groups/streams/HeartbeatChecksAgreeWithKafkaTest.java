@@ -81,8 +81,8 @@ class HeartbeatChecksAgreeWithKafkaTest {
         if (joins != rarely()) {
             request.topology(topology());
         }
-        if (rarely()) {
-            request.instanceId(random.nextBoolean() ? "" : "i");
+        if (random.nextInt(3) == 0) {
+            request.instanceId(rarely() ? "" : "i");
         }
         if (rarely()) {
             request.rackId(random.nextBoolean() ? " " : "r");

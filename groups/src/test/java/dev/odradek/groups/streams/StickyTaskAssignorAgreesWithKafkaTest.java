@@ -2,7 +2,6 @@ package dev.odradek.groups.streams;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.groups.streams.ConfiguredTopology.SubtopologyTasks;
 import dev.odradek.sim.Seeds;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,11 +14,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.logging.Level;
 import java.util.logging.Logger;
-import org.apache.kafka.coordinator.group.streams.assignor.MemberMetadataAndStateImpl;
-import org.apache.kafka.coordinator.group.streams.assignor.GroupSpecImpl;
 import org.apache.kafka.coordinator.group.api.streams.assignor.MemberAssignment;
-import org.apache.kafka.coordinator.group.streams.assignor.AssignmentConfigsImpl;
 import org.apache.kafka.coordinator.group.api.streams.assignor.TopologyDescriber;
+import org.apache.kafka.coordinator.group.streams.assignor.AssignmentConfigsImpl;
+import org.apache.kafka.coordinator.group.streams.assignor.GroupSpecImpl;
+import org.apache.kafka.coordinator.group.streams.assignor.MemberMetadataAndStateImpl;
 import org.junit.jupiter.api.Test;
 
 /// Changes random applications step by step and compares each assignment with that of Kafka's
@@ -49,9 +48,11 @@ class StickyTaskAssignorAgreesWithKafkaTest {
                                         .assign(group.spec(), group);
                         Map<String, TaskSet> assigned =
                                 StickyTaskAssignor.assign(
-                                        group.ourMembers(),
-                                        group.subtopologies,
-                                        group.standbyReplicas);
+                                        new AssignmentSpec(
+                                                group.ourMembers(),
+                                                group.subtopologies,
+                                                group.standbyReplicas,
+                                                List.of()));
                         var theirs = new HashMap<String, TaskSet>();
                         expected.members().forEach((id, tasks) -> theirs.put(id, fromKafka(tasks)));
                         assertThat(assigned).as("step %d, %s", step, group).isEqualTo(theirs);
@@ -87,6 +88,7 @@ class StickyTaskAssignorAgreesWithKafkaTest {
         private final Map<String, SubtopologyTasks> subtopologies = new TreeMap<>();
         private final Map<String, String> processes = new HashMap<>();
         private Map<String, TaskSet> assigned = Map.of();
+        private final Map<String, Map<TaskId, Long>> offsets = new HashMap<>();
         private int standbyReplicas;
 
         RandomGroup(Random random) {
@@ -114,15 +116,37 @@ class StickyTaskAssignorAgreesWithKafkaTest {
             for (int i = 0; i < joining; i++) {
                 processes.put(Long.toHexString(random.nextLong()), "process-" + random.nextInt(6));
             }
+            processes.keySet().forEach(this::reportOffsets);
         }
 
-        Map<String, StickyTaskAssignor.Member> ourMembers() {
-            var members = new HashMap<String, StickyTaskAssignor.Member>();
+        /// Reports some of the member's standbys, and state on disk of other or unknown tasks.
+        private void reportOffsets(String memberId) {
+            var tasks = new HashSet<>(assigned.getOrDefault(memberId, TaskSet.NONE).standby());
+            tasks.removeIf(_ -> random.nextInt(3) == 0);
+            for (int left = random.nextInt(3) * 10; left > 0; left--) {
+                tasks.add(new TaskId(Integer.toString(random.nextInt(4)), random.nextInt(12)));
+            }
+            var reported = new HashMap<TaskId, Long>();
+            tasks.forEach(task -> reported.put(task, random.nextLong(-2, 4)));
+            offsets.put(memberId, reported);
+        }
+
+        private Map<TaskId, Long> offsetsOf(String memberId) {
+            return offsets.getOrDefault(memberId, Map.of());
+        }
+
+        Map<String, AssignmentSpec.Member> ourMembers() {
+            var members = new HashMap<String, AssignmentSpec.Member>();
             processes.forEach((id, process) ->
                     members.put(
                             id,
-                            new StickyTaskAssignor.Member(
-                                    process, assigned.getOrDefault(id, TaskSet.NONE))));
+                            new AssignmentSpec.Member(
+                                    null,
+                                    null,
+                                    process,
+                                    Map.of(),
+                                    assigned.getOrDefault(id, TaskSet.NONE),
+                                    new TaskOffsets(offsetsOf(id), Map.of()))));
             return members;
         }
 
@@ -130,15 +154,23 @@ class StickyTaskAssignorAgreesWithKafkaTest {
             var members = new HashMap<String, MemberMetadataAndStateImpl>();
             processes.forEach((id, process) -> {
                 TaskSet before = assigned.getOrDefault(id, TaskSet.NONE);
+                var kafkaOffsets = new HashMap<String, Map<Integer, Long>>();
+                offsetsOf(id)
+                        .forEach((task, offset) ->
+                                kafkaOffsets
+                                        .computeIfAbsent(task.subtopologyId(), _ -> new HashMap<>())
+                                        .put(task.partition(), offset));
                 members.put(
                         id,
                         new MemberMetadataAndStateImpl(
                                 Optional.empty(),
                                 Optional.empty(),
-                                process, Map.of(), toKafka(before.active()),
+                                process,
+                                Map.of(),
+                                toKafka(before.active()),
                                 toKafka(before.standby()),
                                 toKafka(before.warmup()),
-                                Map.of(),
+                                kafkaOffsets,
                                 Map.of()));
             });
             return new GroupSpecImpl(
@@ -169,7 +201,9 @@ class StickyTaskAssignorAgreesWithKafkaTest {
                     + ", standbys "
                     + standbyReplicas
                     + ", assigned "
-                    + assigned;
+                    + assigned
+                    + ", offsets "
+                    + offsets;
         }
     }
 }

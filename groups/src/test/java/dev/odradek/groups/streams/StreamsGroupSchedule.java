@@ -107,7 +107,8 @@ final class StreamsGroupSchedule {
     }
 
     private void configure() {
-        scenario.streams(new StreamsSettings.PerGroup(SESSION_MS, HEARTBEAT_MS, 0, 3_000, 1));
+        scenario.streams(
+                GroupScenario.streamsSettings(0, 3_000, 1, TaskAssignor.STICKY, List.of()));
     }
 
     void run() {

@@ -30,7 +30,7 @@ class StreamsGroupTest {
 
     StreamsGroupTest() {
         scenario.topics().put("words", 2);
-        scenario.streams(new StreamsSettings.PerGroup(45_000, 5_000, 0, 0, 0));
+        scenario.streams(GroupScenario.streamsSettings(0, 0, 0, TaskAssignor.STICKY, List.of()));
     }
 
     private static Topology counting() {
@@ -162,7 +162,9 @@ class StreamsGroupTest {
     @Test
     void delaysInitialAssignment() {
         scenario.topics().put(CHANGELOG, 2);
-        scenario.streams(new StreamsSettings.PerGroup(45_000, 5_000, 0, INITIAL_DELAY_MS, 0));
+        scenario.streams(
+                GroupScenario.streamsSettings(
+                        0, INITIAL_DELAY_MS, 0, TaskAssignor.STICKY, List.of()));
 
         StreamsGroupHeartbeatResponse first = send(joinRequest("a", counting()));
         StreamsGroupHeartbeatResponse second = send(joinRequest("b", counting()));

@@ -1,5 +1,12 @@
 package dev.odradek.groups.streams;
 
+import dev.odradek.wire.codec.Message;
+import dev.odradek.wire.codec.MessageReader;
+import dev.odradek.wire.codec.MessageWriter;
+import dev.odradek.wire.message.StreamsGroupHeartbeatRequest.TaskOffset;
+import io.netty.buffer.Unpooled;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.groups.GroupScenario;
@@ -43,7 +50,7 @@ class StreamsGroupsAgreeWithKafkaTest {
     @Test
     void streamsGroupMatchesKafka() {
         Seeds.forEach(
-                5,
+                20,
                 seed -> {
                     try (var run = new Run(new Random(seed))) {
                         for (int step = 0; step < STEPS; step++) {
@@ -57,12 +64,14 @@ class StreamsGroupsAgreeWithKafkaTest {
     private static final class Client {
         private final String memberId;
         private final String processId;
+        private final @Nullable String instanceId;
         private int epoch;
         private int endpointsEpoch;
         private List<StreamsGroupHeartbeatResponse.TaskIds> active = List.of();
         private List<StreamsGroupHeartbeatResponse.TaskIds> standby = List.of();
 
-        Client(String memberId, String processId) {
+        Client(String memberId, String processId, @Nullable String instanceId) {
+            this.instanceId = instanceId;
             this.memberId = memberId;
             this.processId = processId;
         }
@@ -80,6 +89,12 @@ class StreamsGroupsAgreeWithKafkaTest {
         /// coordinator fails when they do not match the topology.
         private final boolean hasEndpoints;
 
+        private final short version;
+
+        /// The number of instance IDs that static members compete for.
+        private final int instances;
+
+        private List<String> rackAwareTags = List.of();
         private int standbys;
         private int ourRecordsSeen;
         private int kafkaRecordsSeen;
@@ -87,6 +102,8 @@ class StreamsGroupsAgreeWithKafkaTest {
         Run(Random random) {
             this.random = random;
             hasEndpoints = random.nextInt(3) == 0;
+            version = (short) (random.nextInt(4) == 0 ? 0 : 1);
+            instances = random.nextInt(5);
             topology = topology(random).epoch(random.nextInt(3));
             int partitions = 1 + random.nextInt(6);
             for (String topic : SOURCES) {
@@ -153,6 +170,7 @@ class StreamsGroupsAgreeWithKafkaTest {
             }
             if (random.nextInt(60) == 0) {
                 standbys = random.nextInt(3);
+                rackAwareTags = List.of("zone", "cell").subList(0, random.nextInt(3));
                 configure();
             }
             if (!hasEndpoints && random.nextInt(50) == 0) {
@@ -175,6 +193,14 @@ class StreamsGroupsAgreeWithKafkaTest {
                 delete();
             }
             StreamsGroupHeartbeatRequest request = request(client);
+            if (isRejoinOfHolder(request)) {
+                request =
+                        new StreamsGroupHeartbeatRequest()
+                                .groupId("g")
+                                .memberId(client.memberId)
+                                .instanceId(client.instanceId)
+                                .memberEpoch(-2);
+            }
             history.add(scenario.nowMs() + " " + request);
             handleResponse(client, request, sendToBoth(request));
         }
@@ -189,7 +215,14 @@ class StreamsGroupsAgreeWithKafkaTest {
                 int index = random.nextInt(MemberIds.ALL.size());
                 String memberId = MemberIds.ALL.get(index);
                 if (clients.stream().noneMatch(client -> client.memberId.equals(memberId))) {
-                    return new Client(memberId, "process-" + index % 4);
+                    // A member ID keeps its instance ID, which it shares with other member IDs.
+                    String instanceId = index % 6 < instances ? "instance-" + index % 6 : null;
+                    return new Client(
+                            memberId,
+                            "process-"
+                                    + (instanceId == null || index % 5 == 0 ? index : index % 6)
+                                            % 4,
+                            instanceId);
                 }
             }
         }
@@ -200,11 +233,14 @@ class StreamsGroupsAgreeWithKafkaTest {
                             .groupId("g")
                             .memberId(client.memberId)
                             .memberEpoch(client.epoch)
+                            .instanceId(client.instanceId)
                             .endpointInformationEpoch(client.endpointsEpoch);
             if (client.epoch > 0) {
                 int roll = random.nextInt(60);
                 if (roll == 0) {
                     return request.memberEpoch(-1).shutdownApplication(random.nextInt(4) == 0);
+                } else if (roll > 54 && client.instanceId != null) {
+                    return request.memberEpoch(-2);
                 } else if (roll == 1) {
                     request.memberEpoch(client.epoch + random.nextInt(3) - 1);
                 }
@@ -225,7 +261,7 @@ class StreamsGroupsAgreeWithKafkaTest {
                     request.userEndpoint(
                             new StreamsGroupHeartbeatRequest.Endpoint()
                                     .host(client.processId)
-                                    .port(80));
+                                    .port(80 + random.nextInt(2)));
                 }
                 if (random.nextInt(3) == 0) {
                     request.clientTags(List.of(new KeyValue().key("zone").value("z")));
@@ -233,15 +269,66 @@ class StreamsGroupsAgreeWithKafkaTest {
             } else if (random.nextInt(3) > 0) {
                 request.activeTasks(owned(client.active))
                         .standbyTasks(owned(client.standby))
-                        .warmupTasks(List.of());
+                        .warmupTasks(random.nextInt(20) == 0 ? owned(client.standby) : List.of());
             }
             if (joins || random.nextInt(40) == 0) {
                 request.rebalanceTimeoutMs(10_000 + 1000 * random.nextInt(5));
+            }
+            if (random.nextInt(4) == 0) {
+                request.taskOffsets(offsets());
+            }
+            if (random.nextInt(8) == 0) {
+                request.taskEndOffsets(offsets());
             }
             if (random.nextInt(40) == 0) {
                 request.rackId("rack-" + random.nextInt(2));
             }
             return request.shutdownApplication(random.nextInt(300) == 0);
+        }
+
+        /// Returns offsets of random tasks, rarely with one task twice.
+        private List<TaskOffset> offsets() {
+            var offsets = new ArrayList<TaskOffset>();
+            for (Subtopology subtopology : topology.subtopologies()) {
+                for (int partition = 0; partition < 7; partition++) {
+                    if (random.nextInt(3) == 0) {
+                        offsets.add(
+                                new TaskOffset()
+                                        .subtopologyId(subtopology.subtopologyId())
+                                        .partition(partition)
+                                        .offset(random.nextInt(4)));
+                    }
+                }
+            }
+            if (!offsets.isEmpty() && random.nextInt(30) == 0) {
+                offsets.add(offsets.getFirst());
+            }
+            return offsets;
+        }
+
+        /// Whether the holder of an instance ID joins again, which Kafka rejects and Odradek
+        /// accepts.
+        private boolean isRejoinOfHolder(StreamsGroupHeartbeatRequest request) {
+            return request.memberEpoch() == 0
+                    && request.instanceId() != null
+                    && describeOurs().groups().getFirst().members().stream()
+                            .anyMatch(member ->
+                                    member.memberId().equals(request.memberId())
+                                            && member.memberEpoch() != -2);
+        }
+
+        private StreamsGroupDescribeResponse describeOurs() {
+            var request = new StreamsGroupDescribeRequest().groupIds(List.of("g"));
+            return onTheWire(
+                    scenario.send(Apis.STREAMS_GROUP_DESCRIBE, version, request).get(),
+                    r -> StreamsGroupDescribeResponse.read(r, version));
+        }
+
+        /// Drops the fields that the version does not have.
+        private <M extends Message> M onTheWire(M message, Function<MessageReader, M> read) {
+            var writer = new MessageWriter(Unpooled.buffer());
+            message.write(writer, version);
+            return read.apply(new MessageReader(writer.buffer()));
         }
 
         private List<TaskIds> owned(List<StreamsGroupHeartbeatResponse.TaskIds> tasks) {
@@ -262,14 +349,17 @@ class StreamsGroupsAgreeWithKafkaTest {
                     kafka.execute(() ->
                             kafka.shard()
                                     .streamsGroupHeartbeat(
-                                            kafka.context(ApiKeys.STREAMS_GROUP_HEARTBEAT, 0),
+                                            kafka.context(ApiKeys.STREAMS_GROUP_HEARTBEAT, version),
                                             KafkaShard.toKafka(
                                                     request,
-                                                    0,
+                                                    version,
                                                     r ->
                                                             new StreamsGroupHeartbeatRequestData(
-                                                                    r, (short) 0))));
-            var actual = scenario.send(Apis.STREAMS_GROUP_HEARTBEAT, 0, request).get();
+                                                                    r, version))));
+            var actual =
+                    onTheWire(
+                            scenario.send(Apis.STREAMS_GROUP_HEARTBEAT, version, request).get(),
+                            r -> StreamsGroupHeartbeatResponse.read(r, version));
             assertSameRecords();
             assertThat(actual.errorCode())
                     .as(this::recentHistory)
@@ -283,8 +373,8 @@ class StreamsGroupsAgreeWithKafkaTest {
                 var kafkaSide =
                         KafkaShard.fromKafka(
                                 theirs.data(),
-                                0,
-                                r -> StreamsGroupHeartbeatResponse.read(r, (short) 0));
+                                version,
+                                r -> StreamsGroupHeartbeatResponse.read(r, version));
                 boolean isResent = actual.activeTasks() != null && kafkaSide.activeTasks() == null;
                 if (isResent) {
                     // Unlike Kafka, Odradek resends the assignment to a member that reports
@@ -354,8 +444,15 @@ class StreamsGroupsAgreeWithKafkaTest {
         }
 
         private void configure() {
-            kafka.configure(Map.of("streams.num.standby.replicas", Integer.toString(standbys)));
-            scenario.streams(new StreamsSettings.PerGroup(45_000, 5_000, 1_000, 3_000, standbys));
+            kafka.configure(
+                    Map.of(
+                            "streams.num.standby.replicas",
+                            Integer.toString(standbys),
+                            "streams.rack.aware.assignment.tags",
+                            String.join(",", rackAwareTags)));
+            scenario.streams(
+                    GroupScenario.streamsSettings(
+                            1_000, 3_000, standbys, TaskAssignor.STICKY, rackAwareTags));
         }
 
         private void delete() {
@@ -429,17 +526,17 @@ class StreamsGroupsAgreeWithKafkaTest {
         }
 
         private void describe() {
-            var request = new StreamsGroupDescribeRequest().groupIds(List.of("g"));
-            var ours = scenario.send(Apis.STREAMS_GROUP_DESCRIBE, 0, request).get();
+            var ours = describeOurs();
             var kafkaSide =
                     KafkaShard.fromKafka(
                             new StreamsGroupDescribeResponseData()
                                     .setGroups(
                                             kafka.shard()
                                                     .streamsGroupDescribe(
-                                                            List.of("g"), Long.MAX_VALUE).describedGroups()),
-                            0,
-                            r -> StreamsGroupDescribeResponse.read(r, (short) 0));
+                                                            List.of("g"), Long.MAX_VALUE)
+                                                    .describedGroups()),
+                            version,
+                            r -> StreamsGroupDescribeResponse.read(r, version));
             for (var response : List.of(ours, kafkaSide)) {
                 var members = new ArrayList<>(response.groups().getFirst().members());
                 members.sort(Comparator.comparing(StreamsGroupDescribeResponse.Member::memberId));

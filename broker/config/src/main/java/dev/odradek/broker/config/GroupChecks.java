@@ -112,6 +112,7 @@ final class GroupChecks {
                 StreamsGroupSettings.GROUP_STREAMS_NUM_STANDBY_REPLICAS,
                 standbys,
                 "must be at most group.streams.max.standby.replicas=" + maxStandbys);
+        StreamsGroupChecks.check(config);
         int sessions = config.get(ShareGroupSettings.GROUP_SHARE_MAX_SHARE_SESSIONS);
         int shareSize = config.get(ShareGroupSettings.GROUP_SHARE_MAX_SIZE);
         require(

@@ -1,17 +1,26 @@
 package dev.odradek.broker.config;
 
+import dev.odradek.broker.config.setting.Setting;
 import dev.odradek.broker.config.table.GroupOverrideSettings;
 import dev.odradek.broker.config.table.StreamsGroupSettings;
+import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// The effective settings of a streams group: the group's overrides, clamped to the broker's
-/// bounds, with the broker's values as defaults. Source: Kafka 4.3.1 GroupConfig.evaluate.
+/// bounds, with the broker's values as defaults. Source: Kafka 4.4.0 GroupConfig.evaluate.
+///
+/// @param assignorName null for the broker's default assignor
 public record StreamsGroupConfig(
         int sessionTimeoutMs,
         int heartbeatIntervalMs,
         int assignmentIntervalMs,
         int initialRebalanceDelayMs,
-        int standbyReplicas) {
+        int standbyReplicas,
+        @Nullable String assignorName,
+        List<String> rackAwareTags,
+        int taskOffsetIntervalMs,
+        long acceptableRecoveryLag) {
     /// @param overrides the group's overrides, by name
     public static StreamsGroupConfig of(BrokerConfig broker, Map<String, String> overrides) {
         return new StreamsGroupConfig(
@@ -44,6 +53,30 @@ public record StreamsGroupConfig(
                         GroupOverrideSettings.STREAMS_NUM_STANDBY_REPLICAS,
                         broker.get(StreamsGroupSettings.GROUP_STREAMS_NUM_STANDBY_REPLICAS),
                         0,
-                        broker.get(StreamsGroupSettings.GROUP_STREAMS_MAX_STANDBY_REPLICAS)));
+                        broker.get(StreamsGroupSettings.GROUP_STREAMS_MAX_STANDBY_REPLICAS)),
+                override(overrides, GroupOverrideSettings.STREAMS_ASSIGNOR_NAME)
+                                instanceof String name
+                        ? name
+                        : null,
+                override(overrides, GroupOverrideSettings.STREAMS_RACK_AWARE_ASSIGNMENT_TAGS)
+                                instanceof List<?> tags
+                        ? tags.stream().map(String::valueOf).toList()
+                        : broker.get(StreamsGroupSettings.GROUP_STREAMS_RACK_AWARE_ASSIGNMENT_TAGS),
+                ConsumerGroupConfig.value(
+                        overrides,
+                        GroupOverrideSettings.STREAMS_TASK_OFFSET_INTERVAL_MS,
+                        broker.get(StreamsGroupSettings.GROUP_STREAMS_TASK_OFFSET_INTERVAL_MS),
+                        broker.get(StreamsGroupSettings.GROUP_STREAMS_MIN_TASK_OFFSET_INTERVAL_MS),
+                        Integer.MAX_VALUE),
+                override(overrides, GroupOverrideSettings.STREAMS_ACCEPTABLE_RECOVERY_LAG)
+                                instanceof Long lag
+                        ? lag
+                        : broker.get(StreamsGroupSettings.GROUP_STREAMS_ACCEPTABLE_RECOVERY_LAG));
+    }
+
+    /// Returns the group's value, or null if it has no valid one.
+    static @Nullable Object override(Map<String, String> overrides, Setting<?> setting) {
+        String text = overrides.get(setting.name());
+        return text == null ? null : StoredValue.of(setting, text).value();
     }
 }

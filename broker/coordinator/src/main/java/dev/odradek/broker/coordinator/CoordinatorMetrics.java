@@ -193,6 +193,30 @@ public final class CoordinatorMetrics {
         putMeter(values, "share-group-rebalance", meters.of(GroupEvent.SHARE_REBALANCE));
         putMeter(values, "streams-group-rebalance", meters.of(GroupEvent.STREAMS_REBALANCE));
         putMeter(values, "consumer-group-rebalance", meters.of(GroupEvent.CONSUMER_REBALANCE));
+        String description = "streams-group-topology-description-";
+        putMeter(
+                values, description + "set-success", meters.of(GroupEvent.DESCRIPTION_SET_SUCCESS));
+        putMeter(values, description + "set-error", meters.of(GroupEvent.DESCRIPTION_SET_ERROR));
+        putMeter(
+                values, description + "get-success", meters.of(GroupEvent.DESCRIPTION_GET_SUCCESS));
+        putMeter(values, description + "get-error", meters.of(GroupEvent.DESCRIPTION_GET_ERROR));
+        putMeter(
+                values,
+                description + "delete-success",
+                meters.of(GroupEvent.DESCRIPTION_DELETE_SUCCESS));
+        putMeter(
+                values,
+                description + "delete-error",
+                meters.of(GroupEvent.DESCRIPTION_DELETE_ERROR));
+        putMeter(
+                values,
+                description + "cleanup-cycle",
+                meters.of(GroupEvent.DESCRIPTION_CLEANUP_CYCLE));
+        putMeter(
+                values,
+                description + "cleanup-eligible",
+                meters.of(GroupEvent.DESCRIPTION_CLEANUP_ELIGIBLE));
+
         return values;
     }
 

@@ -5,12 +5,10 @@ import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.ConsumerGroupConfig;
-import dev.odradek.broker.config.StreamsGroupConfig;
 import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.config.table.GroupSettings;
 import dev.odradek.broker.config.table.OffsetSettings;
 import dev.odradek.broker.config.table.ShareGroupSettings;
-import dev.odradek.broker.config.table.StreamsGroupSettings;
 import dev.odradek.groups.GroupCoordinatorSettings;
 import dev.odradek.groups.GroupCoordinatorShard;
 import dev.odradek.groups.GroupOperations;
@@ -55,7 +53,7 @@ public final class GroupCoordinator {
     /// @param configOf the effective config of a consumer group, by group ID
     /// @param shareConfigOf the effective config of a share group, by group ID
     /// @param permissions determines which topics a member may describe
-    /// @param streamsConfigOf the effective config of a streams group, by group ID
+    /// @param streams the settings and plug-ins of streams groups
     /// @param internalTopics creates the internal topics of streams groups
     public record Cluster(
             Supplier<TopicsView> topics,
@@ -63,7 +61,7 @@ public final class GroupCoordinator {
             Function<String, ConsumerGroupConfig> shareConfigOf,
             TopicPermissions permissions,
             ShareStates shareStates,
-            Function<String, StreamsGroupConfig> streamsConfigOf,
+            StreamsSettings streams,
             InternalTopics internalTopics) {}
 
     /// @param assignors the consumer group assignors, the default first
@@ -126,9 +124,7 @@ public final class GroupCoordinator {
                         config.get(GroupSettings.GROUP_CONSUMER_REGEX_REFRESH_INTERVAL_MS),
                         groupId -> times(cluster.configOf().apply(groupId))),
                 shareSettings(config, cluster),
-                new StreamsSettings(
-                        config.get(StreamsGroupSettings.GROUP_STREAMS_MAX_SIZE),
-                        groupId -> perGroup(cluster.streamsConfigOf().apply(groupId))),
+                cluster.streams(),
                 new CommittedOffsetSettings(
                         config.get(OffsetSettings.OFFSET_METADATA_MAX_BYTES),
                         TimeUnit.MINUTES.toMillis(
@@ -159,15 +155,6 @@ public final class GroupCoordinator {
                 config.sessionTimeoutMs(),
                 config.heartbeatIntervalMs(),
                 config.assignmentIntervalMs());
-    }
-
-    private static StreamsSettings.PerGroup perGroup(StreamsGroupConfig config) {
-        return new StreamsSettings.PerGroup(
-                config.sessionTimeoutMs(),
-                config.heartbeatIntervalMs(),
-                config.assignmentIntervalMs(),
-                config.initialRebalanceDelayMs(),
-                config.standbyReplicas());
     }
 
     /// Returns whether `name` selects the assignor, either by its short name or by the name of

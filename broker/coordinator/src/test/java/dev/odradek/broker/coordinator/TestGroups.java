@@ -3,11 +3,13 @@ package dev.odradek.broker.coordinator;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.ConsumerGroupConfig;
 import dev.odradek.broker.config.StreamsGroupConfig;
+import dev.odradek.broker.coordinator.StreamsGroupSupport.StreamsPlugins;
 import dev.odradek.broker.coordinator.cluster.GroupTopics;
 import dev.odradek.groups.GroupCoordinatorShard;
 import dev.odradek.groups.assignor.RangeAssignor;
 import dev.odradek.groups.assignor.UniformAssignor;
 import dev.odradek.groups.sharestate.NoShareStates;
+import dev.odradek.groups.streams.TaskAssignor;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ImageDelta;
 import dev.odradek.sim.SimClock;
@@ -29,6 +31,7 @@ public final class TestGroups {
             BrokerConfig config, SimClock clock, SimTasks tasks, long seed, ClusterImage image) {
         var groupTopics = new GroupTopics();
         groupTopics.onImage(new ImageDelta(image), image);
+        var meters = new GroupMeters(clock);
         var cluster =
                 new GroupCoordinator.Cluster(
                         groupTopics,
@@ -36,7 +39,12 @@ public final class TestGroups {
                         _ -> ConsumerGroupConfig.ofShareGroup(config, Map.of()),
                         (_, topics) -> topics,
                         new NoShareStates(),
-                        _ -> StreamsGroupConfig.of(config, Map.of()),
+                        new StreamsGroupSupport(
+                                        new StreamsPlugins(List.of(TaskAssignor.STICKY), null),
+                                        tasks,
+                                        tasks.queue("timers", 1),
+                                        meters)
+                                .settings(config, _ -> StreamsGroupConfig.of(config, Map.of())),
                         (_, _, _, onBegun) -> onBegun.accept(""));
         return GroupCoordinator.open(
                 config,
@@ -46,6 +54,6 @@ public final class TestGroups {
                 cluster,
                 List.of(new UniformAssignor(), new RangeAssignor()),
                 tasks.pool("search", 1),
-                new GroupMeters(clock));
+                meters);
     }
 }

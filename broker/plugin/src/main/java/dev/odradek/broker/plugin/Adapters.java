@@ -12,6 +12,8 @@ import dev.odradek.broker.security.tls.TlsSettings;
 import dev.odradek.controller.spi.ConfigPolicy;
 import dev.odradek.controller.spi.TopicPolicy;
 import dev.odradek.groups.assignor.Assignor;
+import dev.odradek.groups.streams.TaskAssignor;
+import dev.odradek.groups.streams.TopologyDescriptionStore;
 import java.util.List;
 import java.util.Map;
 
@@ -40,6 +42,14 @@ public interface Adapters extends AutoCloseable {
 
     /// Creates an assignor listed in `group.consumer.assignors`.
     Assignor assignor(PluginClass pluginClass, Map<String, String> settings);
+
+    /// Creates an assignor listed in `group.streams.assignors`.
+    TaskAssignor taskAssignor(PluginClass pluginClass, Map<String, String> settings);
+
+    /// Creates a topology description plug-in. Its calls run on the caller's thread, and may block
+    /// or never report an outcome.
+    TopologyDescriptionStore topologyDescriptions(
+            PluginClass pluginClass, Map<String, String> settings);
 
     /// Returns the metrics reporters, which are not started yet.
     ReporterPlugins reporters(ReportedNode node);

@@ -1,5 +1,9 @@
 package dev.odradek.broker.plugin;
 
+import dev.odradek.broker.config.table.StreamsGroupSettings;
+import dev.odradek.groups.streams.TaskAssignor;
+import dev.odradek.groups.streams.TopologyDescriptionStore;
+import java.util.LinkedHashMap;
 import static java.util.Objects.requireNonNull;
 
 import dev.odradek.broker.config.BrokerConfig;
@@ -37,6 +41,9 @@ import org.jspecify.annotations.Nullable;
 /// the methods throw an [dev.odradek.broker.config.setting.InvalidSettingException] with a one-line
 /// message.
 public final class Plugins implements SecurityPlugins, AutoCloseable {
+    private static final String KAFKA_STICKY_ASSIGNOR =
+            "org.apache.kafka.coordinator.group.streams.assignor.StickyTaskAssignor";
+
     private @Nullable PluginLoader loader;
     private @Nullable Adapters adapters;
     private @Nullable ReportedNode reported;
@@ -127,6 +134,43 @@ public final class Plugins implements SecurityPlugins, AutoCloseable {
     public Assignor assignor(BrokerConfig config, String className) {
         var pluginClass = new PluginClass(GroupSettings.GROUP_CONSUMER_ASSIGNORS.name(), className);
         return adapters(pluginClass).assignor(pluginClass, config.fileValues());
+    }
+
+    /// Creates the assignors of `group.streams.assignors`, the default first.
+    public List<TaskAssignor> taskAssignors(BrokerConfig config) {
+        var byName = new LinkedHashMap<String, TaskAssignor>();
+        for (PluginClass each :
+                PluginClass.all(StreamsGroupSettings.GROUP_STREAMS_ASSIGNORS, config)) {
+            String builtIn = TaskAssignor.STICKY.name();
+            boolean isBuiltIn =
+                    each.name().equals(builtIn) || each.name().equals(KAFKA_STICKY_ASSIGNOR);
+            TaskAssignor assignor =
+                    isBuiltIn
+                            ? TaskAssignor.STICKY
+                            : adapters(each).taskAssignor(each, config.fileValues());
+            if (!isBuiltIn && assignor.name().equals(builtIn)) {
+                throw each.invalid(
+                        "its name() returns "
+                                + builtIn
+                                + ", which is reserved for the built-in assignor");
+            } else if (byName.putIfAbsent(assignor.name(), assignor) != null) {
+                throw each.invalid("an earlier assignor is also named " + assignor.name());
+            }
+        }
+        return List.copyOf(byName.values());
+    }
+
+    /// Creates the plug-in of `group.streams.topology.description.plugin.class`.
+    ///
+    /// @return null if the setting names no class; otherwise see [Adapters#topologyDescriptions]
+    public @Nullable TopologyDescriptionStore topologyDescriptions(BrokerConfig config) {
+        PluginClass pluginClass =
+                PluginClass.of(
+                        config,
+                        StreamsGroupSettings.GROUP_STREAMS_TOPOLOGY_DESCRIPTION_PLUGIN_CLASS);
+        return pluginClass == null
+                ? null
+                : adapters(pluginClass).topologyDescriptions(pluginClass, config.fileValues());
     }
 
     /// Creates the plug-in of `client.quota.callback.class`, which must be set.

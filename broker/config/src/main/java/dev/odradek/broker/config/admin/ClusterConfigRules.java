@@ -7,8 +7,10 @@ import dev.odradek.broker.config.setting.Scope;
 import dev.odradek.broker.config.setting.Setting;
 import dev.odradek.broker.config.setting.SettingType;
 import dev.odradek.broker.config.setting.Synonym;
+import dev.odradek.broker.config.table.GroupOverrideSettings;
 import dev.odradek.broker.config.table.LogSettings;
 import dev.odradek.broker.config.table.Settings;
+import dev.odradek.broker.config.table.StreamsGroupSettings;
 import dev.odradek.controller.spi.ApiError;
 import dev.odradek.controller.spi.ConfigRules;
 import dev.odradek.metadata.ConfigResource;
@@ -26,9 +28,17 @@ import org.jspecify.annotations.Nullable;
 /// ControllerConfigurationValidator and KafkaConfigSchema.
 public final class ClusterConfigRules implements ConfigRules {
     private final Supplier<BrokerConfig> node;
+    private final List<String> taskAssignors;
+
+    /// Creates the rules for a node that has only the built-in task assignor.
+    public ClusterConfigRules(Supplier<BrokerConfig> node) {
+        this(node, StreamsGroupSettings.GROUP_STREAMS_ASSIGNORS.defaultValue());
+    }
 
     /// @param node supplies the current configuration of this node; called from any thread
-    public ClusterConfigRules(Supplier<BrokerConfig> node) {
+    /// @param taskAssignors the names that the assignors of `group.streams.assignors` report
+    public ClusterConfigRules(Supplier<BrokerConfig> node, List<String> taskAssignors) {
+        this.taskAssignors = List.copyOf(taskAssignors);
         this.node = node;
     }
 
@@ -54,7 +64,7 @@ public final class ClusterConfigRules implements ConfigRules {
                             changes()
                                     .validate(
                                             Scope.CLIENT_METRICS, resource.name(), configs, before);
-                    case GROUP -> changes().validate(Scope.GROUP, resource.name(), configs, before);
+                    case GROUP -> validateGroup(resource.name(), configs, before);
                     case UNKNOWN, BROKER_LOGGER ->
                             ChangeOutcome.Rejected.invalidRequest(
                                     "Unknown resource type " + resource.type());
@@ -66,6 +76,22 @@ public final class ClusterConfigRules implements ConfigRules {
 
     private ConfigChanges changes() {
         return new ConfigChanges(node.get());
+    }
+
+    private ChangeOutcome.@Nullable Rejected validateGroup(
+            String name, Map<String, String> configs, Map<String, String> before) {
+        var rejected = changes().validate(Scope.GROUP, name, configs, before);
+        String key = GroupOverrideSettings.STREAMS_ASSIGNOR_NAME.name();
+        String assignor = configs.get(key);
+        if (rejected != null
+                || assignor == null
+                || assignor.equals(before.get(key))
+                || taskAssignors.contains(assignor.trim())) {
+            return rejected;
+        }
+        return ChangeOutcome.Rejected.invalidConfig(
+                "%s '%s' is not a registered task assignor. Registered assignors are: %s."
+                        .formatted(key, assignor.trim(), taskAssignors));
     }
 
     /// Validates a broker configuration. Only the broker itself can validate settings against its

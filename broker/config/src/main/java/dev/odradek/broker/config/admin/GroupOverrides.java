@@ -2,6 +2,7 @@ package dev.odradek.broker.config.admin;
 
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.StoredValue;
+import dev.odradek.broker.config.StreamsGroupChecks;
 import dev.odradek.broker.config.admin.ChangeOutcome.Rejected;
 import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.config.setting.Scope;
@@ -153,6 +154,7 @@ final class GroupOverrides {
                 GroupOverrideSettings.STREAMS_SESSION_TIMEOUT_MS,
                 GroupOverrideSettings.STREAMS_HEARTBEAT_INTERVAL_MS,
                 lines);
+        lines.addAll(StreamsGroupChecks.conflicts(broker, values));
         Setting<String> deadLetterTopic = GroupOverrideSettings.DLQ_TOPIC_NAME;
         if (deadLetterTopic
                 .parse(values.getOrDefault(deadLetterTopic.name(), ""))

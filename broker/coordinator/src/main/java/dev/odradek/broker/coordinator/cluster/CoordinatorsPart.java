@@ -21,6 +21,8 @@ import dev.odradek.broker.coordinator.MarkerSender;
 import dev.odradek.broker.coordinator.ShareCoordinator;
 import dev.odradek.broker.coordinator.ShareStateRoutes;
 import dev.odradek.broker.coordinator.ShareStateSender;
+import dev.odradek.broker.coordinator.StreamsGroupSupport;
+import dev.odradek.broker.coordinator.StreamsGroupSupport.StreamsPlugins;
 import dev.odradek.broker.coordinator.TopicPermissions;
 import dev.odradek.broker.coordinator.TransactionCoordinator;
 import dev.odradek.broker.metadata.LiveConfig;
@@ -54,6 +56,7 @@ public final class CoordinatorsPart implements NodePart {
     private final ShareStates shareStates;
     private final GroupMeters groupMeters;
     private final MeasuredPool groupWorkers;
+    private final StreamsGroupSupport streams;
     private final List<Assignor> assignors;
     private final CoordinatorRuntime<GroupCoordinatorShard> groups;
     private final ProducerIds producerIds;
@@ -65,10 +68,12 @@ public final class CoordinatorsPart implements NodePart {
     ///
     /// @param describable filters the topics that a member may describe
     /// @param creatable filters the internal topics that a member may create
+    /// @param streams the plug-ins of streams groups
     /// @param customAssignor loads an assignor by its class name
     public record GroupPolicies(
             TopicPermissions describable,
             TopicPermissions creatable,
+            StreamsPlugins streams,
             Function<String, Assignor> customAssignor) {}
 
     public CoordinatorsPart(
@@ -93,6 +98,9 @@ public final class CoordinatorsPart implements NodePart {
         this.groupMeters = new GroupMeters(node.clock());
         this.groupWorkers = new MeasuredPool(background, threads, node.clock());
         this.assignors = GroupCoordinator.assignors(config, policies.customAssignor());
+        this.streams =
+                new StreamsGroupSupport(
+                        policies.streams(), node.tasks(), replication.queue(), groupMeters);
         this.groups = openGroups(controller, policies);
 
         this.producerIds = openProducerIds(membership);
@@ -128,7 +136,9 @@ public final class CoordinatorsPart implements NodePart {
                         id -> ConsumerGroupConfig.ofShareGroup(live.current(), overrides(id)),
                         policies.describable(),
                         shareStates,
-                        id -> StreamsGroupConfig.of(live.current(), overrides(id)),
+                        streams.settings(
+                                node.config(),
+                                id -> StreamsGroupConfig.of(live.current(), overrides(id))),
                         new InternalTopicCreation(
                                 groupWorkers,
                                 node.clock(),
@@ -258,5 +268,6 @@ public final class CoordinatorsPart implements NodePart {
         shutdown.step("the group coordinator", groups::close);
         shutdown.step("the share coordinator", shares.runtime()::close);
         groupWorkers.close(WorkerPool.CLOSE_TIMEOUT_MS);
+        streams.close();
     }
 }

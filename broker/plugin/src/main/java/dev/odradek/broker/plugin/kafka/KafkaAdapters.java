@@ -17,6 +17,8 @@ import dev.odradek.broker.security.tls.TlsSettings;
 import dev.odradek.controller.spi.ConfigPolicy;
 import dev.odradek.controller.spi.TopicPolicy;
 import dev.odradek.groups.assignor.Assignor;
+import dev.odradek.groups.streams.TaskAssignor;
+import dev.odradek.groups.streams.TopologyDescriptionStore;
 import java.security.Provider;
 import java.security.Security;
 import java.util.HashMap;
@@ -31,6 +33,7 @@ import org.apache.kafka.common.metrics.Monitorable;
 import org.apache.kafka.common.security.auth.KafkaPrincipalBuilder;
 import org.apache.kafka.common.security.auth.SecurityProviderCreator;
 import org.apache.kafka.coordinator.group.api.assignor.ConsumerGroupPartitionAssignor;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescriptionPlugin;
 import org.apache.kafka.server.authorizer.Authorizer;
 import org.apache.kafka.server.policy.AlterConfigPolicy;
 import org.apache.kafka.server.policy.CreateTopicPolicy;
@@ -109,6 +112,22 @@ public final class KafkaAdapters implements Adapters {
     @Override
     public Assignor assignor(PluginClass pluginClass, Map<String, String> settings) {
         return new KafkaAssignor(open(pluginClass, ConsumerGroupPartitionAssignor.class, settings));
+    }
+
+    @Override
+    public TaskAssignor taskAssignor(PluginClass pluginClass, Map<String, String> settings) {
+        return new KafkaTaskAssignor(
+                open(
+                        pluginClass,
+                        org.apache.kafka.coordinator.group.api.streams.assignor.TaskAssignor.class,
+                        settings));
+    }
+
+    @Override
+    public TopologyDescriptionStore topologyDescriptions(
+            PluginClass pluginClass, Map<String, String> settings) {
+        return new KafkaTopologyDescriptions(
+                open(pluginClass, StreamsGroupTopologyDescriptionPlugin.class, settings));
     }
 
     @Override

@@ -10,6 +10,7 @@ import dev.odradek.wire.message.ShareGroupDescribeResponse;
 import dev.odradek.wire.message.StreamsGroupDescribeRequest;
 import dev.odradek.wire.message.StreamsGroupDescribeResponse;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
@@ -17,14 +18,14 @@ import java.util.function.Predicate;
 /// Accessors for the common fields of the describe request and response of one group type.
 ///
 /// @param ids returns the requested group IDs
-/// @param request builds a request for the given IDs
+/// @param request builds the part of a request that describes the given IDs
 /// @param wantsOperations whether the client requests its authorized operations
 /// @param errorGroup builds a described group with the given error code
 /// @param operations sets the authorized operations of a described group
 public record GroupDescribeApi<Q extends Message, R extends Message, G>(
         Api<Q, R> api,
         Function<Q, List<String>> ids,
-        Function<List<String>, Q> request,
+        BiFunction<Q, List<String>, Q> request,
         Predicate<Q> wantsOperations,
         Function<List<G>, R> response,
         Function<R, List<G>> groups,
@@ -39,7 +40,7 @@ public record GroupDescribeApi<Q extends Message, R extends Message, G>(
                     new GroupDescribeApi<>(
                             Apis.CONSUMER_GROUP_DESCRIBE,
                             ConsumerGroupDescribeRequest::groupIds,
-                            ids -> new ConsumerGroupDescribeRequest().groupIds(ids),
+                            (_, ids) -> new ConsumerGroupDescribeRequest().groupIds(ids),
                             ConsumerGroupDescribeRequest::includeAuthorizedOperations,
                             groups -> new ConsumerGroupDescribeResponse().groups(groups),
                             ConsumerGroupDescribeResponse::groups,
@@ -57,7 +58,7 @@ public record GroupDescribeApi<Q extends Message, R extends Message, G>(
                     new GroupDescribeApi<>(
                             Apis.SHARE_GROUP_DESCRIBE,
                             ShareGroupDescribeRequest::groupIds,
-                            ids -> new ShareGroupDescribeRequest().groupIds(ids),
+                            (_, ids) -> new ShareGroupDescribeRequest().groupIds(ids),
                             ShareGroupDescribeRequest::includeAuthorizedOperations,
                             groups -> new ShareGroupDescribeResponse().groups(groups),
                             ShareGroupDescribeResponse::groups,
@@ -75,7 +76,11 @@ public record GroupDescribeApi<Q extends Message, R extends Message, G>(
                     new GroupDescribeApi<>(
                             Apis.STREAMS_GROUP_DESCRIBE,
                             StreamsGroupDescribeRequest::groupIds,
-                            ids -> new StreamsGroupDescribeRequest().groupIds(ids),
+                            (whole, ids) ->
+                                    new StreamsGroupDescribeRequest()
+                                            .groupIds(ids)
+                                            .includeTopologyDescription(
+                                                    whole.includeTopologyDescription()),
                             StreamsGroupDescribeRequest::includeAuthorizedOperations,
                             groups -> new StreamsGroupDescribeResponse().groups(groups),
                             StreamsGroupDescribeResponse::groups,

@@ -49,7 +49,10 @@ public final class GroupDescribeHandler<Q extends Message, R extends Message, G>
         if (ids.removeIf(String::isEmpty)) {
             described.add(describeApi.errorGroup().apply(ErrorCode.INVALID_GROUP_ID.code()));
         }
-        List<Q> parts = groups.byShard(ids).stream().map(describeApi.request()).toList();
+        List<Q> parts =
+                groups.byShard(ids).stream()
+                        .map(part -> describeApi.request().apply(request, part))
+                        .toList();
         groups.submitEach(
                 api(),
                 context,

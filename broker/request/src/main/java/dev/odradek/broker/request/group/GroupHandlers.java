@@ -40,7 +40,7 @@ public record GroupHandlers(NodeContext node, CoordinatorsPart coordinators) imp
                 new GroupDescribeHandler<>(groups, hasConsumerGroups, GroupDescribeApi.CONSUMER),
                 new StreamsGroupHeartbeatHandler(groups, hasStreamsGroups),
                 new CoordinatorHandler<>(
-                        Apis.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE, groups, () -> false),
+                        Apis.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE, groups, hasStreamsGroups),
                 new GroupDescribeHandler<>(groups, hasStreamsGroups, GroupDescribeApi.STREAMS));
     }
 
