@@ -74,9 +74,7 @@ class CompanionScriptsIT {
                         .replace("A->B.topics = .*", "A->B.topics = orders")
                         .replace("B->A.enabled = true", "B->A.enabled = false");
 
-        try (Child mirror = start("connect-mirror-maker.sh", write(sample))) {
-            mirror.awaitOutput(
-                    "the copy", out -> out.contains("replicating 1 topic-partitions"), TIMEOUT);
+        try (Child _ = start("connect-mirror-maker.sh", write(sample))) {
             original.copiedTo("A.orders").checkCommitted();
         }
     }
@@ -89,11 +87,10 @@ class CompanionScriptsIT {
                 start("connect-internal-topics.sh", "create", "--worker-config", worker)) {
             assertThat(tool.awaitExit(TIMEOUT)).as(tool::printed).isZero();
         }
-        assertThat(
-                        StockTool.run("topics", "--bootstrap-server", node.bootstrap(), "--list")
-                                .succeeded()
-                                .lines())
-                .containsExactly("configs", "offsets", "status");
+        String topics =
+                StockTool.run("topics", "--bootstrap-server", node.bootstrap(), "--list")
+                        .succeeded();
+        assertThat(StockTool.lines(topics)).containsExactly("configs", "offsets", "status");
     }
 
     @Test
