@@ -8,7 +8,7 @@ import java.nio.file.Path;
 /// The file that a node locks while it uses a directory, so that no other node or Apache Kafka
 /// broker writes there. Source: Kafka classes LogManager, KafkaRaftManager.
 public final class LockFile {
-    private static final String NAME = ".lock";
+    public static final String NAME = ".lock";
 
     private LockFile() {}
 

@@ -30,6 +30,7 @@ public final class ClusterMetadata implements AutoCloseable {
 
     private final DirectoryLock lock;
     private final MetadataQuorum quorum;
+    private final boolean soleVoter;
     private final PartitionLog log;
     private final TaskQueue queue;
     private final QueueLoad load;
@@ -50,12 +51,14 @@ public final class ClusterMetadata implements AutoCloseable {
     private ClusterMetadata(
             DirectoryLock lock,
             MetadataQuorum quorum,
+            boolean soleVoter,
             PartitionLog log,
             TaskQueue queue,
             QueueLoad load,
             Clock clock) {
         this.lock = lock;
         this.quorum = quorum;
+        this.soleVoter = soleVoter;
         this.log = log;
         this.queue = queue;
         this.load = load;
@@ -103,6 +106,7 @@ public final class ClusterMetadata implements AutoCloseable {
                     new ClusterMetadata(
                             lock,
                             quorum,
+                            soleVoter,
                             log.records(),
                             environment.tasks().queue("metadata", QUEUE_CAPACITY, load),
                             load,
@@ -139,6 +143,11 @@ public final class ClusterMetadata implements AutoCloseable {
 
     public MetadataQuorum quorum() {
         return quorum;
+    }
+
+    /// Whether this node was the only voter when the metadata log was opened.
+    public boolean isSoleVoter() {
+        return soleVoter;
     }
 
     /// The load of the queue that applies metadata images.

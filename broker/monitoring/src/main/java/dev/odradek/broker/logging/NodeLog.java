@@ -10,15 +10,20 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.logging.Handler;
 import java.util.logging.Level;
+import java.util.logging.LogRecord;
 import java.util.logging.Logger;
+import org.jspecify.annotations.Nullable;
 
 /// Configures the logging of this process: standard output plus Kafka's log files if
 /// `kafka.logs.dir` names a directory, or the appenders of a custom logging configuration.
 public final class NodeLog {
     private static final String MANAGER_PROPERTY = "java.util.logging.manager";
     private static final String PROVIDER_PROPERTY = "slf4j.provider";
+
+    private static final String MISSING = "the file does not exist";
 
     /// The directory for the log files, set by the start script.
     private static final String DIRECTORY_PROPERTY = "kafka.logs.dir";
@@ -65,6 +70,38 @@ public final class NodeLog {
         setLevels(LEVELS);
     }
 
+    /// Passes warnings and errors to `receiver`, with the logger's name, and writes no log.
+    public static void toReceiver(BiConsumer<String, String> receiver) {
+        var lines = new LogLineFormatter();
+        replaceBy(
+                new Handler() {
+                    @Override
+                    public void publish(LogRecord entry) {
+                        receiver.accept(
+                                String.valueOf(entry.getLoggerName()), lines.formatMessage(entry));
+                    }
+
+                    @Override
+                    public void flush() {}
+
+                    @Override
+                    public void close() {}
+                });
+        setLevels(Map.of("", Level.WARNING));
+    }
+
+    /// Returns the location of the logging configuration, or null if the built-in behavior applies.
+    ///
+    /// @param warnings receives the warning of [#open] if the file does not exist
+    public static @Nullable String customConfiguration(List<String> warnings) {
+        LogConfiguration configuration = LogConfiguration.ofThisProcess();
+        if (configuration != null && configuration.isMissing()) {
+            warnings.add(unusable(configuration, MISSING));
+            return null;
+        }
+        return configuration == null || configuration.isDefault() ? null : configuration.location();
+    }
+
     /// Configures logging from the system properties. Problems do not prevent startup.
     ///
     /// @param opener called only for a configuration that differs from the defaults
@@ -103,7 +140,7 @@ public final class NodeLog {
             LogConfiguration configuration, ConfiguredLog.Opener opener, List<String> warnings) {
         try {
             if (configuration.isMissing()) {
-                throw new UnusableConfigurationException("the file does not exist");
+                throw new UnusableConfigurationException(MISSING);
             }
             var output = new ConfiguredOutput(opener);
             setLevels(output.levels());
@@ -117,14 +154,17 @@ public final class NodeLog {
             }
             return true;
         } catch (UnusableConfigurationException e) {
-            warnings.add(
-                    "Using the default logging configuration, because "
-                            + configuration.location()
-                            + " cannot be used: "
-                            + e.getMessage()
-                            + configuration.hint());
+            warnings.add(unusable(configuration, String.valueOf(e.getMessage())));
             return false;
         }
+    }
+
+    private static String unusable(LogConfiguration configuration, String reason) {
+        return "Using the default logging configuration, because "
+                + configuration.location()
+                + " cannot be used: "
+                + reason
+                + configuration.hint();
     }
 
     /// Flushes and closes the log output before the process exits.

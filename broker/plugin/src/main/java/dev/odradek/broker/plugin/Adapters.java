@@ -66,6 +66,9 @@ public interface Adapters extends AutoCloseable {
     /// @param parameters passed to the config provider
     ValueSource valueSource(PluginClass pluginClass, Map<String, String> parameters);
 
+    /// @param settings those of an admin client
+    ClusterClient clusterClient(Map<String, String> settings);
+
     /// Passes a dynamic config update to the reconfigurable plug-ins, except reporters.
     void settings(BrokerConfig changed);
 

@@ -28,7 +28,7 @@ final class PluginLoader extends URLClassLoader {
 
     /// The system property that names the directory with Apache Kafka's jars. The start script sets
     /// it.
-    private static final String KAFKA_PROPERTY = "odradek.kafka.jars";
+    static final String KAFKA_PROPERTY = "odradek.kafka.jars";
 
     private static final String KAFKA_CLIENTS_JAR = "kafka-clients-" + BuildVersions.KAFKA + ".jar";
 

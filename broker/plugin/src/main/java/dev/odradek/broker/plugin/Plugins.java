@@ -249,6 +249,14 @@ public final class Plugins implements SecurityPlugins, AutoCloseable {
         return adapters(pluginClass).valueSource(pluginClass, parameters);
     }
 
+    /// Creates a client of a running cluster. The caller closes it.
+    ///
+    /// @param settings those of Kafka's admin client
+    /// @throws ClusterClient.RequestFailedException if they are invalid
+    public ClusterClient clusterClient(Map<String, String> settings) {
+        return adapters(new PluginClass("client", "admin")).clusterClient(settings);
+    }
+
     /// Checks that the reporters named in a proposed config update can be loaded.
     ///
     /// @throws dev.odradek.broker.config.setting.InvalidSettingException if one cannot be loaded

@@ -1,5 +1,6 @@
 package dev.odradek.broker.net.listener;
 
+import java.net.UnknownHostException;
 import org.jspecify.annotations.Nullable;
 
 /// Explains to the operator why a listener could not be bound, and how to fix it.
@@ -7,6 +8,9 @@ public final class BindAdvice {
     private BindAdvice() {}
 
     public static String of(ListenerBinding listener, @Nullable Throwable failure) {
+        if (failure instanceof UnknownHostException) {
+            return "the host name could not be resolved; correct `listeners`";
+        }
         String message =
                 failure == null ? "no channel was created" : String.valueOf(failure.getMessage());
         if (message.contains("Address already in use")) {

@@ -6,6 +6,7 @@ import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.PrincipalBuilder;
 import dev.odradek.broker.plugin.Adapters;
+import dev.odradek.broker.plugin.ClusterClient;
 import dev.odradek.broker.plugin.PluginClass;
 import dev.odradek.broker.plugin.ReportedNode;
 import dev.odradek.broker.plugin.ReporterPlugins;
@@ -205,6 +206,11 @@ public final class KafkaAdapters implements Adapters {
                 provider.close();
             }
         };
+    }
+
+    @Override
+    public ClusterClient clusterClient(Map<String, String> settings) {
+        return new KafkaClusterClient(settings);
     }
 
     private <T> Plugin<T> open(PluginClass pluginClass, Class<T> type, Map<String, ?> settings) {

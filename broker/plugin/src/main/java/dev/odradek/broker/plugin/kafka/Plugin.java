@@ -3,6 +3,8 @@ package dev.odradek.broker.plugin.kafka;
 import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.plugin.PluginClass;
+import dev.odradek.broker.plugin.PluginGuard;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.util.HashMap;
 import java.util.Map;
@@ -11,6 +13,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Configurable;
 import org.apache.kafka.common.Reconfigurable;
+import org.apache.kafka.common.config.provider.ConfigProvider;
+import org.apache.kafka.common.security.auth.SecurityProviderCreator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,7 +62,12 @@ final class Plugin<T> implements AutoCloseable {
     private static Object instantiate(PluginClass pluginClass, Class<?> type) {
         Class<?> found = find(pluginClass, type);
         try {
-            return found.getConstructor().newInstance();
+            Constructor<?> constructor = found.getConstructor();
+            // The settings cannot be read or used without these two kinds, so they always run.
+            if (type != ConfigProvider.class && type != SecurityProviderCreator.class) {
+                PluginGuard.beforeCreating(pluginClass, found);
+            }
+            return constructor.newInstance();
         } catch (InvocationTargetException e) {
             throw pluginClass.invalid("its constructor failed: " + describe(e));
         } catch (ReflectiveOperationException _) {
