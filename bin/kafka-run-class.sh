@@ -27,12 +27,15 @@ base_dir=$(odradek_home "$script")
 odradek_libraries "$base_dir"
 
 daemon=false
+dry_run=false
 name=kafkaServer
 while [ $# -gt 0 ]; do
   case $1 in
     -name) name=${2:-}; shift; shift ;;
     -loggc) [ -n "${KAFKA_GC_LOG_OPTS:-}" ] || log_gc=true; shift ;;
     -daemon) daemon=true; shift ;;
+    # For odradek-check.sh: creates no file, and prints the command to descriptor 3, with a zero byte after each word.
+    -dry-run) dry_run=true; shift ;;
     *) break ;;
   esac
 done
@@ -85,7 +88,10 @@ fi
 out=/dev/null
 [ "$daemon" = true ] && out=$LOG_DIR/$name.out
 if [ "$daemon" = true ] || [ -n "${log_gc:-}" ]; then
-  if ! { mkdir -p "$LOG_DIR" && : >>"$out"; } 2>/dev/null; then
+  if [ $dry_run = true ]; then
+    jvm+=("-Dodradek.check.required.output=$LOG_DIR/$name.out")
+    daemon=false
+  elif ! { mkdir -p "$LOG_DIR" && : >>"$out"; } 2>/dev/null; then
     echo "Cannot write logs to $LOG_DIR: set LOG_DIR to a directory that $name can write to"
     exit 1
   fi
@@ -103,6 +109,10 @@ odradek_uses_default_heap || heap=
 odradek_default_options $heap $performance "${jvm[@]}" -Dkafka.logs.dir="$LOG_DIR"
 set -- "$jdk/bin/java" "${default_options[@]}" -cp "$class_path" "${user_options[@]}" "$@"
 
+if [ $dry_run = true ]; then
+  printf '%s\0' "$@" >&3
+  exit
+fi
 [ "$daemon" = true ] || exec "$@"
 . "$base_dir/bin/odradek-daemon.sh"
 odradek_daemon "$out" "$marker" "$@"

@@ -149,6 +149,8 @@ record ArchitectureRules(String root) {
                     // One-off command-line tools, which need unpredictable IDs and salts.
                     "broker.storage.DirectoryIds",
                     Set.of(java.security.SecureRandom.class),
+                    "broker.check.NodeCheck",
+                    Set.of(java.security.SecureRandom.class),
                     "broker.storage.StorageTool",
                     Set.of(java.security.SecureRandom.class),
                     // These run seeds on all processors, for a given wall-clock time.
@@ -350,6 +352,8 @@ record ArchitectureRules(String root) {
                                                         "broker.logging",
                                                         // Plug-ins are loaded from the class path.
                                                         "broker.plugin",
+                                                        // Inspects the JVM's files and /proc.
+                                                        "broker.check",
                                                         // A client that the build runs.
                                                         "broker.training",
                                                         // Reads Kafka's message definitions during
@@ -366,6 +370,7 @@ record ArchitectureRules(String root) {
                         .that(ours())
                         .and(not(resideIn(List.of("base"))))
                         .and(not(exactly("broker.Main")))
+                        .and(not(exactly("broker.check.NodeCheck")))
                         .and(not(exactly("broker.storage.StorageTool")))
                         .should()
                         .callMethodWhere(

@@ -65,6 +65,17 @@ public final class EmbeddedNode {
         return new EmbeddedNode(server);
     }
 
+    /// Starts the configured metrics reporters, as a node in its own process does. A node with an
+    /// HTTP port has already started them.
+    public void startReporters() {
+        var _ = server.metrics();
+    }
+
+    /// Whether the node is the only voter of its quorum, and so can start without other nodes.
+    public boolean isSoleVoter() {
+        return server.isSoleVoter();
+    }
+
     /// See [Server#start].
     public CompletableFuture<Void> start() {
         return server.start();

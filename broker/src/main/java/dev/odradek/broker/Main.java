@@ -10,7 +10,6 @@ import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.NodeEnvironment;
 import dev.odradek.broker.config.file.QuickStart;
 import dev.odradek.broker.config.file.ServerProperties;
-import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.config.table.OwnSettings;
 import dev.odradek.broker.console.ConsolePart;
 import dev.odradek.broker.logging.NodeLog;
@@ -19,13 +18,9 @@ import dev.odradek.broker.net.NettySettings;
 import dev.odradek.broker.net.NetworkServer;
 import dev.odradek.broker.net.listener.BindFailedException;
 import dev.odradek.broker.node.DirectoryStalls;
-import dev.odradek.broker.node.StartFailedException;
 import dev.odradek.broker.plugin.Plugins;
 import dev.odradek.broker.storage.NodeDirectories;
-import dev.odradek.broker.storage.StorageException;
 import dev.odradek.broker.storage.StorageFormat;
-import dev.odradek.log.node.LogDirectoryException;
-import dev.odradek.raft.store.MetadataFileException;
 import dev.odradek.wire.BuildVersions;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -36,8 +31,6 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,9 +58,6 @@ public final class Main {
     /// The maximum time to spend on the final log message after a storage failure. Logging may
     /// hang, because the failed disk may also hold the server log.
     private static final long FINAL_LOG_TIMEOUT_MS = 500;
-
-    /// The system property with the directory that contains `bin/`. The start script sets it.
-    private static final String HOME_PROPERTY = "odradek.home";
 
     /// The system property that names a file whose deletion the start script waits for; see
     /// `bin/odradek-daemon.sh`.
@@ -121,7 +111,7 @@ public final class Main {
                 plugins ->
                         ServerProperties.read(
                                 file, overrides, System.getenv(), plugins::valueSource),
-                storageScript() + " format -c " + file,
+                Installation.formatCommand(file),
                 initialFormat);
     }
 
@@ -138,25 +128,9 @@ public final class Main {
                     formatCommand,
                     initialFormat,
                     warnings);
-        } catch (InvalidSettingException e) {
-            fail(e.line());
-        } catch (StorageException e) {
-            fail(e.line());
-        } catch (BindFailedException
-                | LogDirectoryException
-                | MetadataFileException
-                | StartFailedException e) {
-            fail(String.valueOf(e.getMessage()));
-        } catch (IOException e) {
-            fail("Fatal error during startup: " + e);
-        } catch (OutOfMemoryError e) {
-            fail(
-                    "Fatal error during startup: "
-                            + e.getMessage()
-                            + "; allow this process more threads (ulimit -u, or the limit of"
-                            + " its service or container) or more memory (KAFKA_HEAP_OPTS)");
-        } catch (RuntimeException | Error bug) {
-            fail("Fatal error during startup. " + BugLog.PLEASE_REPORT, bug);
+        } catch (IOException | BindFailedException | RuntimeException | Error e) {
+            StartFailure failure = StartFailure.of(e);
+            fail(failure.line(), failure.bug());
         }
     }
 
@@ -194,7 +168,7 @@ public final class Main {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(server), "shutdown"));
         releaseStartScript(disk);
         closesOnExit = true;
-        await(server.start());
+        server.start().join();
         log.info("Kafka Server started");
         log.info(
                 "Ready on {}: Odradek {}, started in {} ms; try: {}{}",
@@ -221,18 +195,6 @@ public final class Main {
                             + " will wait for its timeout. The node is not affected: {}",
                     marker,
                     e.toString());
-        }
-    }
-
-    private static void await(CompletableFuture<Void> started) {
-        try {
-            started.join();
-        } catch (CompletionException e) {
-            switch (e.getCause()) {
-                case StartFailedException known -> throw known;
-                case OutOfMemoryError known -> throw known;
-                case null, default -> throw e;
-            }
         }
     }
 
@@ -295,17 +257,6 @@ public final class Main {
         } finally {
             Runtime.getRuntime().halt(1);
         }
-    }
-
-    /// Returns a path to the storage tool that works from the directory in which this node was
-    /// started.
-    private static String storageScript() {
-        String script = "bin/kafka-storage.sh";
-        String home = System.getProperty(HOME_PROPERTY);
-        if (home == null || Path.of(home).equals(Path.of("").toAbsolutePath())) {
-            return script;
-        }
-        return Path.of(home, script).toString();
     }
 
     /// Exits through [#stop], which closes the logs so that the next startup does not have to

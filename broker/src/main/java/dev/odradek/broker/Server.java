@@ -228,6 +228,11 @@ final class Server {
         all.addMetrics(metrics);
     }
 
+    /// Whether this node is the only voter of its quorum.
+    boolean isSoleVoter() {
+        return node.metadata().isSoleVoter();
+    }
+
     /// Returns the last metadata image that this node has applied.
     ClusterImage image() {
         return node.image();

@@ -5,6 +5,7 @@
 ///
 /// | sub-package | content |
 /// | --- | --- |
+/// | `check` | the check before a replacement, which rehearses a start |
 /// | `storage` | the storage tool, and the directory checks at startup |
 /// | `training` | the training run that creates the JVM's ahead-of-time cache |
 ///

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The `meta.properties` of a node's directories. Source: Kafka MetaPropertiesEnsemble,
@@ -114,12 +115,20 @@ public record NodeDirectories(
     ///   each other
     /// @throws StorageException with a one-line message that names the file, the values and the fix
     void requireOneOwner(@Nullable String clusterId, int nodeId) {
+        checkOwner(clusterId, nodeId, NodeDirectories::reject);
+    }
+
+    private static void reject(String problem) {
+        throw new StorageException(problem);
+    }
+
+    private void checkOwner(@Nullable String clusterId, int nodeId, Consumer<String> problems) {
         String expected = clusterId == null ? clusterId() : clusterId;
         Map<Uuid, Path> owners = new HashMap<>();
         formatted.forEach((directory, properties) -> {
             Path file = directory.resolve(MetaProperties.FILE_NAME);
             if (properties.clusterId() != null && !properties.clusterId().equals(expected)) {
-                throw new StorageException(
+                problems.accept(
                         "Invalid cluster.id: "
                                 + file
                                 + " has cluster.id="
@@ -130,7 +139,7 @@ public record NodeDirectories(
                                 + " log.dirs");
             }
             if (properties.nodeId() >= 0 && properties.nodeId() != nodeId) {
-                throw new StorageException(
+                problems.accept(
                         file
                                 + " has node.id="
                                 + properties.nodeId()
@@ -140,25 +149,28 @@ public record NodeDirectories(
                                 + properties.nodeId()
                                 + ", or use another directory");
             }
-            requireUniqueId(directory, properties, owners);
+            checkUniqueId(directory, properties, owners, problems);
         });
     }
 
-    private static void requireUniqueId(
-            Path directory, MetaProperties properties, Map<Uuid, Path> owners) {
+    private static void checkUniqueId(
+            Path directory,
+            MetaProperties properties,
+            Map<Uuid, Path> owners,
+            Consumer<String> problems) {
         Uuid id = properties.directoryId();
         if (id == null) {
             return;
         }
         if (DirectoryId.isReserved(id)) {
-            throw new StorageException(
+            problems.accept(
                     directory.resolve(MetaProperties.FILE_NAME)
                             + " has the reserved directory.id="
                             + id);
         }
         Path other = owners.putIfAbsent(id, directory);
         if (other != null) {
-            throw new StorageException(
+            problems.accept(
                     directory
                             + " and "
                             + other
@@ -180,53 +192,62 @@ public record NodeDirectories(
     /// @throws StorageException with a one-line message, if the node must not start
     public static NodeDirectories open(Disk disk, BrokerConfig config, String formatCommand)
             throws IOException {
+        NodeDirectories found = check(disk, config, formatCommand, NodeDirectories::reject);
+        Map<Path, MetaProperties> complete = new TreeMap<>();
+        for (Map.Entry<Path, MetaProperties> entry : found.formatted.entrySet()) {
+            complete.put(entry.getKey(), withId(disk, entry.getKey(), entry.getValue()));
+        }
+        return new NodeDirectories(complete, List.of(), found.failed);
+    }
+
+    /// Performs the checks of [#open], without writing.
+    ///
+    /// @param problems receives a one-line message for each reason why the node must not start
+    public static NodeDirectories check(
+            Disk disk, BrokerConfig config, String formatCommand, Consumer<String> problems) {
         NodeDirectories found = load(disk, of(config));
         Path metadata = config.metadataLogDir();
         String failure = found.failed.get(metadata);
         if (failure != null) {
-            throw new StorageException(
-                    "The metadata directory " + metadata + " cannot be used: " + failure);
+            problems.accept("The metadata directory " + metadata + " cannot be used: " + failure);
         }
         ZooKeeperChecks.requireKraftDirectories(disk, config, found.formatted);
         if (!found.empty.isEmpty()) {
-            throw new StorageException(found.notFormattedMessage(config, formatCommand));
+            problems.accept(found.notFormattedMessage(config, formatCommand));
         }
         MetaProperties metadataProperties = found.formatted.get(metadata);
-        found.requireOneOwner(
+        found.checkOwner(
                 metadataProperties == null ? null : metadataProperties.clusterId(),
-                config.nodeId());
-        Map<Path, MetaProperties> complete = new TreeMap<>();
-        for (Map.Entry<Path, MetaProperties> entry : found.formatted.entrySet()) {
-            Path directory = entry.getKey();
+                config.nodeId(),
+                problems);
+        found.formatted.forEach((directory, properties) -> {
             if (!directory.equals(metadata) && disk.exists(directory.resolve(METADATA_PARTITION))) {
-                throw new StorageException(
+                problems.accept(
                         directory.resolve(METADATA_PARTITION)
                                 + " is not in the metadata directory "
                                 + metadata
                                 + ": set metadata.log.dir="
                                 + directory);
             }
-            complete.put(directory, withId(disk, directory, entry.getValue()));
-        }
-        return new NodeDirectories(complete, List.of(), found.failed);
+            if (properties.clusterId() == null || properties.nodeId() < 0) {
+                problems.accept(
+                        directory.resolve(MetaProperties.FILE_NAME)
+                                + " lacks cluster.id or node.id: it belongs to a cluster that ran"
+                                + " with ZooKeeper");
+            }
+        });
+        return found;
     }
 
     private static MetaProperties withId(Disk disk, Path directory, MetaProperties properties)
             throws IOException {
-        String clusterId = properties.clusterId();
-        if (clusterId == null || properties.nodeId() < 0) {
-            throw new StorageException(
-                    directory.resolve(MetaProperties.FILE_NAME)
-                            + " lacks cluster.id or node.id: it belongs to a cluster that ran"
-                            + " with ZooKeeper");
-        }
         if (properties.directoryId() != null) {
             return properties;
         }
         var complete =
                 new MetaProperties(
                         properties.version(),
-                        clusterId,
+                        properties.clusterId(),
                         properties.nodeId(),
                         DirectoryIds.random());
         complete.write(disk, directory);

@@ -402,6 +402,11 @@ public final class BrokerConfig {
         return givenFile.containsKey(setting.name());
     }
 
+    /// Returns those [#startupWarnings] that name settings which are unknown or have no effect.
+    public List<String> ignoredSettingWarnings() {
+        return StartupWarnings.ofIgnored(this);
+    }
+
     List<String> logDirNames() {
         List<String> dirs = get(LogSettings.LOG_DIRS);
         return dirs == null ? get(LogSettings.LOG_DIR) : dirs;

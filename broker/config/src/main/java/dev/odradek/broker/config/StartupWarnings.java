@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 final class StartupWarnings {
     private StartupWarnings() {}
 
-    static List<String> of(BrokerConfig config) {
+    /// Returns the warnings about settings that are unknown or have no effect.
+    static List<String> ofIgnored(BrokerConfig config) {
         List<String> warnings = new ArrayList<>();
         List<String> unknown = new ArrayList<>();
         Map<String, List<String>> ineffectiveByReason = new LinkedHashMap<>();
@@ -65,6 +66,11 @@ final class StartupWarnings {
                     "Ignoring settings that cannot be set per listener: "
                             + String.join(", ", notPerListener));
         }
+        return warnings;
+    }
+
+    static List<String> of(BrokerConfig config) {
+        List<String> warnings = new ArrayList<>(ofIgnored(config));
         List<String> controllerListeners = config.listeners().controllerNames();
         if (!config.isController() && controllerListeners.size() > 1) {
             warnings.add(

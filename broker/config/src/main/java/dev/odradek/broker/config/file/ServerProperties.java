@@ -41,7 +41,7 @@ public final class ServerProperties {
     }
 
     /// Applies `key=value` overrides; a key without `=` sets an empty value.
-    static void override(Map<String, String> values, List<String> overrides) {
+    public static void override(Map<String, String> values, List<String> overrides) {
         for (String override : overrides) {
             int equals = override.indexOf('=');
             String name = equals < 0 ? override : override.substring(0, equals);

@@ -1,0 +1,213 @@
+package dev.odradek.broker.check;
+
+import dev.odradek.base.task.Tasks;
+import dev.odradek.base.task.ThreadTasks;
+import dev.odradek.base.time.Clock;
+import dev.odradek.broker.check.Finding.Area;
+import dev.odradek.broker.check.Finding.Kind;
+import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.file.ServerProperties;
+import dev.odradek.broker.config.setting.InvalidSettingException;
+import dev.odradek.broker.logging.NodeLog;
+import dev.odradek.broker.net.NettySettings;
+import dev.odradek.broker.plugin.ClusterClient;
+import dev.odradek.broker.plugin.PluginGuard;
+import dev.odradek.broker.plugin.Plugins;
+import dev.odradek.broker.storage.NodeDirectories;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.ConfigResource;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The main class of the [CheckProcess], which has the JVM options and the class path of the node.
+/// It lists the checks in order.
+public final class NodeCheck {
+    static {
+        NodeLog.install();
+        NettySettings.apply();
+    }
+
+    private static final long TIMEOUT_MINUTES = 10;
+
+    private final CheckCommand command;
+    private final Findings findings;
+    private final Plugins plugins = new Plugins();
+    private final Rehearsal rehearsal;
+
+    private NodeCheck(CheckCommand command, Findings findings, Rehearsal rehearsal) {
+        this.command = command;
+        this.findings = findings;
+        this.rehearsal = rehearsal;
+    }
+
+    /// Writes the findings to standard output, for [CheckProcess].
+    ///
+    /// @param args see [CheckCommand#USAGE]
+    @SuppressWarnings("SystemOut") // read by the parent process
+    public static void main(String[] args) {
+        var out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
+        // A plug-in may have left a line unfinished.
+        Consumer<String> parent = line -> out.print("\n" + line + "\n");
+        var findings = new Findings(each -> parent.accept(CheckProcess.FINDING + each.encode()));
+        // Halting skips the shutdown hooks of plug-ins, and stops the rehearsed nodes.
+        Runnable finish =
+                () -> {
+                    parent.accept(CheckProcess.FINISHED);
+                    Runtime.getRuntime().halt(0);
+                };
+        parent.accept(CheckProcess.STARTED);
+        try {
+            PluginGuard.enable();
+            Clock clock = Clock.system();
+            // A failed task matters only if it keeps the node from starting, which is reported.
+            Tasks tasks = new ThreadTasks(clock, (_, _) -> {});
+            tasks.queue("timeout", 1)
+                    .schedule(
+                            TimeUnit.MINUTES.toMillis(TIMEOUT_MINUTES),
+                            () -> {
+                                findings.problem(
+                                        Area.JVM,
+                                        "The check did not finish within "
+                                                + TIMEOUT_MINUTES
+                                                + " minutes; look for a plug-in or a disk that hangs");
+                                finish.run();
+                            });
+            var rehearsal = new Rehearsal(clock, tasks, new SecureRandom());
+            new NodeCheck(CheckCommand.parse(List.of(args)), findings, rehearsal).run();
+        } catch (RuntimeException | Error e) {
+            findings.problem(Area.JVM, e);
+        } finally {
+            finish.run();
+        }
+    }
+
+    private void run() {
+        checkLogging();
+        CheckedSettings settings = SettingsCheck.run(command, plugins, findings);
+        if (settings == null) {
+            findings.unchecked(Area.SETTINGS, "Everything that depends on the settings");
+            return;
+        }
+        BrokerConfig config = settings.config();
+        var start = new StartCheck(settings, rehearsal, findings);
+        if (settings.hasSubstituteLayout()) {
+            start.checkWithoutDirectories();
+            findings.unchecked(
+                    Area.SETTINGS,
+                    "Listeners, their security, directories and the cluster, because the settings"
+                            + " that define them are invalid");
+        } else {
+            var host = HostProcesses.read(NodeDirectories.of(config), command.file());
+            var storage = new StorageCheck(config, host, findings);
+            String clusterId = storage.checkDirectories(command.file());
+            new PortCheck(host, findings).run(config, AgentPort.ofThisProcess());
+            if (findings.hasProblem(Area.STORAGE)) {
+                start.checkWithoutDirectories();
+            } else {
+                start.check();
+            }
+            storage.checkLocks();
+            checkMetadata(config, storage);
+            checkCluster(config, clusterId);
+        }
+        List<String> ignored = config.ignoredSettingWarnings();
+        for (String warning : config.startupWarnings()) {
+            findings.add(
+                    ignored.contains(warning) ? Kind.NO_EFFECT : Kind.WARNING,
+                    Area.SETTINGS,
+                    warning);
+        }
+        Differences.report(config, findings);
+    }
+
+    /// No logging configuration prevents a start. A custom one is not loaded, because log4j would
+    /// open and roll the files of the running node.
+    private void checkLogging() {
+        List<String> warnings = new ArrayList<>();
+        String custom = NodeLog.customConfiguration(warnings);
+        warnings.forEach(warning -> findings.warning(Area.JVM, warning));
+        if (custom != null) {
+            findings.unchecked(
+                    Area.JVM,
+                    "The logging configuration "
+                            + custom
+                            + ", because loading it would open its files. If it is invalid, the node"
+                            + " starts with the default configuration");
+        }
+    }
+
+    private void checkMetadata(BrokerConfig config, StorageCheck storage) {
+        if (findings.hasProblem(Area.STORAGE)) {
+            findings.unchecked(
+                    Area.STORAGE,
+                    "The rest of the directories' content, because of their problems");
+            return;
+        }
+        ClusterImage image = storage.checkMetadata(rehearsal);
+        if (image != null) {
+            checkStoredSettings(
+                    config,
+                    new ClusterClient.StoredSettings(
+                            image.configs().of(ConfigResource.ALL_BROKERS),
+                            image.configs().of(ConfigResource.broker(config.nodeId()))));
+        }
+    }
+
+    /// Stored settings never prevent a start. The node ignores those that it cannot apply.
+    private void checkStoredSettings(BrokerConfig config, ClusterClient.StoredSettings stored) {
+        findings.hideSecrets(stored.forAll());
+        findings.hideSecrets(stored.forNode());
+        BrokerConfig dynamic =
+                config.withProviders(System.getenv(), plugins::valueSource)
+                        .withDynamic(stored.forAll(), stored.forNode());
+        for (String warning : dynamic.dynamicWarnings()) {
+            findings.add(Kind.NO_EFFECT, Area.CLUSTER, "Stored in the cluster: " + warning);
+        }
+        try {
+            plugins.check(dynamic);
+        } catch (InvalidSettingException e) {
+            findings.add(
+                    Kind.NO_EFFECT,
+                    Area.CLUSTER,
+                    "Stored in the cluster: " + dynamic.redact(e.line()));
+        }
+    }
+
+    private void checkCluster(BrokerConfig config, @Nullable String clusterId) {
+        if (!command.hasCluster()) {
+            findings.unchecked(
+                    Area.CLUSTER,
+                    "The running cluster, and whether this node can be stopped now; add"
+                            + " --bootstrap-server or --bootstrap-controller");
+            return;
+        }
+        try (ClusterClient client = plugins.clusterClient(clientSettings())) {
+            boolean viaController = command.bootstrap().containsKey(CheckCommand.CONTROLLERS);
+            new ClusterCheck(config, client, viaController, findings)
+                    .run(clusterId, stored -> checkStoredSettings(config, stored));
+        } catch (InvalidSettingException | ClusterClient.RequestFailedException e) {
+            findings.problem(Area.CLUSTER, "Cannot connect to the cluster: " + e.getMessage());
+        }
+    }
+
+    private Map<String, String> clientSettings() {
+        Map<String, String> settings = new HashMap<>();
+        Path file = command.commandConfig();
+        if (file != null) {
+            settings.putAll(ServerProperties.load(file));
+            findings.hideSecrets(settings);
+            settings.keySet().removeIf(name -> name.matches("bootstrap\\.(server|controller)s"));
+        }
+        settings.putAll(command.bootstrap());
+        return settings;
+    }
+}

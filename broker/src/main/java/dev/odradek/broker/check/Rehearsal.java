@@ -1,0 +1,194 @@
+package dev.odradek.broker.check;
+
+import dev.odradek.base.disk.Disk;
+import dev.odradek.base.disk.DryRunDisk;
+import dev.odradek.base.disk.HandleCache;
+import dev.odradek.base.task.Tasks;
+import dev.odradek.base.time.Clock;
+import dev.odradek.broker.EmbeddedNode;
+import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.NodeEnvironment;
+import dev.odradek.broker.config.table.LogSettings;
+import dev.odradek.broker.config.table.OwnSettings;
+import dev.odradek.broker.config.table.QuorumSettings;
+import dev.odradek.broker.logging.NodeLog;
+import dev.odradek.broker.metadata.StoredImage;
+import dev.odradek.broker.net.DryRunNetwork;
+import dev.odradek.broker.node.StartFailedException;
+import dev.odradek.broker.storage.StorageFormat;
+import dev.odradek.log.segment.SegmentFiles;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.raft.store.PartitionMetadataLog;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/// Opens and starts a real node on a [DryRunDisk] and a [DryRunNetwork]. Whatever makes a start
+/// fail in that code therefore fails here too, with the same message.
+///
+/// Rehearsed nodes are never closed. They have no effects, and the process halts after the check.
+final class Rehearsal {
+    private static final Path SCRATCH = Path.of("/odradek-check");
+    private static final String SCRATCH_CLUSTER_ID = "b2RyYWRlay1jaGVjay0wMQ";
+    private static final int OPEN_FILES_MAX = 200;
+    private static final long START_TIMEOUT_SECONDS = 120;
+
+    /// How often to read the directories, if the running node changes them during each attempt.
+    private static final int ATTEMPTS_MAX = 5;
+
+    private final Clock clock;
+    private final Tasks tasks;
+    private final RandomGenerator random;
+
+    /// Receives the logged warnings while a node is being opened.
+    private volatile @Nullable List<String> logged;
+
+    /// @param failure null if the node started, or was opened and needs other nodes to start
+    /// @param warnings those that the node logged while it was opened
+    record Result(@Nullable Throwable failure, List<String> warnings) {}
+
+    Rehearsal(Clock clock, Tasks tasks, RandomGenerator random) {
+        this.clock = clock;
+        this.tasks = tasks;
+        this.random = random;
+        NodeLog.toReceiver(this::onWarning);
+    }
+
+    private void onWarning(String logger, String message) {
+        // Warnings about single logs are effects of the blank segments and of concurrent appends.
+        boolean isAboutOneLog =
+                logger.startsWith("dev.odradek.log.")
+                        && !logger.startsWith("dev.odradek.log.node.");
+        List<String> receiver = logged;
+        if (receiver != null && logger.startsWith("dev.odradek.") && !isAboutOneLog) {
+            receiver.add(message);
+        }
+    }
+
+    /// Returns a disk on which the segments of all logs but the metadata log appear empty. A node
+    /// that has not shut down would otherwise need a full log recovery, and corrupt records never
+    /// prevent a start.
+    private static DryRunDisk newDisk() {
+        return new DryRunDisk(
+                file ->
+                        SegmentFiles.parse(String.valueOf(file.getFileName())) != null
+                                && !file.resolveSibling(".")
+                                        .normalize()
+                                        .endsWith(PartitionMetadataLog.DIRECTORY_NAME),
+                _ -> false);
+    }
+
+    /// Rehearses a start on the node's own directories.
+    Result run(Map<String, String> settings) {
+        for (int attempt = 1; ; attempt++) {
+            DryRunDisk disk = newDisk();
+            Result result = run(() -> BrokerConfig.of(settings), disk);
+            boolean isClean = result.failure() == null && result.warnings().isEmpty();
+            if (isClean || attempt == ATTEMPTS_MAX || !disk.isOutdated()) {
+                return result;
+            }
+        }
+    }
+
+    /// Rehearses a start on a newly formatted directory. A controller becomes the only voter.
+    Result runOnScratchDirectory(Map<String, String> settings) {
+        DryRunDisk disk = newDisk();
+        disk.mount(SCRATCH);
+        return run(
+                () -> {
+                    BrokerConfig config = BrokerConfig.of(onScratchDirectory(settings));
+                    var quiet =
+                            new PrintStream(
+                                    OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
+                    new StorageFormat(disk, clock, quiet).forCluster(config, SCRATCH_CLUSTER_ID);
+                    return config;
+                },
+                disk);
+    }
+
+    private static Map<String, String> onScratchDirectory(Map<String, String> settings) {
+        var changed = new HashMap<>(settings);
+        changed.put(LogSettings.LOG_DIRS.name(), SCRATCH.toString());
+        changed.remove(QuorumSettings.METADATA_LOG_DIR.name());
+        changed.remove(LogSettings.CORDONED_LOG_DIRS.name());
+        BrokerConfig config = BrokerConfig.of(settings);
+        if (config.isController()) {
+            changed.put(
+                    QuorumSettings.CONTROLLER_QUORUM_VOTERS.name(),
+                    config.nodeId() + "@localhost:1");
+            changed.remove(QuorumSettings.CONTROLLER_QUORUM_AUTO_JOIN_ENABLE.name());
+        }
+        return changed;
+    }
+
+    private Result run(Callable<BrokerConfig> prepare, Disk disk) {
+        List<String> warnings = new CopyOnWriteArrayList<>();
+        var outcome = new CompletableFuture<Void>();
+        logged = warnings;
+        try {
+            BrokerConfig config = prepare.call();
+            EmbeddedNode node =
+                    EmbeddedNode.open(
+                            config,
+                            clock,
+                            tasks,
+                            disk,
+                            DryRunNetwork.opener(tasks),
+                            random,
+                            lost ->
+                                    outcome.completeExceptionally(
+                                            new StartFailedException(
+                                                    String.valueOf(lost.getMessage()))));
+            if (config.get(OwnSettings.HTTP_PORT) < 0) {
+                node.startReporters();
+            }
+            logged = null;
+            if (node.isSoleVoter()) {
+                CompletableFuture.anyOf(node.start(), outcome)
+                        .get(START_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            }
+            return new Result(null, warnings);
+        } catch (ExecutionException e) {
+            return new Result(e.getCause(), warnings);
+        } catch (TimeoutException _) {
+            String message =
+                    "The node did not start within %d s; look for a plug-in that blocks"
+                            .formatted(START_TIMEOUT_SECONDS);
+            return new Result(new StartFailedException(message), warnings);
+        } catch (Exception | Error e) {
+            return new Result(e, warnings);
+        } finally {
+            logged = null;
+        }
+    }
+
+    /// Returns the cluster metadata in the node's metadata directory.
+    ClusterImage readMetadata(BrokerConfig config) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            DryRunDisk disk = newDisk();
+            try {
+                return StoredImage.read(
+                        config,
+                        new NodeEnvironment(
+                                clock, tasks, new HandleCache(disk, OPEN_FILES_MAX), random));
+            } catch (IOException | RuntimeException e) {
+                if (attempt == ATTEMPTS_MAX || !disk.isOutdated()) {
+                    throw e;
+                }
+            }
+        }
+    }
+}

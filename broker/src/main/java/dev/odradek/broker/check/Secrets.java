@@ -1,0 +1,88 @@
+package dev.odradek.broker.check;
+
+import dev.odradek.broker.config.BrokerSynonyms;
+import dev.odradek.broker.config.setting.Password;
+import dev.odradek.broker.config.setting.Scope;
+import dev.odradek.broker.config.setting.Setting;
+import dev.odradek.broker.config.table.Settings;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Removes secrets from messages. The node's own messages quote no passwords, but those of
+/// plug-ins, libraries and the JVM may, and any message may quote a value from a config provider.
+final class Secrets {
+    /// Matches the names of plug-in settings, system properties and JAAS options that hold secrets.
+    private static final Pattern SECRET_NAME =
+            Pattern.compile(
+                    "(?i).*(passw(or)?d|secret|passphrase|credentials?|token|[._-]key|apikey"
+                            + "|user\\.info)|user_.*");
+
+    private static final Pattern JAAS_OPTION =
+            Pattern.compile("([\\w.-]+)\\s*=\\s*(?:\"([^\"]*)\"|'([^']*)'|([^\\s;]+))");
+
+    /// The replacement of each secret. Longer secrets come first, because they may contain others.
+    private final Map<String, String> replacements =
+            new TreeMap<>(
+                    Comparator.comparingInt(String::length)
+                            .reversed()
+                            .thenComparing(Comparator.naturalOrder()));
+
+    /// Adds the values of the password settings, and of other names that suggest a secret.
+    void addAll(Map<String, String> values) {
+        values.forEach((name, value) -> {
+            Setting<?> setting = Settings.find(Scope.BROKER, BrokerSynonyms.baseName(name));
+            if (setting == null ? SECRET_NAME.matcher(name).matches() : setting.isSensitive()) {
+                add(value, Password.HIDDEN);
+            }
+            if (name.endsWith("jaas.config")) {
+                addJaasOptions(value);
+            }
+        });
+    }
+
+    private void addJaasOptions(String entry) {
+        for (MatchResult option : JAAS_OPTION.matcher(entry).results().toList()) {
+            if (SECRET_NAME.matcher(option.group(1)).matches()) {
+                Stream.of(option.group(2), option.group(3), option.group(4))
+                        .filter(Objects::nonNull)
+                        .forEach(value -> add(value, Password.HIDDEN));
+            }
+        }
+    }
+
+    /// Adds the values that came from config providers. They are shown as their variables.
+    void addVariables(Map<String, String> written, Map<String, String> resolved) {
+        written.forEach((name, text) -> {
+            String value = resolved.getOrDefault(name, text);
+            // Small numbers and booleans are no secrets, and occur in unrelated messages.
+            if (!value.equals(text) && !value.matches("-?\\d{1,3}|true|false")) {
+                add(value, text);
+            }
+        });
+    }
+
+    private void add(String secret, String replacement) {
+        if (!secret.isBlank()) {
+            replacements.putIfAbsent(secret.strip(), replacement);
+        }
+    }
+
+    String hide(String message) {
+        String hidden = message;
+        for (Map.Entry<String, String> each : replacements.entrySet()) {
+            if (hidden.contains(each.getKey())) {
+                // Only whole words are replaced. Otherwise a password such as "kafka" would garble
+                // paths and class names, and could be guessed from them.
+                String word = "(?<![\\w./-])" + Pattern.quote(each.getKey()) + "(?![\\w-]|\\.\\w)";
+                hidden = hidden.replaceAll(word, Matcher.quoteReplacement(each.getValue()));
+            }
+        }
+        return hidden;
+    }
+}
