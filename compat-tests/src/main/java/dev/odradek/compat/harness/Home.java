@@ -22,6 +22,11 @@ public final class Home {
         return path("odradek.kafka.releases", "target/kafka").toAbsolutePath().normalize();
     }
 
+    /// Returns the checkout of a released version, in the directory that `odradek.released` names.
+    public static Path released(String commit) {
+        return checkout().resolve(path("odradek.released", "target/released")).resolve(commit);
+    }
+
     /// Returns the directory with the `node_modules` of the npm clients, which `.ci/clients`
     /// installs.
     public static Path npm() {

@@ -62,7 +62,8 @@ public final class ClusterView {
         }
     }
 
-    static <T> T get(KafkaFuture<T> future) {
+    /// Waits up to a minute for a result, and fails the test if there is none.
+    public static <T> T get(KafkaFuture<T> future) {
         try {
             return future.get(60, TimeUnit.SECONDS);
         } catch (InterruptedException e) {

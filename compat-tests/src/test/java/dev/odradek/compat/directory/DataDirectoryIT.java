@@ -1,25 +1,16 @@
 package dev.odradek.compat.directory;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import dev.odradek.compat.directory.DirectoryRoundTrip.Shutdown;
 import dev.odradek.compat.harness.Node;
 import java.util.Locale;
-import java.util.SortedMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Moves a data directory from one implementation to the other and back, and checks that nothing
-/// visible to clients changes. One implementation formats the directory and the other fills it. If
-/// Apache Kafka is under test, it takes both roles.
+/// A [DirectoryRoundTrip] with the reference release. One implementation formats the directory and
+/// the other fills it. If Apache Kafka is under test, it takes both roles.
 class DataDirectoryIT {
-    /// How a server is stopped.
-    enum Shutdown {
-        CLEANLY,
-        KILLED
-    }
-
     @Test
     void kafkaDirectorySurvivesRoundTripWithKills() {
         roundTrip(Node.Kind.KAFKA, Shutdown.KILLED);
@@ -43,32 +34,8 @@ class DataDirectoryIT {
         Node.Kind second = effectiveKind(other(filler));
         String name = "directory-" + filler + "-" + shutdown;
         try (Node node = Node.create(name.toLowerCase(Locale.ROOT), FilledDirectory.settings())) {
-            node.format(second).start(first);
-            try (FilledDirectory directory = FilledDirectory.fill(node)) {
-                SortedMap<String, String> filled = ClusterView.of(node.bootstrap());
-                shutdown(node, shutdown).start(second);
-                assertThat(ClusterView.of(node.bootstrap()))
-                        .as("%s on a directory filled by %s", second, first)
-                        .isEqualTo(filled);
-
-                directory.writeMore();
-                SortedMap<String, String> grown = ClusterView.of(node.bootstrap());
-                shutdown(node, shutdown).start(first);
-                assertThat(ClusterView.of(node.bootstrap()))
-                        .as("%s again, after %s", first, second)
-                        .isEqualTo(grown);
-
-                directory.writeMore();
-            }
-            node.stop();
+            DirectoryRoundTrip.run(node.format(second), first, second, shutdown);
         }
-    }
-
-    private static Node shutdown(Node node, Shutdown shutdown) {
-        return switch (shutdown) {
-            case CLEANLY -> node.stop();
-            case KILLED -> node.kill();
-        };
     }
 
     private static Node.Kind other(Node.Kind kind) {

@@ -23,8 +23,7 @@ class ReleasedDirectoryIT {
         "8c46a880, true,  true"
     })
     void servesAllDataOfReleasedVersion(String release, boolean hasTransactions, boolean isKilled) {
-        Path home =
-                Home.checkout().resolve(System.getProperty("odradek.released")).resolve(release);
+        Path home = Home.released(release);
         String name = "released-" + release + (isKilled ? "-killed" : "-stopped");
         try (Node node = Node.create(name, FilledDirectory.settings())) {
             node.odradekHome(home).format(Node.Kind.ODRADEK).start(Node.Kind.ODRADEK);

@@ -96,9 +96,17 @@ public record Topics(String bootstrap) {
 
     /// Waits until all replicas of the topic are in sync.
     public void awaitInSync(String topic, Duration within) {
+        awaitInSync(Set.of(topic), within);
+    }
+
+    /// Waits until all replicas of the topics are in sync.
+    public void awaitInSync(Set<String> topics, Duration within) {
         long deadline = System.nanoTime() + within.toNanos();
         while (true) {
-            List<TopicPartitionInfo> partitions = partitions(topic);
+            List<TopicPartitionInfo> partitions =
+                    execute(admin -> admin.describeTopics(topics).allTopicNames()).values().stream()
+                            .flatMap(topic -> topic.partitions().stream())
+                            .toList();
             if (partitions.stream().allMatch(one -> one.isr().size() == one.replicas().size())) {
                 return;
             }
@@ -117,6 +125,11 @@ public record Topics(String bootstrap) {
                         .collect(Collectors.toSet());
         // A partition that already has its preferred leader returns an error, which is ignored.
         execute(admin -> admin.electLeaders(ElectionType.PREFERRED, partitions).partitions());
+    }
+
+    /// Elects the preferred leader of every partition, including those of the coordinators.
+    public void electPreferredLeaders() {
+        execute(admin -> admin.electLeaders(ElectionType.PREFERRED, null).partitions());
     }
 
     /// Returns the IDs of the brokers that lead a partition of the topic.

@@ -1,20 +1,30 @@
 package dev.odradek.compat.traffic;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.odradek.compat.clients.programs.Produce;
 import dev.odradek.compat.harness.NumberedTopic;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
 /// One transactional producer that writes numbered records until it is stopped. It aborts some
 /// transactions and writes their records again, so a lost or wrong marker shows as a gap or a
-/// duplicate.
+/// duplicate. Each transaction also commits its last record number as a group's offset.
 ///
 /// Threads: one of its own.
 public final class Transactor implements AutoCloseable {
@@ -32,30 +42,25 @@ public final class Transactor implements AutoCloseable {
     private volatile int committed;
     private volatile boolean stopping;
 
-    private Transactor(String bootstrap, String topic) {
+    private Transactor(String bootstrap, String topic, Map<String, Object> client) {
         this.bootstrap = bootstrap;
         this.topic = topic;
         var bytes = new ByteArraySerializer();
-        this.producer =
-                new KafkaProducer<>(
-                        Map.of(
-                                "bootstrap.servers",
-                                bootstrap,
-                                "transactional.id",
-                                topic,
-                                "transaction.timeout.ms",
-                                (int) TIMEOUT.toMillis(),
-                                "max.block.ms",
-                                TIMEOUT.toMillis()),
-                        bytes,
-                        bytes);
+        var settings = new HashMap<>(client);
+        settings.put("transactional.id", topic);
+        settings.put("transaction.timeout.ms", (int) TIMEOUT.toMillis());
+        settings.put("max.block.ms", TIMEOUT.toMillis());
+        this.producer = new KafkaProducer<>(settings, bytes, bytes);
         this.thread = Thread.ofPlatform().daemon().name("transactor").start(this::run);
     }
 
     /// Creates the topic and starts to write.
-    public static Transactor start(String bootstrap, String topic) {
+    ///
+    /// @param topic the name of the topic, the transactional ID and the group
+    /// @param client the producer's addresses and credentials
+    public static Transactor start(String bootstrap, String topic, Map<String, Object> client) {
         new Topics(bootstrap).create(topic, PARTITIONS, Map.of());
-        return new Transactor(bootstrap, topic);
+        return new Transactor(bootstrap, topic, client);
     }
 
     /// Waits until a transaction that begins after this call is committed.
@@ -81,6 +86,9 @@ public final class Transactor implements AutoCloseable {
         }
         checkAlive();
         new NumberedTopic(bootstrap, topic, PARTITIONS, committed).checkCommitted();
+        assertThat(committedOffset())
+                .as("the offset of the last committed transaction")
+                .isEqualTo(committed);
         return committed / RECORDS_PER_TRANSACTION;
     }
 
@@ -107,6 +115,21 @@ public final class Transactor implements AutoCloseable {
         }
     }
 
+    @SuppressWarnings("removal") // Otherwise only a consumer can create group metadata.
+    private ConsumerGroupMetadata groupWithoutMembers() {
+        return new ConsumerGroupMetadata(topic);
+    }
+
+    private long committedOffset() {
+        var bytes = new ByteArrayDeserializer();
+        Map<String, Object> settings = Map.of("bootstrap.servers", bootstrap, "group.id", topic);
+        var partition = new TopicPartition(topic, 0);
+        try (var consumer = new KafkaConsumer<>(settings, bytes, bytes)) {
+            return Objects.requireNonNull(consumer.committed(Set.of(partition)).get(partition))
+                    .offset();
+        }
+    }
+
     /// @return whether the transaction was committed
     private boolean transact(int first, boolean commit) {
         producer.beginTransaction();
@@ -117,6 +140,9 @@ public final class Transactor implements AutoCloseable {
                                 new ProducerRecord<>(
                                         topic, number % PARTITIONS, null, Produce.value(number)));
             }
+            var offset = new OffsetAndMetadata(first + RECORDS_PER_TRANSACTION);
+            producer.sendOffsetsToTransaction(
+                    Map.of(new TopicPartition(topic, 0), offset), groupWithoutMembers());
             if (commit) {
                 producer.commitTransaction();
                 return true;

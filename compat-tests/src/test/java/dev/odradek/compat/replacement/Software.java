@@ -1,0 +1,52 @@
+package dev.odradek.compat.replacement;
+
+import dev.odradek.compat.harness.Home;
+import dev.odradek.compat.harness.KafkaRelease;
+import dev.odradek.compat.harness.Member;
+import dev.odradek.compat.harness.Node.Kind;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// A broker release that can run a node. Both kinds get the same JVM options.
+sealed interface Software {
+    /// This build of Odradek.
+    Software THIS_BUILD = new Odradek(Home.checkout());
+
+    /// From "Java Version" in Kafka's operations guide, with a smaller heap.
+    List<String> JVM_OPTIONS =
+            List.of(
+                    "-Xmx512m",
+                    "-Xms512m",
+                    "-XX:MetaspaceSize=96m",
+                    "-XX:+UseG1GC",
+                    "-XX:MaxGCPauseMillis=20",
+                    "-XX:InitiatingHeapOccupancyPercent=35",
+                    "-XX:G1HeapRegionSize=16M",
+                    "-XX:MinMetaspaceFreeRatio=50",
+                    "-XX:MaxMetaspaceFreeRatio=80",
+                    "-XX:+ExplicitGCInvokesConcurrent");
+
+    /// Makes the member run this software from its next start on.
+    void installOn(Member member);
+
+    record Kafka(KafkaRelease release) implements Software {
+        @Override
+        public void installOn(Member member) {
+            // Compiling less saves most of the processor time of a short-lived Kafka node.
+            var options = Stream.concat(JVM_OPTIONS.stream(), Stream.of("-XX:TieredStopAtLevel=1"));
+            release.installOn(member.become(Kind.KAFKA).node()).kafkaJvm(options.toList());
+        }
+    }
+
+    /// @param home a checkout or an installation
+    record Odradek(Path home) implements Software {
+        @Override
+        public void installOn(Member member) {
+            member.become(Kind.ODRADEK)
+                    .node()
+                    .odradekHome(home)
+                    .environment("KAFKA_HEAP_OPTS", String.join(" ", JVM_OPTIONS));
+        }
+    }
+}
