@@ -1,6 +1,7 @@
 package dev.odradek.compat.directory;
 
 import dev.odradek.compat.directory.DirectoryRoundTrip.Shutdown;
+import dev.odradek.compat.harness.KafkaRelease;
 import dev.odradek.compat.harness.Node;
 import java.util.Locale;
 import org.junit.jupiter.api.Tag;
@@ -34,7 +35,8 @@ class DataDirectoryIT {
         Node.Kind second = effectiveKind(other(filler));
         String name = "directory-" + filler + "-" + shutdown;
         try (Node node = Node.create(name.toLowerCase(Locale.ROOT), FilledDirectory.settings())) {
-            DirectoryRoundTrip.run(node.format(second), first, second, shutdown);
+            DirectoryRoundTrip.run(
+                    node.format(second), KafkaRelease.REFERENCE, first, second, shutdown);
         }
     }
 

@@ -2,8 +2,13 @@ package dev.odradek.compat.directory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.compat.harness.KafkaRelease;
 import dev.odradek.compat.harness.Node;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 
 /// Moves a data directory from one implementation to the other and back, and checks that nothing
 /// visible to clients changes.
@@ -23,23 +28,47 @@ public final class DirectoryRoundTrip {
     /// Runs `first`, which fills the directory, then `second`, and then `first` again.
     ///
     /// @param node a formatted node with [FilledDirectory#settings]
-    public static void run(Node node, Node.Kind first, Node.Kind second, Shutdown shutdown) {
+    /// @param release the release that runs as [Node.Kind#KAFKA]
+    public static void run(
+            Node node, KafkaRelease release, Node.Kind first, Node.Kind second, Shutdown shutdown) {
+
         try (FilledDirectory directory = FilledDirectory.fill(node.start(first))) {
-            SortedMap<String, String> filled = ClusterView.of(node.bootstrap());
+            SortedMap<String, String> filled = view(node, release);
             shutdown.apply(node).start(second);
-            assertThat(ClusterView.of(node.bootstrap()))
+            assertThat(changes(filled, view(node, release)))
                     .as("%s on a directory filled by %s", second, first)
-                    .isEqualTo(filled);
+                    .isEmpty();
 
             directory.writeMore();
-            SortedMap<String, String> grown = ClusterView.of(node.bootstrap());
+            SortedMap<String, String> grown = view(node, release);
             shutdown.apply(node).start(first);
-            assertThat(ClusterView.of(node.bootstrap()))
+            assertThat(changes(grown, view(node, release)))
                     .as("%s again, after %s", first, second)
-                    .isEqualTo(grown);
+                    .isEmpty();
 
             directory.writeMore();
         }
         node.stop();
+    }
+
+    private static SortedMap<String, String> view(Node node, KafkaRelease release) {
+        SortedMap<String, String> view = ClusterView.of(node.bootstrap());
+        if (!release.isAtLeast("3.8")) {
+            // If the records of a batch share the largest timestamp, these releases return the last
+            // of them, and later ones the first (KAFKA-16310).
+            view.replaceAll((name, value) ->
+                    name.startsWith("offset max timestamp stamped")
+                            ? value.substring(value.indexOf(" at "))
+                            : value);
+        }
+        return view;
+    }
+
+    private static List<String> changes(Map<String, String> before, Map<String, String> after) {
+        return Stream.concat(before.keySet().stream(), after.keySet().stream())
+                .distinct()
+                .filter(name -> !Objects.equals(before.get(name), after.get(name)))
+                .map(name -> name + ": " + before.get(name) + " became " + after.get(name))
+                .toList();
     }
 }

@@ -56,7 +56,7 @@ class KafkaReleasesIT {
     @TestFactory
     Stream<DynamicTest> takesOverAndHandsBack() {
         String only = System.getProperty("odradek.scenario", SELECTED == null ? "COMBINED" : null);
-var scenarios = only == null ? List.of(Scenario.values()) : List.of(Scenario.valueOf(only));
+        var scenarios = only == null ? List.of(Scenario.values()) : List.of(Scenario.valueOf(only));
         return KafkaRelease.ALL.stream()
                 .filter(KafkaReleasesIT::isSelected)
                 .flatMap(release -> scenarios.stream().map(scenario -> test(release, scenario)));
@@ -85,7 +85,7 @@ var scenarios = only == null ? List.of(Scenario.values()) : List.of(Scenario.val
         try (var cluster = Cluster.create(name, shape, FilledDirectory.settings())) {
             var node = release.installOn(cluster.member(1).node()).format(Kind.KAFKA, List.of());
             DirectoryRoundTrip.run(
-                    node, Kind.KAFKA, Kind.ODRADEK, DirectoryRoundTrip.Shutdown.KILLED);
+                    node, release, Kind.KAFKA, Kind.ODRADEK, DirectoryRoundTrip.Shutdown.KILLED);
             return "identical";
         }
     }
