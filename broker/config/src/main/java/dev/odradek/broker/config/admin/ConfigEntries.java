@@ -10,7 +10,9 @@ import dev.odradek.broker.config.admin.ConfigEntry.ConfigValue;
 import dev.odradek.broker.config.setting.Scope;
 import dev.odradek.broker.config.setting.Setting;
 import dev.odradek.broker.config.setting.SettingType;
+import dev.odradek.broker.config.table.GroupOverrideSettings;
 import dev.odradek.broker.config.table.Settings;
+import dev.odradek.broker.config.table.StreamsGroupSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -67,16 +69,18 @@ public final class ConfigEntries {
                 ConfigSource.GROUP,
                 overrides,
                 broker,
-                setting -> {
-                    Setting<?> brokerSynonym =
-                            setting.synonyms().isEmpty()
-                                    ? null
-                                    : Settings.find(
-                                            Scope.BROKER, setting.synonyms().getFirst().name());
-                    return brokerSynonym == null
-                            ? setting.defaultValue()
-                            : broker.get(brokerSynonym);
-                });
+                setting -> groupDefault(broker, setting));
+    }
+
+    private static @Nullable Object groupDefault(BrokerConfig broker, Setting<?> setting) {
+        if (setting.equals(GroupOverrideSettings.STREAMS_ASSIGNOR_NAME)) {
+            return broker.get(StreamsGroupSettings.GROUP_STREAMS_ASSIGNORS).getFirst();
+        }
+        Setting<?> brokerSynonym =
+                setting.synonyms().isEmpty()
+                        ? null
+                        : Settings.find(Scope.BROKER, setting.synonyms().getFirst().name());
+        return brokerSynonym == null ? setting.defaultValue() : broker.get(brokerSynonym);
     }
 
     /// Returns the settings of a client metrics subscription.
@@ -105,7 +109,7 @@ public final class ConfigEntries {
             Fallback fallback) {
         var names = new TreeSet<>(overrides.keySet());
         for (Setting<?> setting : Settings.of(scope).values()) {
-            if (!setting.isInternal()) {
+            if (!setting.isInternal() || isSetOnBroker(broker, setting)) {
                 names.add(setting.name());
             }
         }
@@ -124,6 +128,12 @@ public final class ConfigEntries {
             entries.add(entry(name, setting, value, false, synonyms));
         }
         return entries;
+    }
+
+    /// Whether the broker sets the default of a setting. That makes an internal setting visible.
+    private static boolean isSetOnBroker(BrokerConfig broker, Setting<?> setting) {
+        return setting.synonyms().stream()
+                .anyMatch(synonym -> broker.effective().containsKey(synonym.name()));
     }
 
     private static @Nullable Object value(

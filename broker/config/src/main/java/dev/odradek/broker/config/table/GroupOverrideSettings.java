@@ -190,6 +190,7 @@ public final class GroupOverrideSettings {
 
     public static final Setting<@Nullable String> STREAMS_ASSIGNOR_NAME =
             TABLE.stringOrNull("streams.assignor.name")
+                    .orFrom("group.streams.assignors")
                     .doc(
                             "The name of the task assignor of this streams group, from group.streams.assignors. If not set, the first one is used. A change takes effect at the next rebalance.");
 

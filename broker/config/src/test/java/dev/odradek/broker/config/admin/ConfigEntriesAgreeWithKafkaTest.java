@@ -53,6 +53,7 @@ class ConfigEntriesAgreeWithKafkaTest {
         file.put("listener.name.plaintext.max.connections", "11");
         file.put("log.initial.task.delay.ms", "500");
         file.put("compression.type", "zstd");
+        file.put("group.consumer.assignor.offload.enable", "false");
         return file;
     }
 
