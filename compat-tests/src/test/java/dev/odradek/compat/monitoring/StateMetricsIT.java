@@ -66,7 +66,9 @@ class StateMetricsIT {
     private static final Map<String, String> LEFT_OUT =
             Map.of(
                     "kafka.server:type=DelayedRemoteListOffsetsMetrics,name=ExpiresPerSec",
-                    "there is no remote storage");
+                    "there is no remote storage",
+                    "kafka.server:type=ShareGroupDLQManager-channel-metrics",
+                    "the connections for dead-letter records have no metrics of their own");
 
     /// Patterns of the MBeans whose values may differ, with the reason.
     private static final Map<String, String> MAY_DIFFER =
