@@ -92,7 +92,9 @@ final class BrokerServer {
         this.replication = new ReplicationPart(node, logs, membership);
         this.coordinators = new CoordinatorsPart(node, membership, replication, policies);
         var io = new PartitionIoPart(node, replication);
-        var shares = new ShareDeliveryPart(node, replication, io, coordinators.shareStates());
+        var shares =
+                new ShareDeliveryPart(
+                        node, replication, io, controller, coordinators.shareStates());
         this.telemetry = new TelemetryPart(node, plugins::metricsReceivers);
         var produce = new ProduceHandlers(node, replication, io, coordinators);
 

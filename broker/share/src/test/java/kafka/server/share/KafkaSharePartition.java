@@ -1,6 +1,5 @@
 package kafka.server.share;
 
-import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfigProvider;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -10,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.consumer.internals.ShareAcquireMode;
 import org.apache.kafka.common.TopicIdPartition;
@@ -24,7 +24,10 @@ import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.coordinator.group.GroupConfigManager;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
 import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfig;
+import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfigProvider;
 import org.apache.kafka.server.share.acknowledge.ShareAcknowledgementBatch;
+import org.apache.kafka.server.share.dlq.ShareGroupDLQManager;
+import org.apache.kafka.server.share.dlq.ShareGroupDLQRecordParameter;
 import org.apache.kafka.server.share.fetch.AcquisitionLockTimerTask;
 import org.apache.kafka.server.share.persister.PartitionFactory;
 import org.apache.kafka.server.share.persister.PartitionStateBatchData;
@@ -46,11 +49,12 @@ public final class KafkaSharePartition {
     private static final TopicIdPartition PARTITION =
             new TopicIdPartition(new Uuid(11, 12), 0, "orders");
 
-    /// No group has config overrides.
+    /// The group's only override is the name of a dead-letter topic.
     private static final GroupConfigManager GROUPS = groups();
 
     private final ManualTimer timer = new ManualTimer();
     private final List<Write> writes = new ArrayList<>();
+    private final List<DeadLetters> deadLetters = new ArrayList<>();
     private final SharePartition partition;
     private long nowMs;
 
@@ -73,10 +77,16 @@ public final class KafkaSharePartition {
         }
     }
 
+    /// A pending write to the dead-letter topic.
+    public record DeadLetters(
+            ShareGroupDLQRecordParameter records, CompletableFuture<Void> result) {}
+
+    /// @param hasDeadLetters whether `share.version` is 2
     public KafkaSharePartition(
             int recordLocksMax,
             int deliveryCountLimit,
             int recordLockMs,
+            boolean hasDeadLetters,
             long startOffset,
             List<PersisterStateBatch> written) {
         var time =
@@ -105,7 +115,23 @@ public final class KafkaSharePartition {
                         timer,
                         time,
                         persister,
-                        null, _ -> {}, new ShareGroupConfigProvider(GROUPS), null, () -> false, null);
+                        null,
+                        _ -> {},
+                        new ShareGroupConfigProvider(GROUPS),
+                        null,
+                        () -> hasDeadLetters,
+                        new ShareGroupDLQManager() {
+                            @Override
+                            public CompletableFuture<Void> enqueue(
+                                    ShareGroupDLQRecordParameter records) {
+                                deadLetters.add(
+                                        new DeadLetters(records, new CompletableFuture<>()));
+                                return deadLetters.getLast().result();
+                            }
+
+                            @Override
+                            public void stop() {}
+                        });
         partition.maybeInitialize().join();
     }
 
@@ -118,7 +144,13 @@ public final class KafkaSharePartition {
                                         ShareGroupConfig.CONFIG_DEF)),
                         Map.of(),
                         false);
-        return new GroupConfigManager( new GroupCoordinatorConfig(defaults), new ShareGroupConfig(defaults));
+        var groups =
+                new GroupConfigManager(
+                        new GroupCoordinatorConfig(defaults), new ShareGroupConfig(defaults));
+        var overrides = new Properties();
+        overrides.put("errors.deadletterqueue.topic.name", "dlq.orders");
+        groups.updateGroupConfig("group", overrides);
+        return groups;
     }
 
     private static CompletableFuture<ReadShareGroupStateResult> loaded(
@@ -158,6 +190,13 @@ public final class KafkaSharePartition {
     public List<Write> takeWrites() {
         List<Write> taken = List.copyOf(writes);
         writes.clear();
+        return taken;
+    }
+
+    /// Returns the writes to the dead-letter topic since the previous call.
+    public List<DeadLetters> takeDeadLetters() {
+        List<DeadLetters> taken = List.copyOf(deadLetters);
+        deadLetters.clear();
         return taken;
     }
 
@@ -261,11 +300,7 @@ public final class KafkaSharePartition {
             entries.removeAll(due);
             for (Entry each : due) {
                 if (!each.entry().cancelled()) {
-                    try {
-                        each.task().run();
-                    } catch (NullPointerException expected) {
-                        // There is no replica manager to notify; see the constructor.
-                    }
+                    each.task().run();
                 }
             }
         }

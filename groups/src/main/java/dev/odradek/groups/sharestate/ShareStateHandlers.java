@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// Handles the share state requests for one share partition: computes the result and the records to
 /// write.
 ///
-/// Source of rules and errors: Kafka 4.3.1 ShareCoordinatorShard.
+/// Source of rules and errors: Kafka 4.4.0 ShareCoordinatorShard.
 final class ShareStateHandlers {
     private static final int NO_EPOCH = -1;
     private static final int UNKNOWN = -1;
@@ -34,6 +34,9 @@ final class ShareStateHandlers {
             SharePartitionKey key,
             InitializeShareGroupStateRequest.PartitionData request,
             CoordinatorResult result) {
+        if (request.stateEpoch() < 0) {
+            return negativeEpoch("state").partitionResult(ShareStateApis.INITIALIZE, key);
+        }
         Rejection rejection = rejection(shard, key, NO_EPOCH, request.stateEpoch());
         if (rejection != null) {
             return rejection.partitionResult(ShareStateApis.INITIALIZE, key);
@@ -73,7 +76,7 @@ final class ShareStateHandlers {
         if (request.startOffset() == UNKNOWN) {
             return hasProgress || (sameEpoch && state.startOffset() != UNKNOWN);
         }
-        return hasProgress && sameEpoch && request.stateEpoch() != NO_EPOCH;
+        return hasProgress && sameEpoch;
     }
 
     /// Merges a partition leader's changes into the state. Writes can arrive out of order after a
@@ -84,6 +87,10 @@ final class ShareStateHandlers {
             SharePartitionKey key,
             WriteShareGroupStateRequest.PartitionData request,
             CoordinatorResult result) {
+        if (request.leaderEpoch() < 0 || request.stateEpoch() < 0) {
+            return negativeEpoch(request.leaderEpoch() < 0 ? "leader" : "state")
+                    .partitionResult(ShareStateApis.WRITE, key);
+        }
         ShareState state = shard.state(key);
         if (state == null) {
             return notInitialized(key).partitionResult(ShareStateApis.WRITE, key);
@@ -129,7 +136,7 @@ final class ShareStateHandlers {
     /// prevents it from lowering `deliveryCompleteCount`.
     private static void keepPosition(ShareUpdateValue update, ShareState state) {
         long startOffset = update.startOffset();
-        if (startOffset == StateBatches.SAME_START_OFFSET || startOffset == state.startOffset()) {
+        if (startOffset == state.startOffset()) {
             update.deliveryCompleteCount(
                     Math.max(update.deliveryCompleteCount(), state.deliveryCompleteCount()));
         } else if (startOffset < state.startOffset()) {
@@ -145,6 +152,9 @@ final class ShareStateHandlers {
             SharePartitionKey key,
             ReadShareGroupStateRequest.PartitionData request,
             CoordinatorResult result) {
+        if (request.leaderEpoch() < 0) {
+            return negativeEpoch("leader").partitionResult(ShareStateApis.READ, key);
+        }
         ShareState state = shard.state(key);
         if (state == null) {
             return notInitialized(key).partitionResult(ShareStateApis.READ, key);
@@ -153,7 +163,7 @@ final class ShareStateHandlers {
         if (rejection != null) {
             return rejection.partitionResult(ShareStateApis.READ, key);
         }
-        if (request.leaderEpoch() != NO_EPOCH && shard.isNewLeader(key, request.leaderEpoch())) {
+        if (shard.isNewLeader(key, request.leaderEpoch())) {
             writeChange(
                     shard,
                     key,
@@ -234,6 +244,12 @@ final class ShareStateHandlers {
         }
     }
 
+    /// @param kind "leader" or "state"
+    private static Rejection negativeEpoch(String kind) {
+        return new Rejection(
+                ErrorCode.INVALID_REQUEST, "The " + kind + " epoch must not be negative.");
+    }
+
     private static Rejection notInitialized(SharePartitionKey key) {
         return new Rejection(
                 ErrorCode.INVALID_REQUEST,
@@ -242,8 +258,8 @@ final class ShareStateHandlers {
                         : "The state of " + key + " must be initialized first.");
     }
 
-    /// @param leaderEpoch the requester's leader epoch, or -1 for none
-    /// @param stateEpoch the requester's state epoch, or -1 for none
+    /// @param leaderEpoch the requester's leader epoch, or -1 if the request has none
+    /// @param stateEpoch the requester's state epoch, or -1 if the request has none
     private static @Nullable Rejection rejection(
             ShareCoordinatorShard shard, SharePartitionKey key, int leaderEpoch, int stateEpoch) {
         if (key.partition() < 0) {

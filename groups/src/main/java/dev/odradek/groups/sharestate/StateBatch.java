@@ -7,7 +7,7 @@ import dev.odradek.wire.message.WriteShareGroupStateRequest;
 
 /// A range of consecutive offsets of a share partition with the same delivery state and count.
 ///
-/// @param deliveryState 0 available, 2 acknowledged, 4 archived
+/// @param deliveryState 0 available, 2 acknowledged, 3 archiving, 4 archived
 /// @param deliveryCount the number of times that the records were delivered
 record StateBatch(long firstOffset, long lastOffset, byte deliveryState, short deliveryCount)
         implements Comparable<StateBatch> {

@@ -56,8 +56,8 @@ final class StateBatches {
         return combined;
     }
 
-    /// Returns `newer` plus corrective batches that keep acknowledged and archived records in that
-    /// terminal state.
+    /// Returns `newer` plus corrective batches that keep acknowledged, archiving and archived
+    /// records from becoming available.
     ///
     /// They are needed because [#combine] lets the higher delivery count win. If the partition
     /// leader reloaded the state between releasing a record and accepting it, the release can have

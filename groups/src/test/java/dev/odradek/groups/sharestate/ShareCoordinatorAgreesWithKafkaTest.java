@@ -46,7 +46,7 @@ class ShareCoordinatorAgreesWithKafkaTest {
     private static final int PRUNE_MS = 3_000;
     private static final int OFFSETS = 40;
     private static final List<String> TOPICS = List.of("a", "b");
-    private static final byte[] DELIVERY_STATES = {0, 2, 4};
+    private static final byte[] DELIVERY_STATES = {0, 2, 3, 4};
     private static final short VERSION = 0;
     private static final short NEWER_VERSION = 1;
 
@@ -219,7 +219,8 @@ class ShareCoordinatorAgreesWithKafkaTest {
                     r -> ReadShareGroupStateSummaryResponse.read(r, NEWER_VERSION));
         }
 
-        /// Omits late writes, which revert Kafka's state. See [ShareCoordinatorShardTest].
+        /// Omits late writes that make completed records available again in Kafka. See
+        /// [ShareCoordinatorShardTest].
         private void write(Uuid topicId, int partition) {
             ShareState state = scenario.state(topicId, partition);
             int stateEpoch = state == null ? 0 : state.stateEpoch();
@@ -229,7 +230,7 @@ class ShareCoordinatorAgreesWithKafkaTest {
             var batches = new ArrayList<WriteShareGroupStateRequest.StateBatch>();
             for (int i = random.nextInt(5); i > 0; i--) {
                 int first = random.nextInt(OFFSETS);
-                byte deliveryState = DELIVERY_STATES[random.nextInt(3)];
+                byte deliveryState = DELIVERY_STATES[random.nextInt(DELIVERY_STATES.length)];
                 batches.add(
                         new WriteShareGroupStateRequest.StateBatch()
                                 .firstOffset(first)
@@ -247,14 +248,14 @@ class ShareCoordinatorAgreesWithKafkaTest {
                             .partition(partition)
                             .stateEpoch(
                                     random.nextInt(3) == 0
-                                            ? random.nextInt(-1, stateEpoch + 1)
+                                            ? random.nextInt(-2, stateEpoch + 1)
                                             : stateEpoch)
                             .leaderEpoch(random.nextInt(3) == 0 ? random.nextInt(6) - 1 : 5)
                             .startOffset(
                                     advances
                                             ? startOffset + 1 + random.nextInt(3)
-                                            : random.nextBoolean() ? startOffset : -1)
-                            .deliveryCompleteCount((advances ? -1 : completed) + random.nextInt(10))
+                                            : Math.max(-1, startOffset - random.nextInt(3)))
+                            .deliveryCompleteCount(Math.max(-1, completed + random.nextInt(-5, 10)))
                             .stateBatches(batches),
                     r -> new WriteShareGroupStateRequestData(r, NEWER_VERSION),
                     ShareCoordinatorShard::writeState,

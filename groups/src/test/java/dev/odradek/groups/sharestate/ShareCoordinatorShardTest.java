@@ -80,9 +80,22 @@ class ShareCoordinatorShardTest {
 
     private ReadShareGroupStateResponse.PartitionResult read() {
         return scenario.send(
-                ShareStateApis.READ,
-                TOPIC,
-                new ReadShareGroupStateRequest.PartitionData().leaderEpoch(-1));
+                ShareStateApis.READ, TOPIC, new ReadShareGroupStateRequest.PartitionData());
+    }
+
+    @Test
+    void lateReleaseDoesNotMakeArchivingRecordAvailable() {
+        var rejection = data(1, 1);
+        rejection.stateBatches().getFirst().deliveryState((byte) 3);
+        var release = data(1, 1);
+        release.stateBatches().getFirst().deliveryState((byte) 0).deliveryCount((short) 2);
+
+        write(rejection);
+        write(release);
+
+        assertThat(read().stateBatches())
+                .extracting(ReadShareGroupStateResponse.StateBatch::deliveryState)
+                .containsExactly((byte) 3);
     }
 
     @Test

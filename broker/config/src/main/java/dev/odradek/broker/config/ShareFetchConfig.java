@@ -15,15 +15,23 @@ import java.util.Map;
 ///   duration
 /// @param readCommitted whether records of open and aborted transactions are skipped
 /// @param renewsLocks whether members may renew an acquisition lock
+/// @param usesDeadLetterTopic whether records that are rejected or reach the delivery limit are
+///   written to a dead-letter topic before they are archived
 public record ShareFetchConfig(
         int recordLockMs,
         int deliveryCountLimit,
         int recordLocksMax,
         String offsetReset,
         boolean readCommitted,
-        boolean renewsLocks) {
+        boolean renewsLocks,
+        boolean usesDeadLetterTopic) {
+    /// The `share.version` from which groups can have dead-letter topics.
+    private static final int DEAD_LETTER_SHARE_VERSION = 2;
+
     /// @param overrides the group's overrides, by name
-    public static ShareFetchConfig of(BrokerConfig broker, Map<String, String> overrides) {
+    /// @param shareVersion the cluster's `share.version`
+    public static ShareFetchConfig of(
+            BrokerConfig broker, Map<String, String> overrides, int shareVersion) {
         return new ShareFetchConfig(
                 ConsumerGroupConfig.value(
                         overrides,
@@ -46,11 +54,13 @@ public record ShareFetchConfig(
                 value(overrides, GroupOverrideSettings.SHARE_AUTO_OFFSET_RESET),
                 value(overrides, GroupOverrideSettings.SHARE_ISOLATION_LEVEL)
                         .equals("read_committed"),
-                value(overrides, GroupOverrideSettings.SHARE_RENEW_ACKNOWLEDGE_ENABLE));
+                value(overrides, GroupOverrideSettings.SHARE_RENEW_ACKNOWLEDGE_ENABLE),
+                shareVersion >= DEAD_LETTER_SHARE_VERSION
+                        && DeadLetterConfig.of(broker, overrides).hasTopic());
     }
 
     @SuppressWarnings("unchecked") // same cast as in Setting.parse
-    private static <T> T value(Map<String, String> overrides, Setting<T> setting) {
+    static <T> T value(Map<String, String> overrides, Setting<T> setting) {
         String text = overrides.get(setting.name());
         Object stored = text == null ? null : StoredValue.of(setting, text).value();
         return stored == null ? setting.defaultValue() : (T) stored;

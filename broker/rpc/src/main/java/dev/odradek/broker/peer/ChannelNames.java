@@ -24,6 +24,9 @@ public final class ChannelNames {
     /// Requests from brokers to share coordinators.
     public static final String SHARE_STATE = "share-state";
 
+    /// Produce requests from the leaders of share-partitions to those of dead-letter topics.
+    public static final String DEAD_LETTERS = "dead-letters";
+
     /// End offset lookups from group coordinators to partition leaders.
     public static final String END_OFFSETS = "end-offsets";
 

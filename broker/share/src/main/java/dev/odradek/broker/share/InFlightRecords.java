@@ -215,6 +215,7 @@ final class InFlightRecords {
                     each = each.within(from, to);
                     each.state = RecordState.ARCHIVED;
                     each.isPermanentlyArchived = true;
+                    each.cause = null;
                     each.member = RecordRange.NO_MEMBER;
                     each.lockedUntilMs = 0;
                     count += each.size();

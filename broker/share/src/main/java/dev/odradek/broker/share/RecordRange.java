@@ -1,6 +1,7 @@
 package dev.odradek.broker.share;
 
 import dev.odradek.base.check.OwnedBy;
+import dev.odradek.broker.share.deadletter.DeadLetterRange.Cause;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,10 @@ final class RecordRange {
 
     /// Whether the records stay archived even if `change` cannot be written.
     boolean isPermanentlyArchived;
+
+    /// The reason why the records are ARCHIVING. Null in other states, and for records that were
+    /// loaded in that state, because the share coordinator does not store it.
+    @Nullable Cause cause;
 
     @Nullable RecordRange next;
 
@@ -68,6 +73,7 @@ final class RecordRange {
         rest.lockedUntilMs = lockedUntilMs;
         rest.change = change;
         rest.isPermanentlyArchived = isPermanentlyArchived;
+        rest.cause = cause;
         rest.next = next;
         lastOffset = offset - 1;
         next = rest;
@@ -83,6 +89,7 @@ final class RecordRange {
                         && other.deliveryCount == deliveryCount
                         && other.lockedUntilMs == lockedUntilMs
                         && other.isPermanentlyArchived == isPermanentlyArchived
+                        && other.cause == cause
                         && other.member.equals(member);
                 other = next) {
             lastOffset = other.lastOffset;

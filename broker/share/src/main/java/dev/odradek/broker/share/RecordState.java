@@ -1,6 +1,6 @@
 package dev.odradek.broker.share;
 
-/// The delivery state of an in-flight record. Source: KIP-932.
+/// The delivery state of an in-flight record. Source: KIP-932, KIP-1191.
 ///
 /// ```
 ///                 fetched                 accepted
@@ -9,10 +9,14 @@ package dev.odradek.broker.share;
 ///       released, or its lock             rejected, a gap, or
 ///       has expired                       delivery limit reached
 /// ```
+///
+/// If the group has a dead-letter topic, a record that is rejected or reaches the delivery limit is
+/// ARCHIVING until it has been written there, and only then ARCHIVED.
 enum RecordState {
     AVAILABLE((byte) 0),
     ACQUIRED((byte) 1),
     ACKNOWLEDGED((byte) 2),
+    ARCHIVING((byte) 3),
     ARCHIVED((byte) 4);
 
     private final byte id;
@@ -26,7 +30,7 @@ enum RecordState {
         return id;
     }
 
-    /// Whether the record will never be delivered again.
+    /// Whether the record's delivery is complete, so that the start offset may move past it.
     boolean isFinal() {
         return this == ACKNOWLEDGED || this == ARCHIVED;
     }
@@ -37,6 +41,7 @@ enum RecordState {
             case 0 -> AVAILABLE;
             case 1 -> ACQUIRED;
             case 2 -> ACKNOWLEDGED;
+            case 3 -> ARCHIVING;
             case 4 -> ARCHIVED;
             default -> throw new IllegalArgumentException("Unknown record state ID " + id);
         };

@@ -2,6 +2,7 @@ package dev.odradek.broker.share;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.broker.config.ShareFetchConfig;
+import dev.odradek.broker.share.deadletter.DeadLetterRange.Cause;
 import dev.odradek.wire.ErrorCode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -97,21 +98,22 @@ final class Settlement {
                 each = each.within(first, last);
                 if (type == Acknowledgement.RENEW) {
                     each.lockedUntilMs = nowMs + config.recordLockMs();
+                } else if (type == Acknowledgement.REJECT) {
+                    giveUp(each, Cause.REJECTED, change);
+                } else if (type == Acknowledgement.RELEASE) {
+                    release(each, change);
                 } else {
-                    change(each, stateAfter(type), change);
+                    change(
+                            each,
+                            type == Acknowledgement.ACCEPT
+                                    ? RecordState.ACKNOWLEDGED
+                                    : RecordState.ARCHIVED,
+                            change);
                 }
             }
             batch.mergeRanges();
         }
         return null;
-    }
-
-    private static RecordState stateAfter(byte type) {
-        return switch (type) {
-            case Acknowledgement.ACCEPT -> RecordState.ACKNOWLEDGED;
-            case Acknowledgement.RELEASE -> RecordState.AVAILABLE;
-            default -> RecordState.ARCHIVED;
-        };
     }
 
     /// Releases all records of a member, so that other members can acquire them.
@@ -120,7 +122,7 @@ final class Settlement {
         for (InFlightBatch batch : records.inOrder()) {
             for (RecordRange each = batch.ranges(); each != null; each = each.next) {
                 if (each.state == RecordState.ACQUIRED && each.member.equals(member)) {
-                    change(each, RecordState.AVAILABLE, change);
+                    release(each, change);
                 }
             }
             batch.mergeRanges();
@@ -128,12 +130,31 @@ final class Settlement {
         return change;
     }
 
+    private void release(RecordRange recordRange, StateChange change) {
+        if (hasReachedLimit(recordRange)) {
+            giveUp(recordRange, Cause.DELIVERY_LIMIT, change);
+        } else {
+            change(recordRange, RecordState.AVAILABLE, change);
+        }
+    }
+
+    private boolean hasReachedLimit(RecordRange recordRange) {
+        return recordRange.deliveryCount >= config.deliveryCountLimit();
+    }
+
+    /// Ends the deliveries of records that no member has processed.
+    private void giveUp(RecordRange recordRange, Cause cause, StateChange change) {
+        if (config.usesDeadLetterTopic()) {
+            recordRange.cause = cause;
+            change(recordRange, RecordState.ARCHIVING, change);
+        } else {
+            change(recordRange, RecordState.ARCHIVED, change);
+        }
+    }
+
     /// Starts a state transition, which takes effect once it is written.
     private void change(RecordRange recordRange, RecordState state, StateChange change) {
-        boolean limitReached =
-                state == RecordState.AVAILABLE
-                        && recordRange.deliveryCount >= config.deliveryCountLimit();
-        recordRange.state = limitReached ? RecordState.ARCHIVED : state;
+        recordRange.state = state;
         recordRange.member = RecordRange.NO_MEMBER;
         recordRange.change = change;
         records.addCompleted(recordRange.state.isFinal() ? recordRange.size() : 0);
@@ -176,14 +197,16 @@ final class Settlement {
 
     private void rollBack(RecordRange recordRange, StateChange change) {
         boolean wasFinal = recordRange.state.isFinal();
-        if (recordRange.lockedUntilMs > nowMs) {
+        recordRange.cause = null;
+        // Archiving these records here would skip the dead-letter topic. If their lock has expired,
+        // the next call of expire() handles them.
+        boolean needsDeadLetter = hasReachedLimit(recordRange) && config.usesDeadLetterTopic();
+        if (recordRange.lockedUntilMs > nowMs || needsDeadLetter) {
             recordRange.state = RecordState.ACQUIRED;
             recordRange.member = change.member();
         } else {
             recordRange.state =
-                    recordRange.deliveryCount >= config.deliveryCountLimit()
-                            ? RecordState.ARCHIVED
-                            : RecordState.AVAILABLE;
+                    hasReachedLimit(recordRange) ? RecordState.ARCHIVED : RecordState.AVAILABLE;
             recordRange.lockedUntilMs = 0;
         }
         records.addCompleted(
@@ -198,14 +221,16 @@ final class Settlement {
     }
 
     /// Releases the records whose locks have expired. Takes effect immediately, whether or not the
-    /// change can be written.
+    /// change can be written. Only ARCHIVING records wait for the write; see [Archival].
     StateChange expire() {
         var change = new StateChange(RecordRange.NO_MEMBER);
         for (InFlightBatch batch : records.inOrder()) {
             for (RecordRange each = batch.ranges(); each != null; each = each.next) {
                 if (each.state == RecordState.ACQUIRED && each.lockedUntilMs <= nowMs) {
-                    change(each, RecordState.AVAILABLE, change);
-                    each.change = null;
+                    release(each, change);
+                    if (each.state != RecordState.ARCHIVING) {
+                        each.change = null;
+                    }
                     each.lockedUntilMs = 0;
                     trackAvailable(each);
                 }

@@ -7,6 +7,7 @@ import dev.odradek.broker.fetch.PurgatoryMetrics;
 import dev.odradek.broker.partition.metrics.PartitionSources;
 import dev.odradek.broker.share.ShareFetchMeters.PartitionKey;
 import dev.odradek.broker.share.ShareFetchMeters.PerGroupMeters;
+import dev.odradek.broker.share.deadletter.DeadLetterMeters;
 import dev.odradek.wire.TopicPartition;
 import java.util.List;
 import java.util.Map;
@@ -52,18 +53,30 @@ public final class ShareMetrics {
         metrics.add(GROUPS + "PartitionLoadTimeMs", meters.loads());
         metrics.addAll(
                 GROUPS + "RequestTopicPartitionsFetchRatio,group=*",
-                new GroupMetricSource(meters.groups(), PerGroupMeters::openPercent));
+                new GroupMetricSource<>(meters.groups(), PerGroupMeters::openPercent));
         metrics.addAll(
                 GROUPS + "TopicPartitionsAcquireTimeMs,group=*",
-                new GroupMetricSource(meters.groups(), PerGroupMeters::waits));
+                new GroupMetricSource<>(meters.groups(), PerGroupMeters::waits));
         PARTITION_METRICS.forEach((name, metric) ->
                 metrics.addAll(
                         PARTITIONS.formatted(name),
                         new PartitionMetricSource(meters.partitions(), metric)));
     }
 
-    private record GroupMetricSource(
-            Map<String, PerGroupMeters> all, Function<PerGroupMeters, Metric> metric)
+    /// @param groups a live view of the meters by group ID
+    static void addDeadLetters(Metrics metrics, Map<String, DeadLetterMeters> groups) {
+        metrics.addAll(
+                GROUPS + "DeadLetterQueueRecordCount,group=*",
+                new GroupMetricSource<>(groups, DeadLetterMeters::records));
+        metrics.addAll(
+                GROUPS + "DeadLetterQueueTotalProduceRequestsPerSec,group=*",
+                new GroupMetricSource<>(groups, DeadLetterMeters::requests));
+        metrics.addAll(
+                GROUPS + "DeadLetterQueueFailedProduceRequestsPerSec,group=*",
+                new GroupMetricSource<>(groups, DeadLetterMeters::failures));
+    }
+
+    private record GroupMetricSource<T>(Map<String, T> all, Function<T, Metric> metric)
             implements MetricSource {
         @Override
         public void forEach(Visitor visitor) {
@@ -72,7 +85,7 @@ public final class ShareMetrics {
 
         @Override
         public @Nullable Metric find(List<String> values) {
-            PerGroupMeters found = all.get(values.getFirst());
+            T found = all.get(values.getFirst());
             return found == null ? null : metric.apply(found);
         }
     }

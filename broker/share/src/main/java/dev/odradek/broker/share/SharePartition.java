@@ -17,6 +17,7 @@ import dev.odradek.wire.message.ShareFetchResponse.AcquiredRecords;
 import dev.odradek.wire.message.WriteShareGroupStateResponse;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The state of one share group on a partition that this broker leads.
@@ -27,8 +28,9 @@ import org.jspecify.annotations.Nullable;
 ///            loaded            the share coordinator, or unused
 /// ```
 ///
-/// Its monitor guards the [InFlightRecords], the [TurnQueue], the [StateWriter], the [LockTimer]
-/// and the [StateVerifier]. Callbacks and requests run after the monitor is released.
+/// Its monitor guards the [InFlightRecords], the [TurnQueue], the [StateWriter], the [LockTimer],
+/// the [Archiver] and the [StateVerifier]. Callbacks and requests run after the monitor is
+/// released.
 @OwnedBy("its own monitor")
 final class SharePartition implements PartitionListener {
     private sealed interface State {}
@@ -52,6 +54,9 @@ final class SharePartition implements PartitionListener {
 
     @GuardedBy("this")
     private final LockTimer locks;
+
+    @GuardedBy("this")
+    private final Archiver archiver;
 
     @GuardedBy("this")
     private final LazyPartitionMeters meters;
@@ -83,6 +88,7 @@ final class SharePartition implements PartitionListener {
         this.turns = new TurnQueue(this, verifier, meters);
         this.writer = new StateWriter(groupId, partition, leaderEpoch, context.states());
         this.locks = new LockTimer(context, this::onExpiry);
+        this.archiver = new Archiver(this, context);
     }
 
     String groupId() {
@@ -109,6 +115,11 @@ final class SharePartition implements PartitionListener {
     boolean isLeader() {
         return partition.leadership() instanceof Leadership.Leading leading
                 && leading.epoch() == leaderEpoch;
+    }
+
+    /// Whether the state is loaded and this broker still leads the partition.
+    boolean isActive() {
+        return state instanceof Active && isLeader();
     }
 
     /// Returns the in-flight records, or null unless the share-partition is active. Use them only
@@ -139,6 +150,7 @@ final class SharePartition implements PartitionListener {
             state = new Active(records);
             meters.onLoaded();
             verifier.confirm(stored);
+            archiver.onLoaded(archival(records));
         }
         wakeNext();
     }
@@ -261,13 +273,10 @@ final class SharePartition implements PartitionListener {
         boolean closes;
         synchronized (this) {
             if (state instanceof Active(var records)) {
-                write.complete(settlement(records), error == ErrorCode.NONE);
                 if (error == ErrorCode.NONE) {
-                    verifier.confirm(verifier.stored().after(write.request()));
+                    commit(write, records);
                 } else {
-                    // The rollback has restored acquisition locks, so schedule the timer for them
-                    // again.
-                    locks.expireNext(records);
+                    rollBack(write, records);
                 }
             }
             turns.onChange();
@@ -283,6 +292,47 @@ final class SharePartition implements PartitionListener {
         }
         send(nextWrite);
         wake(next);
+    }
+
+    @GuardedBy("this")
+    private void commit(Write write, InFlightRecords records) {
+        write.complete(settlement(records), true);
+        verifier.confirm(verifier.stored().after(write.request()));
+        if (write.hasArchiving()) {
+            archiver.onArchivingStored(archival(records));
+        }
+    }
+
+    @GuardedBy("this")
+    private void rollBack(Write write, InFlightRecords records) {
+        for (StateChange change : write.finalChanges()) {
+            archiver.onWriteFailed(archival(records), change);
+        }
+        write.complete(settlement(records), false);
+        // The rollback has restored acquisition locks, so schedule the timer for them again.
+        locks.expireNext(records);
+    }
+
+    /// Runs a step of the [Archiver] under the monitor, and writes the change that it returns. Does
+    /// nothing once the share-partition is closed.
+    void archive(Function<Archival, StateChange> step) {
+        Write write;
+        boolean closes;
+        synchronized (this) {
+            if (!(state instanceof Active(var records))) {
+                return;
+            }
+            StateChange change = step.apply(archival(records));
+            if (!change.isEmpty()) {
+                writer.addFinal(change);
+            }
+            write = nextWrite();
+            closes = isAbandoned();
+        }
+        send(write);
+        if (closes) {
+            close(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+        }
     }
 
     private void onExpiry() {
@@ -370,7 +420,7 @@ final class SharePartition implements PartitionListener {
 
     @GuardedBy("this")
     private boolean isAbandoned() {
-        return isUnused && turns.isIdle() && writer.isIdle();
+        return isUnused && turns.isIdle() && writer.isIdle() && archiver.isIdle();
     }
 
     @GuardedBy("this")
@@ -394,6 +444,10 @@ final class SharePartition implements PartitionListener {
 
     private Settlement settlement(InFlightRecords records) {
         return new Settlement(records, config(), context.clock().monotonicMs());
+    }
+
+    private Archival archival(InFlightRecords records) {
+        return new Archival(records, config());
     }
 
     @Override

@@ -27,6 +27,16 @@ final class StateChange {
         return batches.isEmpty();
     }
 
+    /// Whether the change moves any record to ARCHIVING.
+    boolean hasArchiving() {
+        for (StateBatch batch : batches) {
+            if (batch.deliveryState() == RecordState.ARCHIVING.id()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     void add(RecordRange changed) {
         StateBatch last = batches.isEmpty() ? null : batches.getLast();
         if (last != null

@@ -101,6 +101,16 @@ final class StateWriter {
                     response -> onResponse.accept(StateMessages.result(response, partition)));
         }
 
+        /// Whether the write moves any record to ARCHIVING.
+        boolean hasArchiving() {
+            return batch.stream().anyMatch(each -> each.change().hasArchiving());
+        }
+
+        /// Returns the changes that stay in effect even if the write fails.
+        List<StateChange> finalChanges() {
+            return batch.stream().filter(Pending::isFinal).map(Pending::change).toList();
+        }
+
         /// Commits or rolls back the changes, and allows the next write.
         void complete(Settlement settlement, boolean isWritten) {
             isWriting = false;

@@ -10,6 +10,7 @@
 ///         TurnQueue          which fetch reads next
 ///         LockTimer          the expiry of acquisition locks
 ///         StateWriter        writes to the share coordinator; StateLoader and StateVerifier read
+///         Archiver           hands records to the `deadletter` package; Archival changes them
 /// ```
 ///
 /// Files: none. State is persisted by the share coordinators through

@@ -26,6 +26,7 @@ final class FakeShareStates implements ShareStates {
     private final Supplier<ErrorCode> nextError;
     private final List<WriteShareGroupStateRequest.PartitionData> written = new ArrayList<>();
     private final Map<Long, Record> records = new TreeMap<>();
+    private Consumer<WriteShareGroupStateRequest.PartitionData> onStored = _ -> {};
     private long startOffset = -1;
     private int leaderEpoch;
     private int stateEpoch;
@@ -43,6 +44,11 @@ final class FakeShareStates implements ShareStates {
         stateEpoch = newStateEpoch;
         startOffset = newStartOffset;
         records.clear();
+    }
+
+    /// Sets the observer of successful writes.
+    void onStored(Consumer<WriteShareGroupStateRequest.PartitionData> observer) {
+        onStored = observer;
     }
 
     /// Returns the successful writes so far.
@@ -116,6 +122,7 @@ final class FakeShareStates implements ShareStates {
 
     private void store(WriteShareGroupStateRequest.PartitionData requested) {
         written.add(requested);
+        onStored.accept(requested);
         startOffset = Math.max(startOffset, requested.startOffset());
         for (var batch : requested.stateBatches()) {
             for (long offset = batch.firstOffset(); offset <= batch.lastOffset(); offset++) {

@@ -1,5 +1,9 @@
 package dev.odradek.broker.share;
 
+import dev.odradek.broker.share.deadletter.DeadLetterRange;
+import java.util.Map;
+import java.util.TreeMap;
+import kafka.server.share.KafkaSharePartition.DeadLetters;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.config.ShareFetchConfig;
@@ -24,7 +28,8 @@ import org.junit.jupiter.api.Test;
 
 /// Runs members of a share group that randomly fetch, acknowledge, fail and return against both
 /// this implementation and Kafka's share-partition. Both must deliver the same records, reject the
-/// same acknowledgements and write the same state. See [Seeds] for the options.
+/// same acknowledgements, write the same state and send the same records to the dead-letter topic.
+/// See [Seeds] for the options.
 class InFlightRecordsAgreeWithKafkaTest {
     private static final int STEPS = 300;
     private static final int LOCK_MS = 1_000;
@@ -50,7 +55,7 @@ class InFlightRecordsAgreeWithKafkaTest {
 
     private record Delivery(String member, long first, long last) {}
 
-    private record Pending(StateChange ours, Write kafkas) {}
+    private record Pending(StateChange ours, Write kafkas, long startedMs) {}
 
     private static final class Run {
         private final Random random;
@@ -73,7 +78,9 @@ class InFlightRecordsAgreeWithKafkaTest {
             this.log = new ScriptedLog(random, 1 + random.nextInt(12), hasAborted);
             int deliveries = 2 + random.nextInt(6);
             int locks = 20 + random.nextInt(80);
-            this.config = new ShareFetchConfig(LOCK_MS, deliveries, locks, "latest", true, true);
+            this.config =
+                    new ShareFetchConfig(
+                            LOCK_MS, deliveries, locks, "latest", true, true, random.nextBoolean());
             for (int i = random.nextInt(10); i > 0; i--) {
                 log.append();
             }
@@ -99,6 +106,7 @@ class InFlightRecordsAgreeWithKafkaTest {
                             locks,
                             deliveries,
                             LOCK_MS,
+                            config.usesDeadLetterTopic(),
                             start,
                             written.stream()
                                     .map(each ->
@@ -121,7 +129,7 @@ class InFlightRecordsAgreeWithKafkaTest {
             for (long next = 0; next < log.endOffset(); ) {
                 long last = Math.min(log.endOffset() - 1, next + random.nextInt(8));
                 if (random.nextInt(3) > 0) {
-                    int state = new int[] {0, 2, 4}[random.nextInt(3)];
+                    int state = new int[] {0, 2, 3, 4}[random.nextInt(4)];
                     written.add(new Range(next, last, state, 1 + random.nextInt(deliveries - 1)));
                 }
                 next = last + 1;
@@ -146,6 +154,7 @@ class InFlightRecordsAgreeWithKafkaTest {
                 case 14 -> release();
                 case 15 -> advance();
                 case 16 -> compact();
+                case 17 -> writeDeadLetters();
                 default -> completeWrite();
             }
             if (isOver) {
@@ -299,7 +308,7 @@ class InFlightRecordsAgreeWithKafkaTest {
             assertThat(merged(ranges(change))).isEqualTo(merged(ranges(data.stateBatches())));
             assertThat(ours.startOffset()).isEqualTo(data.startOffset());
             assertThat(ours.completed()).isEqualTo(data.deliveryCompleteCount());
-            pending.add(new Pending(change, writes.getFirst()));
+            pending.add(new Pending(change, writes.getFirst(), nowMs));
         }
 
         private static List<Range> ranges(StateChange change) {
@@ -355,6 +364,11 @@ class InFlightRecordsAgreeWithKafkaTest {
             trace.add("time is " + nowMs);
             StateChange change = new Settlement(ours, config, nowMs).expire();
             kafkas.advance(nowMs);
+            completeAtOnce(change);
+        }
+
+        /// Checks that Kafka's pending writes add up to `change`, and lets them all succeed.
+        private void completeAtOnce(StateChange change) {
             List<Write> writes = kafkas.takeWrites();
             assertThat(merged(ranges(change)))
                     .isEqualTo(
@@ -364,9 +378,55 @@ class InFlightRecordsAgreeWithKafkaTest {
                                                     ranges(write.data().stateBatches()).stream())
                                             .toList()));
             writes.forEach(write -> write.answer(Errors.NONE));
-            if (!writes.isEmpty()) {
-                ours.advance();
+            new Settlement(ours, config, nowMs).complete(change, true);
+        }
+
+        /// Completes all writes to the dead-letter topic, and the state writes that follow them.
+        private void writeDeadLetters() {
+            var archival = new Archival(ours, config);
+            List<DeadLetterRange> ready = archival.ready();
+            trace.add("dead letters: " + ready);
+            var actual = new TreeMap<Long, String>();
+            ready.forEach(each ->
+                    describe(
+                            each.firstOffset(),
+                            each.lastOffset(),
+                            each.deliveryCount(),
+                            each.cause().message(),
+                            actual));
+            var expected = new TreeMap<Long, String>();
+            for (DeadLetters each : kafkas.takeDeadLetters()) {
+                var records = each.records();
+                describe(
+                        records.firstOffset(),
+                        records.lastOffset(),
+                        records.deliveryCount().orElseThrow(),
+                        String.valueOf(records.cause().orElseThrow().getMessage()),
+                        expected);
+                each.result().complete(null);
             }
+            assertThat(actual).as("dead letters").isEqualTo(expected);
+            completeAtOnce(archival.archive(ready));
+        }
+
+        private static void describe(
+                long first,
+                long last,
+                int deliveryCount,
+                String message,
+                Map<Long, String> byOffset) {
+            for (long offset = first; offset <= last; offset++) {
+                byOffset.put(offset, deliveryCount + " " + message);
+            }
+        }
+
+        /// Whether Kafka would archive records without writing them to the dead-letter topic, which
+        /// happens if their last lock expires during a write that fails. See [ArchiverTest].
+        private boolean skipsDeadLetterOnRollback(Pending write) {
+            return config.usesDeadLetterTopic()
+                    && nowMs > write.startedMs()
+                    && ranges(write.ours()).stream()
+                            .anyMatch(each -> each.deliveryCount() >= config.deliveryCountLimit());
         }
 
         /// Completes a pending state write, successfully or with an error.
@@ -375,7 +435,7 @@ class InFlightRecordsAgreeWithKafkaTest {
                 return;
             }
             Pending next = pending.remove(random.nextInt(pending.size()));
-            boolean isWritten = random.nextInt(5) > 0;
+            boolean isWritten = random.nextInt(5) > 0 || skipsDeadLetterOnRollback(next);
             trace.add((isWritten ? "written: " : "not written: ") + ranges(next.ours()));
             new Settlement(ours, config, nowMs).complete(next.ours(), isWritten);
             next.kafkas().answer(isWritten ? Errors.NONE : Errors.COORDINATOR_NOT_AVAILABLE);

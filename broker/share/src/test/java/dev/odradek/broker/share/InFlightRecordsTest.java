@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Covers cases in which Kafka's share-partition fails or stops making progress.
 class InFlightRecordsTest {
     private static final ShareFetchConfig CONFIG =
-            new ShareFetchConfig(1_000, 5, 100, "latest", true, true);
+            new ShareFetchConfig(1_000, 5, 100, "latest", true, true, false);
 
     private static FetchedBatches fetched(long first, long last, boolean isAborted) {
         var fetched = new FetchedBatches();

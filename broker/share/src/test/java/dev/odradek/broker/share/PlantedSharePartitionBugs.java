@@ -1,6 +1,11 @@
 package dev.odradek.broker.share;
 
+import dev.odradek.broker.config.ShareFetchConfig;
+import dev.odradek.broker.share.deadletter.DeadLetterRoute.Destination;
+import dev.odradek.broker.share.deadletter.DeadLetterTopics;
+import io.netty.buffer.ByteBuf;
 import static dev.odradek.sim.planted.CodeEdit.dropCall;
+import static dev.odradek.sim.planted.CodeEdit.dropLoad;
 import static dev.odradek.sim.planted.CodeEdit.dropStore;
 import static dev.odradek.sim.planted.CodeEdit.replaceCall;
 import static dev.odradek.sim.planted.PlantedBug.Tier.BUILD;
@@ -17,7 +22,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /// Bugs in share partitions, for [ShareGroupSchedule].
-final class PlantedSharePartitionBugs {
+public final class PlantedSharePartitionBugs {
     static final List<PlantedBug> ALL =
             List.of(
                     bug(46, "HANDED_OUT_WHILE_IT_IS_HELD")
@@ -64,7 +69,69 @@ final class PlantedSharePartitionBugs {
                                             "broker.share.InFlightRecords",
                                             "onLogStart",
                                             "skipUnknownGaps"))
-                            .foundBy(ShareInvariant.NOTHING_SKIPPED.toString(), 15, BUILD));
+                            .foundBy(ShareInvariant.NOTHING_SKIPPED.toString(), 15, BUILD),
+                    bug(46, "ARCHIVED_AFTER_FAILED_PRODUCE")
+                            .describedAs(
+                                    "Kafka 4.4: a record is archived although its dead-letter record was not written")
+                            .plantedBy(
+                                    replaceCall(
+                                            "broker.share.deadletter.DeadLetterJob",
+                                            "buildAndSend",
+                                            "produce",
+                                            "broker.share.PlantedSharePartitionBugs#ignoreError"))
+                            .foundBy(DeadLetterHistory.AT_LEAST_ONCE, 1, BUILD),
+                    bug(46, "ARCHIVING_NOT_RESUMED")
+                            .describedAs(
+                                    "a new leader ignores the records that it loads as ARCHIVING")
+                            .plantedBy(
+                                    dropCall(
+                                            "broker.share.Archiver",
+                                            "onLoaded",
+                                            "onArchivingStored"))
+                            .foundBy(DeadLetterHistory.ARCHIVING_ENDS, 1, BUILD),
+                    bug(46, "PRODUCED_BEFORE_ARCHIVING_IS_STORED")
+                            .describedAs(
+                                    "a dead-letter record is written while the rejection can still be rolled back")
+                            .plantedBy(dropLoad("broker.share.Archival", "ready", "change"))
+                            .foundBy(DeadLetterHistory.STORED_FIRST, 1, BUILD),
+                    bug(46, "ACCEPTED_RECORD_DEAD_LETTERED")
+                            .describedAs("an acceptance is handled as a rejection")
+                            .plantedBy(
+                                    replaceCall(
+                                            "broker.share.Settlement",
+                                            "acknowledge",
+                                            "typeOf",
+                                            "broker.share.PlantedSharePartitionBugs#rejectAccepted"))
+                            .foundBy(DeadLetterHistory.NOT_ACCEPTED, 1, BUILD),
+                    bug(46, "ARCHIVING_BELOW_VERSION_2")
+                            .describedAs("ARCHIVING is written regardless of share.version")
+                            .plantedBy(
+                                    replaceCall(
+                                            "broker.share.Settlement",
+                                            "giveUp",
+                                            "usesDeadLetterTopic",
+                                            "broker.share.PlantedSharePartitionBugs#alwaysEnabled"))
+                            .foundBy(DeadLetterHistory.VERSION_KEPT, 1, BUILD));
+
+    /// Replaces [DeadLetterTopics#produce] and reports every result as a success.
+    public static void ignoreError(
+            DeadLetterTopics topics,
+            Destination destination,
+            ByteBuf batch,
+            DeadLetterTopics.Callback callback) {
+        topics.produce(destination, batch, (_, _) -> callback.onResult(ErrorCode.NONE, null));
+    }
+
+    /// Replaces [Acknowledgement#typeOf].
+    static byte rejectAccepted(Acknowledgement acknowledgement, long offset) {
+        byte type = acknowledgement.typeOf(offset);
+        return type == Acknowledgement.ACCEPT ? Acknowledgement.REJECT : type;
+    }
+
+    /// Replaces [ShareFetchConfig#usesDeadLetterTopic].
+    static boolean alwaysEnabled(ShareFetchConfig unused) {
+        return true;
+    }
 
     /// Replaces [ShareStates#write] and reports success without writing.
     static void skipWrite(

@@ -1,5 +1,6 @@
 package dev.odradek.broker.share;
 
+import dev.odradek.broker.share.deadletter.FakeDeadLetterTopics;
 import static dev.odradek.broker.partition.TestLogs.BROKER;
 import static dev.odradek.broker.partition.TestLogs.TOPIC_ID;
 import static dev.odradek.broker.partition.TestLogs.batch;
@@ -60,7 +61,7 @@ class ShareFetchServiceTest {
     private boolean holdsResponses;
     private ErrorCode coordinatorError = ErrorCode.NONE;
     private ShareFetchConfig config =
-            new ShareFetchConfig(LOCK_MS, 5, 2_000, "earliest", false, true);
+            new ShareFetchConfig(LOCK_MS, 5, 2_000, "earliest", false, true, false);
     private final FakeShareStates states =
             new FakeShareStates(
                     pending -> {
@@ -92,6 +93,7 @@ class ShareFetchServiceTest {
                                 tasks.queue("share-timer", 100),
                                 new DirectoryPools(tasks, 1),
                                 states,
+                                new FakeDeadLetterTopics().writer(tasks, clock),
                                 _ -> config),
                         new ColdReads(tasks.pool("cold-read", 1), 4, clock),
                         new FetchService.Limits(1_000_000, 300_000),
@@ -211,7 +213,7 @@ class ShareFetchServiceTest {
 
     @Test
     void metricsDistinguishFullPartitionFromEmptyOne() {
-        config = new ShareFetchConfig(LOCK_MS, 5, 2, "earliest", false, true);
+        config = new ShareFetchConfig(LOCK_MS, 5, 2, "earliest", false, true, false);
         MetricReader metrics = metrics();
         String open = GROUP_METRICS + "RequestTopicPartitionsFetchRatio,group=g";
         String waits = GROUP_METRICS + "TopicPartitionsAcquireTimeMs,group=g";
@@ -318,7 +320,7 @@ class ShareFetchServiceTest {
     @Test
     void storesStartOffsetBeforeFirstDelivery() {
         append(batch("old"));
-        config = new ShareFetchConfig(LOCK_MS, 5, 2_000, "latest", false, true);
+        config = new ShareFetchConfig(LOCK_MS, 5, 2_000, "latest", false, true, false);
         ShareMember member = member("m1");
         complete(member.fetch(fetchRequest(10, 0)));
         append(batch("new"));
@@ -597,7 +599,7 @@ class ShareFetchServiceTest {
 
     @Test
     void readCommittedGroupSkipsAbortedRecords() {
-        config = new ShareFetchConfig(LOCK_MS, 5, 2_000, "earliest", true, true);
+        config = new ShareFetchConfig(LOCK_MS, 5, 2_000, "earliest", true, true, false);
         append(TestLogs.transactional(7, 0, "aborted"));
         var waiting = member("m1").fetch(fetchRequest(10, 60_000));
         append(batch("a"));
@@ -734,7 +736,7 @@ class ShareFetchServiceTest {
     void startsAtConfiguredOffsetReset() {
         append(batch("old"));
         logs.wallMs = 100_000;
-        config = new ShareFetchConfig(LOCK_MS, 5, 2_000, "latest", false, true);
+        config = new ShareFetchConfig(LOCK_MS, 5, 2_000, "latest", false, true, false);
         var latest = member("m1").fetch(fetchRequest(10, 60_000));
         tasks.runDue();
         assertThat(latest.isDone()).isFalse();
@@ -748,7 +750,8 @@ class ShareFetchServiceTest {
     void handlesOverflowingOffsetResetDuration() {
         append(batch("a"));
         config =
-                new ShareFetchConfig(LOCK_MS, 5, 2_000, "by_duration:P1000000000000D", false, true);
+                new ShareFetchConfig(
+                        LOCK_MS, 5, 2_000, "by_duration:P1000000000000D", false, true, false);
 
         assertThat(acquired(complete(member("m1").fetch(fetchRequest(10, 500)))))
                 .containsExactly("0-0/1");

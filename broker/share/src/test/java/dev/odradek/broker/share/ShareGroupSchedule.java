@@ -1,5 +1,8 @@
 package dev.odradek.broker.share;
 
+import dev.odradek.broker.share.deadletter.DeadLetterTopics.Callback;
+import dev.odradek.broker.share.deadletter.FakeDeadLetterTopics;
+import dev.odradek.broker.share.deadletter.FakeDeadLetterTopics.Letter;
 import static dev.odradek.broker.partition.TestLogs.BROKER;
 import static dev.odradek.broker.partition.TestLogs.registration;
 
@@ -33,12 +36,18 @@ import org.jspecify.annotations.Nullable;
 /// disconnect, while records are appended and deleted, the share coordinator fails intermittently,
 /// and the partition leader changes. Faults then stop, and the members consume until no record is
 /// left.
+///
+/// In most runs the group has a dead-letter topic, whose leader also fails. In some of these,
+/// `share.version` is downgraded and upgraded.
 final class ShareGroupSchedule {
     private static final int MEMBERS = 4;
     private static final int STEPS = 150;
     private static final int DELIVERIES = 4;
     private static final int LOCK_MS = 5_000;
     private static final int WAIT_MS = 500;
+
+    /// Long enough for the last locks to expire and for the longest retry of a dead-letter batch.
+    private static final int DRAIN_MS = 40_000;
 
     private final Random random;
     private final SimClock clock = new SimClock();
@@ -50,6 +59,10 @@ final class ShareGroupSchedule {
     private final ShareHistory history = new ShareHistory("the group", LOCK_MS, DELIVERIES);
     // False in half of the runs, because a deletion can hide a skipped record.
     private final boolean deletesRecords;
+    private final DeadLetterHistory deadLetters = new DeadLetterHistory();
+    private final boolean changesVersion;
+    private ShareFetchConfig config;
+    private long topicDownUntilMs = Long.MIN_VALUE;
     private boolean faultsStopped;
     private int leaderEpoch;
     private int joined;
@@ -80,7 +93,19 @@ final class ShareGroupSchedule {
         if (offsetReset.equals("earliest")) {
             history.started(() -> 0);
         }
-        var config = new ShareFetchConfig(LOCK_MS, DELIVERIES, 100, offsetReset, false, true);
+        this.changesVersion = random.nextInt(4) == 0;
+        this.config = config(offsetReset, random.nextInt(4) > 0);
+        deadLetters.setEnabled(config.usesDeadLetterTopic(), clock.monotonicMs());
+        var states =
+                new FakeShareStates(
+                        pendingAck -> coordinator.schedule(random.nextInt(50), pendingAck),
+                        () -> isFault(10) ? ErrorCode.NOT_COORDINATOR : ErrorCode.NONE);
+        states.onStored(write -> deadLetters.stored(write, clock.monotonicMs()));
+        var topics = new FakeDeadLetterTopics();
+        TaskQueue topicLeader = tasks.queue("dead-letter-leader", 10_000);
+        topics.leader =
+                (batch, callback) ->
+                        topicLeader.schedule(random.nextInt(200), () -> onProduce(batch, callback));
         this.service =
                 new ShareFetchService(
                         (_, _, _, _) -> new PartitionLookup.Found(partition),
@@ -88,20 +113,39 @@ final class ShareGroupSchedule {
                                 clock,
                                 tasks.queue("timers", 10_000),
                                 new DirectoryPools(tasks, 1),
-                                new FakeShareStates(
-                                        pendingAck ->
-                                                coordinator.schedule(
-                                                        random.nextInt(50), pendingAck),
-                                        () ->
-                                                !faultsStopped && random.nextInt(10) == 0
-                                                        ? ErrorCode.NOT_COORDINATOR
-                                                        : ErrorCode.NONE),
+                                states,
+                                topics.writer(tasks, clock),
                                 _ -> config),
                         new ColdReads(tasks.pool("cold-read", 1), 4, clock),
                         new FetchService.Limits(1_000_000, 60_000),
                         100);
         for (int i = 0; i < MEMBERS; i++) {
             members.add(join());
+        }
+    }
+
+    private static ShareFetchConfig config(String offsetReset, boolean usesDeadLetterTopic) {
+        return new ShareFetchConfig(
+                LOCK_MS, DELIVERIES, 100, offsetReset, false, true, usesDeadLetterTopic);
+    }
+
+    private boolean isFault(int odds) {
+        return !faultsStopped && random.nextInt(odds) == 0;
+    }
+
+    /// Handles a batch as the leader of the dead-letter topic.
+    private void onProduce(List<Letter> batch, Callback callback) {
+        if (isFault(15)) {
+            topicDownUntilMs = clock.monotonicMs() + random.nextInt(2 * LOCK_MS);
+        }
+        if (clock.monotonicMs() < topicDownUntilMs) {
+            callback.onResult(ErrorCode.NOT_ENOUGH_REPLICAS, null);
+            return;
+        }
+        batch.forEach(letter -> deadLetters.written(letter.offset()));
+        // The records are written, but the response may be an error or may be lost.
+        if (!isFault(20)) {
+            callback.onResult(isFault(10) ? ErrorCode.REQUEST_TIMED_OUT : ErrorCode.NONE, null);
         }
     }
 
@@ -125,6 +169,11 @@ final class ShareGroupSchedule {
                     ShareInvariant.NOTHING_SKIPPED.toString(),
                     "%s never finishes consuming",
                     history);
+            for (int i = 0; i < DRAIN_MS / WAIT_MS; i++) {
+                members.forEach(this::work);
+                tasks.runForMs(WAIT_MS);
+            }
+            deadLetters.checkFinished();
         } finally {
             logs.close();
         }
@@ -149,6 +198,12 @@ final class ShareGroupSchedule {
                     deleteRecords();
                 }
             }
+            case 9 -> {
+                if (changesVersion) {
+                    config = config(config.offsetReset(), !config.usesDeadLetterTopic());
+                    deadLetters.setEnabled(config.usesDeadLetterTopic(), clock.monotonicMs());
+                }
+            }
             default -> work(members.get(chosen));
         }
         tasks.runForMs(random.nextInt(30) == 0 ? LOCK_MS : random.nextInt(60));
@@ -167,6 +222,7 @@ final class ShareGroupSchedule {
                         history.firstUnsettled() + random.nextInt(6),
                         partition.log().highWatermark());
         history.deletedBefore(offset);
+        deadLetters.deletedBefore(offset);
         partition.deleteRecordsBefore(offset, _ -> {});
     }
 
@@ -191,7 +247,7 @@ final class ShareGroupSchedule {
         }
         state.sentMs = clock.monotonicMs();
         state.sentEpoch = leaderEpoch;
-        if (state.held.isEmpty() || (!faultsStopped && random.nextInt(4) == 0)) {
+        if (state.held.isEmpty() || isFault(4)) {
             state.fetch =
                     state.member.fetch(
                             ShareMember.fetchRequest(1 + random.nextInt(10), WAIT_MS)
@@ -200,7 +256,7 @@ final class ShareGroupSchedule {
             return;
         }
         AcquiredRecords records = state.held.remove(random.nextInt(state.held.size()));
-        if (!faultsStopped && random.nextInt(10) == 0) {
+        if (isFault(10)) {
             // The member drops the records, so their lock must expire.
             return;
         }
@@ -231,6 +287,7 @@ final class ShareGroupSchedule {
                     records.firstOffset(),
                     records.lastOffset(),
                     records.deliveryCount());
+            deadLetters.delivered(records.firstOffset(), records.lastOffset());
             state.held.add(records);
         }
     }
@@ -252,6 +309,9 @@ final class ShareGroupSchedule {
                     records.deliveryCount());
         } else if (error == 0) {
             history.settled(exchange(state), records.firstOffset(), records.lastOffset());
+            if (state.type == Acknowledgement.ACCEPT) {
+                deadLetters.accepted(records.firstOffset(), records.lastOffset());
+            }
         }
     }
 

@@ -1,0 +1,102 @@
+package dev.odradek.broker.share.deadletter;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.compress.Codec;
+import dev.odradek.wire.record.RecordBatchBuilder;
+import dev.odradek.wire.record.RecordCursor;
+import dev.odradek.wire.record.RecordHeader;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A record batch for a dead-letter topic: uncompressed, without a producer ID, and with one record
+/// for each of the first `recordCount` offsets that it was built from.
+///
+/// @param hasCopies whether any record has the key or value of its original
+record DeadLetterBatch(ByteBuf bytes, int recordCount, boolean hasCopies) {
+    /// The size up to which a batch is filled, even if the topic allows larger ones.
+    static final int TARGET_BYTES = 1024 * 1024;
+
+    private static final String HEADER_PREFIX = "__dlq.errors.";
+
+    /// An upper bound on the bytes that a header adds to a record besides its key and value.
+    private static final int HEADER_OVERHEAD_BYTES = 6;
+
+    /// @param bytesMax the topic's `max.message.bytes`; the first record is included regardless
+    /// @param copiesRecords whether to read the originals, which blocks on the disk
+    record Limits(int bytesMax, int recordsMax, boolean copiesRecords) {}
+
+    /// Builds a batch from as many of the offsets as fit, and at least one.
+    ///
+    /// @param ranges in offset order, and not empty
+    /// @param nowMs the timestamp of the records, in epoch ms
+    static DeadLetterBatch build(
+            DeadLetterSource source, List<DeadLetterRange> ranges, Limits limits, long nowMs)
+            throws IOException {
+        int bytesMax = Math.min(limits.bytesMax(), TARGET_BYTES);
+        ByteBuf bytes = Unpooled.buffer();
+        boolean hasCopies = false;
+        try (var originals = new OriginalRecords(source);
+                var builder = new RecordBatchBuilder(bytes, Codec.NONE)) {
+            filling:
+            for (DeadLetterRange range : ranges) {
+                for (long offset = range.firstOffset(); offset <= range.lastOffset(); offset++) {
+                    if (builder.recordCount() == limits.recordsMax()) {
+                        break filling;
+                    }
+                    RecordCursor original = limits.copiesRecords() ? originals.find(offset) : null;
+                    ByteBuf key = original == null ? null : original.key();
+                    ByteBuf value = original == null ? null : original.value();
+                    List<RecordHeader> headers = headers(source, range, offset);
+                    long sizeBytes =
+                            builder.estimatedSizeBytesWith(nowMs, sizeBytes(key), sizeBytes(value))
+                                    + sizeBytes(headers);
+                    if (builder.recordCount() > 0 && sizeBytes > bytesMax) {
+                        break filling;
+                    }
+                    builder.append(builder.nextOffset(), nowMs, key, value, headers);
+                    hasCopies |= key != null || value != null;
+                }
+            }
+            int recordCount = builder.recordCount();
+            builder.finish();
+            return new DeadLetterBatch(bytes, recordCount, hasCopies);
+        }
+    }
+
+    private static List<RecordHeader> headers(
+            DeadLetterSource source, DeadLetterRange range, long offset) {
+        TopicPartition partition = source.partition().topicPartition();
+        return List.of(
+                header("topic", partition.topic()),
+                header("partition", partition.partition()),
+                header("offset", offset),
+                header("group", source.groupId()),
+                header("delivery.count", range.deliveryCount()),
+                header("message", range.cause().message()));
+    }
+
+    private static RecordHeader header(String name, Object value) {
+        return new RecordHeader(HEADER_PREFIX + name, value.toString().getBytes(UTF_8));
+    }
+
+    private static int sizeBytes(@Nullable ByteBuf field) {
+        return field == null ? -1 : field.readableBytes();
+    }
+
+    private static long sizeBytes(List<RecordHeader> headers) {
+        long sizeBytes = 0;
+        for (RecordHeader header : headers) {
+            byte[] value = header.value();
+            sizeBytes +=
+                    HEADER_OVERHEAD_BYTES
+                            + header.key().length()
+                            + (value == null ? 0 : value.length);
+        }
+        return sizeBytes;
+    }
+}

@@ -1,0 +1,126 @@
+package dev.odradek.broker.share.deadletter;
+
+import dev.odradek.base.logging.RateLimitedLog;
+import dev.odradek.log.LogRead;
+import dev.odradek.log.LogSlice;
+import dev.odradek.log.MessageConfig;
+import dev.odradek.log.ReadBound;
+import dev.odradek.wire.compress.CodecUnavailableException;
+import dev.odradek.wire.compress.DecompressionLimitException;
+import dev.odradek.wire.compress.MalformedCompressionException;
+import dev.odradek.wire.record.BatchLayout;
+import dev.odradek.wire.record.BatchScanner;
+import dev.odradek.wire.record.LegacyBatches;
+import dev.odradek.wire.record.MalformedBatchException;
+import dev.odradek.wire.record.OversizedRecordException;
+import dev.odradek.wire.record.RecordBatchView;
+import dev.odradek.wire.record.RecordCursor;
+import dev.odradek.wire.record.ValidationRules;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/// Looks up records in the log of a share-partition by ascending offset, holding one batch in
+/// memory at a time. Blocks on the disk, so it must not be used on an event loop.
+///
+/// Not thread-safe.
+final class OriginalRecords implements AutoCloseable {
+    private static final RateLimitedLog unreadable =
+            RateLimitedLog.forFailures(LoggerFactory.getLogger(OriginalRecords.class));
+
+    /// The value of `cursorOffset` when the current batch has no further readable record.
+    private static final long EXHAUSTED = Long.MAX_VALUE;
+
+    private final DeadLetterSource source;
+    private final long decompressedBytesMax;
+    private final RecordCursor cursor;
+
+    /// The last offset that the most recent read covers.
+    private long readUntil = -1;
+
+    private long cursorOffset = EXHAUSTED;
+
+    OriginalRecords(DeadLetterSource source) {
+        MessageConfig limits = source.partition().log().config().messages();
+        this.source = source;
+        this.decompressedBytesMax = ValidationRules.decompressedBytesMax(limits.bytesMax());
+        this.cursor = new RecordCursor(decompressedBytesMax, limits.recordBytesMax());
+    }
+
+    /// Finds the record at `offset`, which must be greater than in the previous call.
+    ///
+    /// @return a cursor on the record, valid until the next call; null if the record was deleted or
+    ///   compacted, is a control record, or cannot be decoded
+    @Nullable RecordCursor find(long offset) throws IOException {
+        try {
+            if (offset > readUntil) {
+                read(offset);
+            }
+            while (cursorOffset < offset) {
+                cursorOffset = cursor.next() ? cursor.offset() : EXHAUSTED;
+            }
+        } catch (MalformedBatchException
+                | MalformedCompressionException
+                | DecompressionLimitException
+                | OversizedRecordException
+                | CodecUnavailableException e) {
+            cursorOffset = EXHAUSTED;
+            unreadable.warn(
+                    source.toString(),
+                    () ->
+                            ("Failed to decode the batch with offset %d of %s: %s. Its dead-letter"
+                                            + " records have no key and no value")
+                                    .formatted(offset, source, e.getMessage()));
+        }
+        return cursorOffset == offset ? cursor : null;
+    }
+
+    private void read(long offset) throws IOException {
+        cursorOffset = EXHAUSTED;
+        readUntil = offset;
+        // The record was delivered and is therefore committed, even if the high watermark of a new
+        // leader has not reached it yet.
+        LogRead read = source.partition().read(log -> log.read(offset, 1, ReadBound.LOG_END, true));
+        if (!(read instanceof LogSlice slice)) {
+            return;
+        }
+        ByteBuf bytes;
+        try {
+            if (slice.isEmpty()) {
+                return;
+            }
+            bytes = Unpooled.buffer(slice.sizeBytes());
+            slice.readInto(bytes);
+        } finally {
+            slice.release();
+        }
+        var batches = new BatchScanner().over(bytes);
+        if (batches.next()) {
+            open(batches.batch());
+        }
+    }
+
+    private void open(RecordBatchView batch) {
+        readUntil = batch.lastOffset();
+        if (!batch.isCrcValid()) {
+            throw new MalformedBatchException(0, "the checksum does not match");
+        }
+        if (batch.magic() != BatchLayout.MAGIC) {
+            ByteBuf converted = Unpooled.buffer();
+            LegacyBatches.upConvert(batch, decompressedBytesMax, converted);
+            cursor.open(new RecordBatchView().wrap(converted, 0));
+        } else if (batch.isControl()) {
+            return;
+        } else {
+            cursor.open(batch);
+        }
+        cursorOffset = -1;
+    }
+
+    @Override
+    public void close() {
+        cursor.close();
+    }
+}
