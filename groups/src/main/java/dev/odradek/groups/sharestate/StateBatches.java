@@ -14,9 +14,8 @@ final class StateBatches {
 
     /// Overlays newer batches on the known ones.
     ///
-    /// A sweep in offset order merges neighboring batches until none overlap. As in Kafka, the
-    /// sweep never revisits a batch that it has passed, so two adjacent batches can remain separate
-    /// although they end up with the same delivery state and count. Source: Kafka 4.3.1
+    /// A sweep in offset order splits batches until none overlap. Adjacent batches with the same
+    /// delivery state and count are merged. Source of the results: Kafka 4.4.0
     /// PersisterStateBatchCombiner.
     ///
     /// @param startOffset offsets below this are dropped; [#SAME_START_OFFSET] drops none
@@ -46,14 +45,27 @@ final class StateBatches {
                 queue.overlay(current, next);
                 current = null;
             } else {
-                combined.add(current);
+                append(combined, current);
                 current = next;
             }
         }
         if (current != null) {
-            combined.add(current);
+            append(combined, current);
         }
         return combined;
+    }
+
+    /// Appends a batch, or extends the last one if the batch continues it.
+    private static void append(List<StateBatch> combined, StateBatch batch) {
+        StateBatch last = combined.isEmpty() ? null : combined.getLast();
+        if (last != null
+                && last.lastOffset() + 1 == batch.firstOffset()
+                && last.hasSameDelivery(batch)) {
+            combined.set(
+                    combined.size() - 1, last.withRange(last.firstOffset(), batch.lastOffset()));
+        } else {
+            combined.add(batch);
+        }
     }
 
     /// Returns `newer` plus corrective batches that keep acknowledged, archiving and archived

@@ -94,6 +94,9 @@ class ShareGroupsAgreeWithKafkaTest {
         private final List<Client> clients = new ArrayList<>();
         private final List<String> history = new ArrayList<>();
 
+        /// The partitions whose initialization was requested and has not succeeded.
+        private final Set<String> attempted = new HashSet<>();
+
         Run(Random random) {
             this.random = random;
             for (String topic : TOPICS) {
@@ -190,6 +193,14 @@ class ShareGroupsAgreeWithKafkaTest {
                 compareOffsets(
                         stateRequests.get(i).partitions(), partitions(kafkaInitializations.get(i)));
             }
+            if (!isRejected) {
+                for (var request : stateRequests) {
+                    request.partitions()
+                            .forEach((topic, offsets) ->
+                                    offsets.keySet()
+                                            .forEach(p -> attempted.remove(topic + "/" + p)));
+                }
+            }
             history.add((isRejected ? "rejected " : "initialized ") + stateRequests);
             scenario.shareStates().respondToAll(error(isRejected));
             for (InitializeShareGroupStateParameters each : kafkaInitializations) {
@@ -208,16 +219,19 @@ class ShareGroupsAgreeWithKafkaTest {
             compareLogs();
         }
 
-        /// Kafka 4.3 leaves every offset to `share.auto.offset.reset`, except those of a reset.
-        /// [ShareStateInitializationTest] covers the offsets that differ.
+        /// A retry repeats the start offset of the first attempt, whereas Kafka chooses again
+        /// between 0 and `share.auto.offset.reset`. [ShareStateInitializationTest] covers retries.
         private void compareOffsets(
                 Map<String, Map<Integer, Long>> actual, Map<String, Map<Integer, Long>> expected) {
             var comparable = new TreeMap<String, Map<Integer, Long>>();
             actual.forEach((topic, offsets) -> {
                 Map<Integer, Long> kafkaOffsets = expected.getOrDefault(topic, Map.of());
                 var copy = new TreeMap<>(offsets);
-                copy.replaceAll(
-                        (p, offset) -> kafkaOffsets.getOrDefault(p, 0L) == -1 ? -1L : offset);
+                copy.replaceAll((p, offset) -> {
+                    boolean isRetry = !attempted.add(topic + "/" + p);
+                    long kafkaOffset = kafkaOffsets.getOrDefault(p, offset);
+                    return isRetry && offset <= 0 && kafkaOffset <= 0 ? kafkaOffset : offset;
+                });
                 comparable.put(topic, copy);
             });
             assertThat(comparable).as(() -> recentHistory()).isEqualTo(expected);

@@ -79,8 +79,14 @@ class ShareCoordinatorShardTest {
     }
 
     private ReadShareGroupStateResponse.PartitionResult read() {
+        return read(0);
+    }
+
+    private ReadShareGroupStateResponse.PartitionResult read(int leaderEpoch) {
         return scenario.send(
-                ShareStateApis.READ, TOPIC, new ReadShareGroupStateRequest.PartitionData());
+                ShareStateApis.READ,
+                TOPIC,
+                new ReadShareGroupStateRequest.PartitionData().leaderEpoch(leaderEpoch));
     }
 
     @Test
@@ -200,14 +206,11 @@ class ShareCoordinatorShardTest {
     @Test
     void appliesSecondResetOfSameEpochWithoutProgress() {
         initialize(0, 1, 5);
-        scenario.send(
-                ShareStateApis.READ,
-                TOPIC,
-                new ReadShareGroupStateRequest.PartitionData().leaderEpoch(3));
+        read(3);
 
         initialize(0, 1, 2);
 
-        assertThat(read().startOffset()).isEqualTo(2);
+        assertThat(read(3).startOffset()).isEqualTo(2);
     }
 
     @ParameterizedTest

@@ -71,7 +71,7 @@ class StateBatchesTest {
                     batch(
                             first,
                             first + random.nextInt(10),
-                            2 * random.nextInt(3),
+                            random.nextInt(5),
                             1 + random.nextInt(3)));
         }
         return batches;
