@@ -70,6 +70,8 @@ class TopicSettingsTest {
                     // GroupCommitTest, WriteBackTest
                     "flush.messages",
                     "flush.ms",
+                    // DeadLetterRouteTest
+                    "errors.deadletterqueue.group.enable",
                     // PartitionTest
                     "min.insync.replicas",
                     // PreallocateTest

@@ -13,7 +13,8 @@ final class DeadLetterHistory {
     /// Records that were deleted from the log first are exempt.
     static final String AT_LEAST_ONCE = "DeadLetterAtLeastOnce";
 
-    /// An accepted record is not in the dead-letter topic.
+    /// The dead-letter topic has no record that was accepted, and only records that a member
+    /// rejected or that reached the delivery limit.
     static final String NOT_ACCEPTED = "AcceptedNeverDeadLettered";
 
     /// A record reaches the dead-letter topic only after ARCHIVING was stored for it.
@@ -29,6 +30,7 @@ final class DeadLetterHistory {
     private static final long IN_FLIGHT_MS_MAX = 200;
 
     private final Set<Long> accepted = new HashSet<>();
+    private final Set<Long> rejected = new HashSet<>();
     private final Set<Long> letters = new HashSet<>();
     private final Set<Long> everArchiving = new HashSet<>();
     private final TreeSet<Long> archiving = new TreeSet<>();
@@ -55,18 +57,21 @@ final class DeadLetterHistory {
         }
     }
 
-    /// Records an acceptance that was stored, or confirmed to a member.
-    void accepted(long first, long last) {
+    void rejectionSent(long first, long last) {
         for (long offset = first; offset <= last; offset++) {
-            accepted.add(offset);
-            check(!letters.contains(offset), NOT_ACCEPTED, offset, "was accepted too late");
+            rejected.add(offset);
         }
     }
 
     /// Records that the dead-letter topic has received a record.
-    void written(long offset) {
+    void written(long offset, boolean hasReachedLimit) {
         letters.add(offset);
         check(!accepted.contains(offset), NOT_ACCEPTED, offset, "is in the dead-letter topic");
+        check(
+                hasReachedLimit || rejected.contains(offset),
+                NOT_ACCEPTED,
+                offset,
+                "was never rejected");
         check(everArchiving.contains(offset), STORED_FIRST, offset, "was never ARCHIVING");
     }
 
@@ -76,7 +81,12 @@ final class DeadLetterHistory {
             for (long offset = batch.firstOffset(); offset <= batch.lastOffset(); offset++) {
                 switch (RecordState.of(batch.deliveryState())) {
                     case ACKNOWLEDGED -> {
-                        accepted(offset, offset);
+                        check(
+                                !letters.contains(offset),
+                                NOT_ACCEPTED,
+                                offset,
+                                "was accepted too late");
+                        accepted.add(offset);
                         completed(offset);
                     }
                     case ARCHIVING -> {

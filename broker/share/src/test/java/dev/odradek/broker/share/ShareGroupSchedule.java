@@ -142,7 +142,11 @@ final class ShareGroupSchedule {
             callback.onResult(ErrorCode.NOT_ENOUGH_REPLICAS, null);
             return;
         }
-        batch.forEach(letter -> deadLetters.written(letter.offset()));
+        for (Letter letter : batch) {
+            deadLetters.written(
+                    letter.offset(),
+                    Integer.parseInt(letter.header("delivery.count")) == DELIVERIES);
+        }
         // The records are written, but the response may be an error or may be lost.
         if (!isFault(20)) {
             callback.onResult(isFault(10) ? ErrorCode.REQUEST_TIMED_OUT : ErrorCode.NONE, null);
@@ -262,6 +266,9 @@ final class ShareGroupSchedule {
         }
         state.type = faultsStopped ? 1 : 1 + random.nextInt(3);
         state.acknowledged = records;
+        if (state.type == Acknowledgement.REJECT) {
+            deadLetters.rejectionSent(records.firstOffset(), records.lastOffset());
+        }
         history.acknowledgementSent(state.member, records.firstOffset(), records.lastOffset());
         state.pendingAck =
                 state.member.acknowledge(records.firstOffset(), records.lastOffset(), state.type);
@@ -309,9 +316,6 @@ final class ShareGroupSchedule {
                     records.deliveryCount());
         } else if (error == 0) {
             history.settled(exchange(state), records.firstOffset(), records.lastOffset());
-            if (state.type == Acknowledgement.ACCEPT) {
-                deadLetters.accepted(records.firstOffset(), records.lastOffset());
-            }
         }
     }
 

@@ -288,6 +288,16 @@ class ConfigChangesTest {
     }
 
     @Test
+    void rejectsInternalNameForDeadLetterTopic() {
+        var change = new ConfigChange("errors.deadletterqueue.topic.name", Operation.SET, "__dlq");
+
+        assertRejected(
+                changes.incremental(Scope.GROUP, "g", Map.of(), List.of(change)),
+                40,
+                "errors.deadletterqueue.topic.name: DLQ topic name must not start with '__'");
+    }
+
+    @Test
     void validatesGroupAndClientMetricsConfigs() {
         assertRejected(
                 changes.incremental(

@@ -44,7 +44,8 @@ class DeadLetterWriterTest {
     private final SimTasks tasks = new SimTasks(clock, new Random(7));
     private final FakeDeadLetterTopics topics = new FakeDeadLetterTopics();
     private final DeadLetterWriter writer = topics.writer(tasks, clock);
-    private final CapturedLog log = new CapturedLog(DeadLetterWriter.class.getName(), Level.WARNING);
+    private final CapturedLog log =
+            new CapturedLog(DeadLetterWriter.class.getName(), Level.WARNING);
     private TestLogs logs;
     private Partition partition;
     private boolean isActive = true;
