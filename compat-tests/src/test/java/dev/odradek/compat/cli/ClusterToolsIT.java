@@ -61,7 +61,7 @@ class ClusterToolsIT {
                                 "--controller-directory-id",
                                 directory)
                         .succeeded();
-        assertThat(removed).contains("Removed  KRaft" + voterDescription);
+        assertThat(removed).contains("Removed KRaft" + voterDescription);
         awaitSuccessor(cluster, voter);
         String added =
                 StockTool.run(
