@@ -84,6 +84,7 @@ final class BrokerServer {
                         new StreamsPlugins(
                                 plugins.taskAssignors(node.config()),
                                 plugins.topologyDescriptions(node.config())),
+                        plugins.shareAssignor(node.config()),
                         name -> plugins.assignor(node.config(), name));
 
         // These parts are created first, because the others depend on them.

@@ -1,5 +1,6 @@
 package dev.odradek.groups;
 
+import dev.odradek.groups.assignor.ShareAssignor;
 import static dev.odradek.groups.GroupScenario.INITIAL_DELAY_MS;
 import static dev.odradek.groups.GroupScenario.RETENTION_MS;
 import static dev.odradek.groups.GroupScenario.bytes;
@@ -336,7 +337,11 @@ class CommittedOffsetsTest {
                     new GroupCoordinatorSettings(
                             new ClassicGroupSettings(0, 100, 6_000, 60_000),
                             GroupScenario.consumerSettings(100, MigrationPolicy.BIDIRECTIONAL),
-                            new ShareSettings(100, 30_000, _ -> GroupScenario.CONSUMER_TIMES),
+                            new ShareSettings(
+                                    100,
+                                    30_000,
+                                    ShareAssignor.SIMPLE,
+                                    _ -> GroupScenario.CONSUMER_TIMES),
                             new StreamsSettings(100, _ -> GroupScenario.STREAMS, null),
                             new CommittedOffsetSettings(4096, RETENTION_MS, 600_000));
             var undo = new UndoLog();

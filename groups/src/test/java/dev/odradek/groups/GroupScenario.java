@@ -1,6 +1,7 @@
 package dev.odradek.groups;
 
 import dev.odradek.groups.assignor.RangeAssignor;
+import dev.odradek.groups.assignor.ShareAssignor;
 import dev.odradek.groups.assignor.UniformAssignor;
 import dev.odradek.groups.classic.ClassicGroupSettings;
 import dev.odradek.groups.consumer.ConsumerGroupSettings;
@@ -137,6 +138,7 @@ public final class GroupScenario {
     private final ScenarioShareStates shareStates = new ScenarioShareStates();
     private final List<CoordinatorRecord> log = new ArrayList<>();
     private final OperationTable<GroupCoordinatorShard> operations;
+    private final ShareAssignor shareAssignor;
     private final ShardCore<GroupCoordinatorShard> shard;
     private final List<String> logMessages = new ArrayList<>();
     private final Map<GroupEvent, Integer> counts = new EnumMap<>(GroupEvent.class);
@@ -160,7 +162,7 @@ public final class GroupScenario {
             MigrationPolicy migrationPolicy,
             List<CoordinatorRecord> initialLog,
             ScenarioTopics topics) {
-        this(maxSize, migrationPolicy, initialLog, topics, null, 0);
+        this(maxSize, migrationPolicy, initialLog, topics, null, ShareAssignor.SIMPLE, 0);
     }
 
     /// Creates a coordinator with a topology description plug-in.
@@ -171,6 +173,19 @@ public final class GroupScenario {
                 List.of(),
                 new ScenarioTopics(),
                 descriptions,
+                ShareAssignor.SIMPLE,
+                0);
+    }
+
+    /// Creates a coordinator with a custom assignor for share groups.
+    public GroupScenario(ShareAssignor shareAssignor) {
+        this(
+                Integer.MAX_VALUE,
+                MigrationPolicy.BIDIRECTIONAL,
+                List.of(),
+                new ScenarioTopics(),
+                null,
+                shareAssignor,
                 0);
     }
 
@@ -180,15 +195,18 @@ public final class GroupScenario {
             List<CoordinatorRecord> initialLog,
             ScenarioTopics topics,
             @Nullable TopologyDescriptionStore descriptions,
+            ShareAssignor shareAssignor,
             long elapsedMs) {
         this.descriptions = descriptions;
+        this.shareAssignor = shareAssignor;
         this.topics = topics;
         timers = new ScenarioTimers(elapsedMs);
         var settings =
                 new GroupCoordinatorSettings(
                         new ClassicGroupSettings(INITIAL_DELAY_MS, maxSize, 6_000, 1_800_000),
                         consumerSettings(maxSize, migrationPolicy),
-                        new ShareSettings(SHARE_SIZE_MAX, SHARE_RETRY_MS, _ -> CONSUMER_TIMES),
+                        new ShareSettings(
+                                SHARE_SIZE_MAX, SHARE_RETRY_MS, shareAssignor, _ -> CONSUMER_TIMES),
                         new StreamsSettings(maxSize, _ -> streams, descriptions),
                         new CommittedOffsetSettings(4096, RETENTION_MS, 600_000));
         operations = GroupOperations.of(settings);
@@ -556,7 +574,13 @@ public final class GroupScenario {
     public GroupScenario failover(int maxSize, MigrationPolicy migrationPolicy) {
         var next =
                 new GroupScenario(
-                        maxSize, migrationPolicy, log, topics, descriptions, timers.nowMs());
+                        maxSize,
+                        migrationPolicy,
+                        log,
+                        topics,
+                        descriptions,
+                        shareAssignor,
+                        timers.nowMs());
         next.memberCount = memberCount;
         return next;
     }

@@ -4,6 +4,7 @@ import dev.odradek.groups.GroupCoordinatorSettings;
 import dev.odradek.groups.GroupCoordinatorShard;
 import dev.odradek.groups.GroupOperations;
 import dev.odradek.groups.GroupRecordCodec;
+import dev.odradek.groups.assignor.ShareAssignor;
 import dev.odradek.groups.assignor.UniformAssignor;
 import dev.odradek.groups.classic.ClassicGroupSettings;
 import dev.odradek.groups.consumer.ConsumerGroupSettings;
@@ -81,7 +82,7 @@ public class OffsetCommitBenchmark extends PartBenchmark {
                                 MigrationPolicy.BIDIRECTIONAL,
                                 600_000,
                                 _ -> TIMES),
-                        new ShareSettings(200, 30_000, _ -> TIMES),
+                        new ShareSettings(200, 30_000, ShareAssignor.SIMPLE, _ -> TIMES),
                         new StreamsSettings(
                                 Integer.MAX_VALUE,
                                 _ ->

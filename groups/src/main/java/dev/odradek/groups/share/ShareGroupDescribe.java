@@ -1,6 +1,6 @@
 package dev.odradek.groups.share;
 
-import dev.odradek.groups.assignor.SimpleAssignor;
+import dev.odradek.groups.assignor.ShareAssignor;
 import dev.odradek.groups.directory.Group;
 import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.wire.ErrorCode;
@@ -19,10 +19,12 @@ import java.util.function.Supplier;
 /// Source: Kafka 4.3.1 ShareGroup.asDescribedGroup.
 public final class ShareGroupDescribe {
     private final ShareGroupStore store;
+    private final ShareAssignor assignor;
     private final Supplier<TopicsView> topics;
 
-    ShareGroupDescribe(ShareGroupStore store, Supplier<TopicsView> topics) {
+    ShareGroupDescribe(ShareGroupStore store, ShareAssignor assignor, Supplier<TopicsView> topics) {
         this.store = store;
+        this.assignor = assignor;
         this.topics = topics;
     }
 
@@ -45,7 +47,7 @@ public final class ShareGroupDescribe {
                 .groupState(group.stateName())
                 .groupEpoch(group.epochs().group())
                 .assignmentEpoch(group.epochs().assignment())
-                .assignorName(SimpleAssignor.NAME);
+                .assignorName(assignor.name());
         group.members().forEach(member -> described.members().add(describe(member, view)));
         return described;
     }

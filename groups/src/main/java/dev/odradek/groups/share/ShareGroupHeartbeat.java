@@ -2,7 +2,7 @@ package dev.odradek.groups.share;
 
 import dev.odradek.groups.assignor.GroupSpec;
 import dev.odradek.groups.assignor.MemberSpec;
-import dev.odradek.groups.assignor.SimpleAssignor;
+import dev.odradek.groups.assignor.Racks;
 import dev.odradek.groups.directory.Group;
 import dev.odradek.groups.directory.GroupType;
 import dev.odradek.groups.heartbeat.GroupEpochs;
@@ -285,9 +285,14 @@ public final class ShareGroupHeartbeat {
                             group.targets().getOrDefault(member.memberId(), Map.of())));
         }
         var assignments =
-                SimpleAssignor.assign(
-                        new GroupSpec(members, subscriptions.size() <= 1, view::partitionCount),
-                        group.state().assignable());
+                settings.assignor()
+                        .assign(
+                                new GroupSpec(
+                                        members,
+                                        subscriptions.size() <= 1,
+                                        view::partitionCount,
+                                        new GroupRacks(group, view)),
+                                group.state().assignable());
         for (String memberId : members.keySet()) {
             Map<Uuid, Set<Integer>> now = assignments.getOrDefault(memberId, Map.of());
             if (!now.equals(group.targets().get(memberId))) {
@@ -295,6 +300,19 @@ public final class ShareGroupHeartbeat {
             }
         }
         store.write(ShareRecords.assignmentEpoch(groupId, epochs.group(), result.nowMs()), result);
+    }
+
+    private record GroupRacks(ShareGroup group, TopicsView view) implements Racks {
+        @Override
+        public @Nullable String ofMember(String memberId) {
+            ShareMember member = group.member(memberId);
+            return member == null ? null : member.profile().rackId();
+        }
+
+        @Override
+        public List<String> ofReplicas(Uuid topicId, int partition) {
+            return view.racks(topicId, partition);
+        }
     }
 
     /// Returns the IDs of the existing topics in the iteration order of `names`, which affects the

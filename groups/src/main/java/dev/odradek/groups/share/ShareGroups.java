@@ -51,7 +51,7 @@ public final class ShareGroups {
         requests = new StateRequests(states, context.executor());
         var stateLifecycle = new ShareStateLifecycle(store, requests);
         heartbeat = new ShareGroupHeartbeat(store, settings, stateLifecycle, topics, onRebalance);
-        describe = new ShareGroupDescribe(store, topics);
+        describe = new ShareGroupDescribe(store, settings.assignor(), topics);
         offsets = new ShareGroupOffsets(store, stateLifecycle, requests, topics);
     }
 

@@ -1,5 +1,12 @@
 package dev.odradek.groups.share;
 
+import dev.odradek.groups.assignor.GroupSpec;
+import dev.odradek.groups.assignor.ShareAssignor;
+import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.message.ShareGroupDescribeRequest;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.groups.GroupScenario;
@@ -88,6 +95,39 @@ class ShareGroupTest {
         assertThat(partitions(heartbeat(scenario, request("a", first.memberEpoch(), null))))
                 .containsExactly(0, 1, 2, 3);
         assertThat(scenario.counts()).containsEntry(GroupEvent.SHARE_REBALANCE, 2);
+    }
+
+    @Test
+    void usesConfiguredAssignor() {
+        var shard = new GroupScenario(new RackAssignor());
+        shard.topics().put("t", 2);
+        heartbeat(shard, request("a", 0, "t").rackId("near"));
+        shard.shareStates().respondToAll(ErrorCode.NONE);
+
+        assertThat(partitions(heartbeat(shard, request("b", 0, "t").rackId("far")))).isEmpty();
+        assertThat(partitions(heartbeat(shard, request("a", 0, "t")))).containsExactly(0, 1);
+        var describe = new ShareGroupDescribeRequest().groupIds(List.of("g"));
+        assertThat(shard.send(Apis.SHARE_GROUP_DESCRIBE, 1, describe).get().groups())
+                .extracting(group -> group.assignorName())
+                .containsExactly("rack");
+    }
+
+    /// Gives every assignable partition to the members in the rack "near".
+    private static final class RackAssignor implements ShareAssignor {
+        @Override
+        public String name() {
+            return "rack";
+        }
+
+        @Override
+        public Map<String, Map<Uuid, Set<Integer>>> assign(
+                GroupSpec group, Map<Uuid, Set<Integer>> assignable) {
+            var assignments = new HashMap<String, Map<Uuid, Set<Integer>>>();
+            group.members().keySet().stream()
+                    .filter(id -> "near".equals(group.racks().ofMember(id)))
+                    .forEach(id -> assignments.put(id, assignable));
+            return assignments;
+        }
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.odradek.broker.coordinator;
 
+import dev.odradek.groups.assignor.ShareAssignor;
 import dev.odradek.base.task.Tasks;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
@@ -65,6 +66,7 @@ public final class GroupCoordinator {
             InternalTopics internalTopics) {}
 
     /// @param assignors the consumer group assignors, the default first
+    /// @param shareAssignor the assignor of all share groups
     /// @param random generates the IDs of new members
     /// @param regexWorkers the pool that resolves regular expressions; owned by the caller
     /// @param meters counts the events of all groups
@@ -75,9 +77,10 @@ public final class GroupCoordinator {
             RandomGenerator random,
             Cluster cluster,
             List<Assignor> assignors,
+ShareAssignor shareAssignor,
             WorkerPool regexWorkers,
             GroupMeters meters) {
-        GroupCoordinatorSettings settings = settings(config, cluster, assignors);
+        GroupCoordinatorSettings settings = settings(config, cluster, assignors, shareAssignor);
         var dependencies =
                 new ConsumerGroups.Dependencies(
                         cluster.topics(),
@@ -109,7 +112,7 @@ public final class GroupCoordinator {
     }
 
     private static GroupCoordinatorSettings settings(
-            BrokerConfig config, Cluster cluster, List<Assignor> assignors) {
+            BrokerConfig config, Cluster cluster, List<Assignor> assignors, ShareAssignor shareAssignor) {
         return new GroupCoordinatorSettings(
                 new ClassicGroupSettings(
                         config.get(GroupSettings.GROUP_INITIAL_REBALANCE_DELAY_MS),
@@ -123,7 +126,7 @@ public final class GroupCoordinator {
                                 config.get(GroupSettings.GROUP_CONSUMER_MIGRATION_POLICY)),
                         config.get(GroupSettings.GROUP_CONSUMER_REGEX_REFRESH_INTERVAL_MS),
                         groupId -> times(cluster.configOf().apply(groupId))),
-                shareSettings(config, cluster),
+                shareSettings(config, cluster, shareAssignor),
                 cluster.streams(),
                 new CommittedOffsetSettings(
                         config.get(OffsetSettings.OFFSET_METADATA_MAX_BYTES),
@@ -132,21 +135,10 @@ public final class GroupCoordinator {
                         config.get(OffsetSettings.OFFSETS_RETENTION_CHECK_INTERVAL_MS)));
     }
 
-    /// @throws InvalidSettingException if an unsupported share group assignor is configured
-    private static ShareSettings shareSettings(BrokerConfig config, Cluster cluster) {
-        for (String name : config.get(ShareGroupSettings.GROUP_SHARE_ASSIGNORS)) {
-            if (!name.equals(SimpleAssignor.NAME)
-                    && !name.equals(KAFKA_ASSIGNOR_PACKAGE + "SimpleAssignor")) {
-                throw InvalidSettingException.of(
-                        ShareGroupSettings.GROUP_SHARE_ASSIGNORS.name(),
-                        name,
-                        "only the simple assignor is supported for share groups; custom classes"
-                                + " are not supported yet");
-            }
-        }
-        return new ShareSettings(
+private static ShareSettings shareSettings(BrokerConfig config, Cluster cluster, ShareAssignor assignor) {
+return new ShareSettings(
                 config.get(ShareGroupSettings.GROUP_SHARE_MAX_SIZE),
-                config.get(ShareGroupSettings.GROUP_SHARE_INITIALIZE_RETRY_INTERVAL_MS),
+                config.get(ShareGroupSettings.GROUP_SHARE_INITIALIZE_RETRY_INTERVAL_MS), assignor,
                 groupId -> times(cluster.shareConfigOf().apply(groupId)));
     }
 

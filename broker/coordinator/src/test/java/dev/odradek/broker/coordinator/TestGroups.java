@@ -7,6 +7,7 @@ import dev.odradek.broker.coordinator.StreamsGroupSupport.StreamsPlugins;
 import dev.odradek.broker.coordinator.cluster.GroupTopics;
 import dev.odradek.groups.GroupCoordinatorShard;
 import dev.odradek.groups.assignor.RangeAssignor;
+import dev.odradek.groups.assignor.ShareAssignor;
 import dev.odradek.groups.assignor.UniformAssignor;
 import dev.odradek.groups.sharestate.NoShareStates;
 import dev.odradek.groups.streams.TaskAssignor;
@@ -53,6 +54,7 @@ public final class TestGroups {
                 new Random(seed),
                 cluster,
                 List.of(new UniformAssignor(), new RangeAssignor()),
+                ShareAssignor.SIMPLE,
                 tasks.pool("search", 1),
                 meters);
     }

@@ -12,6 +12,7 @@ import dev.odradek.broker.security.tls.TlsSettings;
 import dev.odradek.controller.spi.ConfigPolicy;
 import dev.odradek.controller.spi.TopicPolicy;
 import dev.odradek.groups.assignor.Assignor;
+import dev.odradek.groups.assignor.ShareAssignor;
 import dev.odradek.groups.streams.TaskAssignor;
 import dev.odradek.groups.streams.TopologyDescriptionStore;
 import java.util.List;
@@ -42,6 +43,9 @@ public interface Adapters extends AutoCloseable {
 
     /// Creates an assignor listed in `group.consumer.assignors`.
     Assignor assignor(PluginClass pluginClass, Map<String, String> settings);
+
+    /// Creates the assignor of `group.share.assignors`.
+    ShareAssignor shareAssignor(PluginClass pluginClass, Map<String, String> settings);
 
     /// Creates an assignor listed in `group.streams.assignors`.
     TaskAssignor taskAssignor(PluginClass pluginClass, Map<String, String> settings);

@@ -1,6 +1,8 @@
 package dev.odradek.broker.plugin;
 
+import dev.odradek.broker.config.table.ShareGroupSettings;
 import dev.odradek.broker.config.table.StreamsGroupSettings;
+import dev.odradek.groups.assignor.ShareAssignor;
 import dev.odradek.groups.streams.TaskAssignor;
 import dev.odradek.groups.streams.TopologyDescriptionStore;
 import java.util.LinkedHashMap;
@@ -41,6 +43,8 @@ import org.jspecify.annotations.Nullable;
 /// the methods throw an [dev.odradek.broker.config.setting.InvalidSettingException] with a one-line
 /// message.
 public final class Plugins implements SecurityPlugins, AutoCloseable {
+    private static final String KAFKA_SIMPLE_ASSIGNOR =
+            "org.apache.kafka.coordinator.group.assignor.SimpleAssignor";
     private static final String KAFKA_STICKY_ASSIGNOR =
             "org.apache.kafka.coordinator.group.streams.assignor.StickyTaskAssignor";
 
@@ -134,6 +138,16 @@ public final class Plugins implements SecurityPlugins, AutoCloseable {
     public Assignor assignor(BrokerConfig config, String className) {
         var pluginClass = new PluginClass(GroupSettings.GROUP_CONSUMER_ASSIGNORS.name(), className);
         return adapters(pluginClass).assignor(pluginClass, config.fileValues());
+    }
+
+    /// Creates the assignor of `group.share.assignors`, which has exactly one entry.
+    public ShareAssignor shareAssignor(BrokerConfig config) {
+        PluginClass pluginClass =
+                PluginClass.all(ShareGroupSettings.GROUP_SHARE_ASSIGNORS, config).getFirst();
+        String name = pluginClass.name();
+        return name.equals(ShareAssignor.SIMPLE.name()) || name.equals(KAFKA_SIMPLE_ASSIGNOR)
+                ? ShareAssignor.SIMPLE
+                : adapters(pluginClass).shareAssignor(pluginClass, config.fileValues());
     }
 
     /// Creates the assignors of `group.streams.assignors`, the default first.

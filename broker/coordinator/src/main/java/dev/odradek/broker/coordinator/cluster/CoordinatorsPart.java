@@ -36,6 +36,7 @@ import dev.odradek.broker.partition.Partitions;
 import dev.odradek.broker.replica.ReplicationPart;
 import dev.odradek.groups.GroupCoordinatorShard;
 import dev.odradek.groups.assignor.Assignor;
+import dev.odradek.groups.assignor.ShareAssignor;
 import dev.odradek.groups.sharestate.ShareStates;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.wire.ErrorCode;
@@ -69,11 +70,13 @@ public final class CoordinatorsPart implements NodePart {
     /// @param describable filters the topics that a member may describe
     /// @param creatable filters the internal topics that a member may create
     /// @param streams the plug-ins of streams groups
-    /// @param customAssignor loads an assignor by its class name
+    /// @param shareAssignor the assignor of all share groups
+    /// @param customAssignor loads a consumer group assignor by its class name
     public record GroupPolicies(
             TopicPermissions describable,
             TopicPermissions creatable,
             StreamsPlugins streams,
+            ShareAssignor shareAssignor,
             Function<String, Assignor> customAssignor) {}
 
     public CoordinatorsPart(
@@ -152,6 +155,7 @@ public final class CoordinatorsPart implements NodePart {
                 node.environment().random(),
                 cluster,
                 assignors,
+                policies.shareAssignor(),
                 groupWorkers,
                 groupMeters);
     }

@@ -18,6 +18,7 @@ import dev.odradek.broker.security.tls.TlsSettings;
 import dev.odradek.controller.spi.ConfigPolicy;
 import dev.odradek.controller.spi.TopicPolicy;
 import dev.odradek.groups.assignor.Assignor;
+import dev.odradek.groups.assignor.ShareAssignor;
 import dev.odradek.groups.streams.TaskAssignor;
 import dev.odradek.groups.streams.TopologyDescriptionStore;
 import java.security.Provider;
@@ -34,6 +35,7 @@ import org.apache.kafka.common.metrics.Monitorable;
 import org.apache.kafka.common.security.auth.KafkaPrincipalBuilder;
 import org.apache.kafka.common.security.auth.SecurityProviderCreator;
 import org.apache.kafka.coordinator.group.api.assignor.ConsumerGroupPartitionAssignor;
+import org.apache.kafka.coordinator.group.api.assignor.ShareGroupPartitionAssignor;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescriptionPlugin;
 import org.apache.kafka.server.authorizer.Authorizer;
 import org.apache.kafka.server.policy.AlterConfigPolicy;
@@ -113,6 +115,11 @@ public final class KafkaAdapters implements Adapters {
     @Override
     public Assignor assignor(PluginClass pluginClass, Map<String, String> settings) {
         return new KafkaAssignor(open(pluginClass, ConsumerGroupPartitionAssignor.class, settings));
+    }
+
+    @Override
+    public ShareAssignor shareAssignor(PluginClass pluginClass, Map<String, String> settings) {
+        return new KafkaAssignor(open(pluginClass, ShareGroupPartitionAssignor.class, settings));
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.odradek.broker.plugin.kafka;
 import dev.odradek.groups.assignor.Assignor;
 import dev.odradek.groups.assignor.GroupSpec;
 import dev.odradek.groups.assignor.MemberSpec;
+import dev.odradek.groups.assignor.ShareAssignor;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -11,26 +12,27 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.coordinator.group.api.assignor.ConsumerGroupPartitionAssignor;
 import org.apache.kafka.coordinator.group.api.assignor.GroupAssignment;
 import org.apache.kafka.coordinator.group.api.assignor.MemberAssignment;
 import org.apache.kafka.coordinator.group.api.assignor.MemberSubscription;
+import org.apache.kafka.coordinator.group.api.assignor.PartitionAssignor;
 import org.apache.kafka.coordinator.group.api.assignor.SubscribedTopicDescriber;
 import org.apache.kafka.coordinator.group.api.assignor.SubscriptionType;
+import org.jspecify.annotations.Nullable;
 
-/// Assigns the partitions of consumer groups with a custom assignor. If the assignor fails, members
-/// keep their current assignment until the group changes again. Kafka returns an error to the
-/// members instead.
-final class KafkaAssignor implements Assignor {
-    private final Plugin<ConsumerGroupPartitionAssignor> assignor;
+/// Assigns the partitions of consumer or share groups with a custom assignor. If the assignor
+/// fails, members keep their current assignment until the group changes again. Kafka returns an
+/// error to the members instead.
+final class KafkaAssignor implements Assignor, ShareAssignor {
+    private final Plugin<? extends PartitionAssignor> assignor;
     private final String name;
 
     /// @throws dev.odradek.broker.config.setting.InvalidSettingException if the assignor's `name()`
     ///   fails
-    KafkaAssignor(Plugin<ConsumerGroupPartitionAssignor> assignor) {
+    KafkaAssignor(Plugin<? extends PartitionAssignor> assignor) {
         this.assignor = assignor;
         try {
-            this.name = assignor.call(ConsumerGroupPartitionAssignor::name);
+            this.name = assignor.call(PartitionAssignor::name);
         } catch (RuntimeException | LinkageError e) {
             throw assignor.invalid("its name() failed: " + Plugin.describe(e));
         }
@@ -43,13 +45,30 @@ final class KafkaAssignor implements Assignor {
 
     @Override
     public Map<String, Map<dev.odradek.wire.codec.Uuid, Set<Integer>>> assign(GroupSpec group) {
+        return assignOrKeep(group, null);
+    }
+
+    @Override
+    public Map<String, Map<dev.odradek.wire.codec.Uuid, Set<Integer>>> assign(
+            GroupSpec group, Map<dev.odradek.wire.codec.Uuid, Set<Integer>> assignable) {
+        return assignOrKeep(group, assignable);
+    }
+
+    /// @param assignable null if all partitions may be assigned
+    private Map<String, Map<dev.odradek.wire.codec.Uuid, Set<Integer>>> assignOrKeep(
+            GroupSpec group, @Nullable Map<dev.odradek.wire.codec.Uuid, Set<Integer>> assignable) {
         var assignments = new HashMap<String, Map<dev.odradek.wire.codec.Uuid, Set<Integer>>>();
         try {
             GroupAssignment assigned =
-                    assignor.call(instance -> instance.assign(Group.of(group), Topics.of(group)));
+                    assignor.call(instance ->
+                            instance.assign(Group.of(group, assignable), Topics.of(group)));
             assigned.members()
                     .forEach((memberId, member) ->
                             assignments.put(memberId, fromKafka(member.partitions())));
+            if (assignable != null) {
+                assignments.forEach((memberId, partitions) ->
+                        checkAssignable(memberId, partitions, assignable));
+            }
         } catch (RuntimeException | LinkageError e) {
             assignor.logFailure(
                     "partition assignment",
@@ -59,6 +78,20 @@ final class KafkaAssignor implements Assignor {
             group.members().forEach((id, member) -> assignments.put(id, member.assigned()));
         }
         return assignments;
+    }
+
+    /// Rejects partitions without share state, from which a member could never fetch.
+    private static void checkAssignable(
+            String memberId,
+            Map<dev.odradek.wire.codec.Uuid, Set<Integer>> assigned,
+            Map<dev.odradek.wire.codec.Uuid, Set<Integer>> assignable) {
+        assigned.forEach((topicId, partitions) -> {
+            if (!assignable.getOrDefault(topicId, Set.of()).containsAll(partitions)) {
+                throw new IllegalStateException(
+                        "It assigned partitions %s of topic %s to member %s, but isPartitionAssignable() is not true for all of them"
+                                .formatted(partitions, topicId, memberId));
+            }
+        });
     }
 
     private static Map<dev.odradek.wire.codec.Uuid, Set<Integer>> fromKafka(
@@ -104,9 +137,15 @@ final class KafkaAssignor implements Assignor {
     }
 
     /// @param assigned the partitions currently assigned to any member, by topic
-    private record Group(GroupSpec group, Map<dev.odradek.wire.codec.Uuid, Set<Integer>> assigned)
+    /// @param assignable null if all partitions may be assigned
+    private record Group(
+            GroupSpec group,
+            Map<dev.odradek.wire.codec.Uuid, Set<Integer>> assigned,
+            @Nullable Map<dev.odradek.wire.codec.Uuid, Set<Integer>> assignable)
             implements org.apache.kafka.coordinator.group.api.assignor.GroupSpec {
-        static Group of(GroupSpec group) {
+        static Group of(
+                GroupSpec group,
+                @Nullable Map<dev.odradek.wire.codec.Uuid, Set<Integer>> assignable) {
             Map<dev.odradek.wire.codec.Uuid, Set<Integer>> assigned = new HashMap<>();
             for (MemberSpec member : group.members().values()) {
                 member.assigned()
@@ -114,7 +153,7 @@ final class KafkaAssignor implements Assignor {
                                 assigned.computeIfAbsent(id, _ -> new HashSet<>())
                                         .addAll(partitions));
             }
-            return new Group(group, assigned);
+            return new Group(group, assigned, assignable);
         }
 
         @Override
@@ -136,7 +175,8 @@ final class KafkaAssignor implements Assignor {
 
         @Override
         public boolean isPartitionAssignable(Uuid topicId, int partition) {
-            return true;
+            return assignable == null
+                    || assignable.getOrDefault(fromKafka(topicId), Set.of()).contains(partition);
         }
 
         @Override
