@@ -10,6 +10,7 @@ import dev.odradek.broker.metadata.BrokerLifecycle;
 import dev.odradek.broker.metadata.ClusterMetadata;
 import dev.odradek.broker.metadata.FencedBrokerDisconnector;
 import dev.odradek.broker.metadata.MetadataPublisher;
+import dev.odradek.broker.net.DynamicListeners;
 import dev.odradek.broker.node.ControllerClient;
 import dev.odradek.broker.node.MembershipPart;
 import dev.odradek.broker.node.NodeContext;
@@ -51,7 +52,12 @@ final class BrokerServer {
     /// other brokers.
     private static final long BACKLOG_MS = 3_000;
 
+    /// How long a starting broker waits for its stored `listeners` to be applied, which may depend
+    /// on DNS or a KDC.
+    private static final long STORED_LISTENERS_MS = 10_000;
+
     private final NodeContext node;
+    private final DynamicListeners listeners;
     private final AuthorizerPart authorizer;
     private final StepDeadlines deadlines;
     private final LogsPart logs;
@@ -66,11 +72,13 @@ final class BrokerServer {
     /// @param unusable the log directories that cannot be used, with the reason for each
     BrokerServer(
             NodeContext node,
+            DynamicListeners listeners,
             ControllerClient controller,
             AuthorizerPart authorizer,
             Plugins plugins,
             Map<Path, String> unusable) {
         this.node = node;
+        this.listeners = listeners;
         this.authorizer = authorizer;
         this.deadlines = new StepDeadlines(node.lifecycleQueue(), node.clock());
         node.lifecycleQueue()
@@ -90,9 +98,12 @@ final class BrokerServer {
         // These parts are created first, because the others depend on them.
         this.logs = new LogsPart(node, unusable);
         this.membership = new MembershipPart(node, controller, logs.directories());
+        listeners.onAdvertisedChange(membership.lifecycle()::listenersChanged);
         this.replication = new ReplicationPart(node, logs, membership);
         this.coordinators = new CoordinatorsPart(node, membership, replication, policies);
-        var io = new PartitionIoPart(node, replication);
+        var io =
+                new PartitionIoPart(
+                        node, replication, name -> plugins.replicaSelector(node.config(), name));
         var shares =
                 new ShareDeliveryPart(
                         node, replication, io, controller, coordinators.shareStates());
@@ -157,6 +168,7 @@ final class BrokerServer {
         return deadlines
                 .orFail("register with the controller", lifecycle.register(), registration)
                 .thenCompose(epoch -> catchUp(epoch, start))
+                .thenCompose(_ -> applyStoredListeners())
                 .thenCompose(_ ->
                         deadlines.orFail(
                                 "be unfenced by the controller", lifecycle.becomeReady(), start))
@@ -192,6 +204,23 @@ final class BrokerServer {
                             publisher.whenApplied(brokerEpoch),
                             deadline);
                 });
+    }
+
+    private CompletableFuture<Void> applyStoredListeners() {
+        CompletableFuture<Void> applied = listeners.applied();
+        if (!applied.isDone()) {
+            applied =
+                    deadlines.orContinue(
+                            applied,
+                            STORED_LISTENERS_MS,
+                            () ->
+                                    log.warn(
+                                            "The dynamic update of listeners was not"
+                                                    + " applied within {} ms. Serving the listeners"
+                                                    + " of the properties file until it is",
+                                            STORED_LISTENERS_MS));
+        }
+        return applied.thenRun(listeners::endStartup);
     }
 
     /// Returns the partitions with a replica on this broker. May be called on any thread.

@@ -58,7 +58,8 @@ public final class EmbeddedNode {
                         random);
         NodeDirectories directories = NodeDirectories.open(disk, config, "format");
         var server =
-                new Server(config, environment, network, new Plugins(), directories, onStorageLost);
+                Server.open(
+                        config, environment, network, new Plugins(), directories, onStorageLost);
         if (config.get(OwnSettings.HTTP_PORT) >= 0) {
             var _ = server.metrics(); // The metrics are needed for /metrics.
         }

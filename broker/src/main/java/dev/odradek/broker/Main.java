@@ -154,7 +154,7 @@ public final class Main {
                                 DirectoryStalls.watched(disk, config), openFilesMax(config)),
                         new SecureRandom());
         var server =
-                new Server(
+                Server.open(
                         config,
                         environment,
                         NetworkServer::open,

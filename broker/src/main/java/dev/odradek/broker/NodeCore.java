@@ -3,7 +3,9 @@ package dev.odradek.broker;
 import dev.odradek.base.disk.ColdReads;
 import dev.odradek.base.measure.Metrics;
 import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.LiveThreadCounts;
 import dev.odradek.broker.config.NodeEnvironment;
+import dev.odradek.broker.config.ThreadCounts;
 import dev.odradek.broker.config.table.QuorumSettings;
 import dev.odradek.broker.dispatch.RequestDispatcher;
 import dev.odradek.broker.forward.ControllerChannel;
@@ -27,6 +29,7 @@ import dev.odradek.broker.node.StorageLostException;
 import dev.odradek.broker.partition.metrics.LogGauges;
 import dev.odradek.broker.plugin.Plugins;
 import dev.odradek.broker.security.assembly.Authentication;
+import dev.odradek.broker.security.assembly.AuthenticationSetup;
 import dev.odradek.broker.storage.NodeDirectories;
 import dev.odradek.broker.storage.StorageCompatibility;
 import dev.odradek.metadata.ClusterImage;
@@ -62,34 +65,32 @@ final class NodeCore {
             Consumer<Throwable> onStorageLost)
             throws IOException, BindFailedException {
         this.startMs = environment.clock().wallMs();
+        LiveConfig live = liveConfig(config, plugins);
+        var threads = new LiveThreadCounts(live::current, environment.tasks().processors());
         var coldReads =
                 ColdReads.open(
                         environment.tasks(),
                         config.logDirs().size(),
-                        environment.threads(config).blockingHandlerWork(),
+                        threads.limit(ThreadCounts::blockingHandlerWork),
                         environment.clock());
         var dispatcher = new RequestDispatcher();
         String clusterId = directories.requireClusterId();
-        this.authentication =
-                Authentication.open(
-                        config, environment, plugins, clusterId, this::image, dispatcher);
+        var setup =
+                new AuthenticationSetup(
+                        environment, threads, plugins, clusterId, this::image, dispatcher);
+        this.authentication = setup.openNode(config);
         // The ports are bound before any log is loaded, so that a port conflict fails startup
         // immediately. From now on, connections wait in the accept backlog.
         this.connections =
-                new NodeConnections(
-                        config,
-                        environment,
-                        opener,
-                        plugins,
-                        authentication.logins(),
-                        dispatcher,
-                        coldReads);
+                new NodeConnections(config, opener, setup, authentication.logins(), coldReads);
+        connections.settingListeners().forEach(live::onChange);
+        live.onChange(plugins::settings);
         this.metadata = openMetadata(config, environment, directories, onStorageLost);
         NodeNetwork network = connections.network();
         this.context =
                 new NodeContext(
                         config,
-                        liveConfig(config, plugins),
+                        live,
                         environment,
                         clusterId,
                         metadata,
@@ -99,7 +100,12 @@ final class NodeCore {
                         coldReads,
                         new DirectoryStalls(config, environment),
                         environment.tasks().queue("broker-lifecycle", QUEUE_CAPACITY),
-                        new NodeRegistrations(config, network, clusterId, environment.randomId()),
+                        new NodeRegistrations(
+                                config,
+                                connections.listeners()::advertised,
+                                network,
+                                clusterId,
+                                environment.randomId()),
                         onStorageLost);
     }
 
@@ -128,16 +134,12 @@ final class NodeCore {
     }
 
     private LiveConfig liveConfig(BrokerConfig config, Plugins plugins) {
-        var live =
-                new LiveConfig(
-                        config.withProviders(System.getenv(), plugins::valueSource)
-                                .withUpdateValidator(proposed -> {
-                                    connections.tls().check(proposed);
-                                    plugins.check(proposed);
-                                }));
-        connections.settingListeners().forEach(live::onChange);
-        live.onChange(plugins::settings);
-        return live;
+        return new LiveConfig(
+                config.withProviders(System.getenv(), plugins::valueSource)
+                        .withUpdateValidator(proposed -> {
+                            connections.check(proposed);
+                            plugins.check(proposed);
+                        }));
     }
 
     private ClusterImage image() {

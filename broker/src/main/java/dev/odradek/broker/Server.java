@@ -39,6 +39,7 @@ import dev.odradek.metadata.ZkMigration;
 import dev.odradek.wire.message.CreateTopicsRequest;
 import dev.odradek.wire.message.CreateTopicsResponse;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -82,13 +83,38 @@ final class Server {
     /// The common parts, followed by those of the node's roles.
     private final NodeParts all;
 
-    /// Opens the node. Nothing is served or sent before [#start()] is called.
+    /// Opens the node. Nothing is served or sent before [#start()] is called. If opening fails, the
+    /// ports are released.
     ///
     /// @param plugins closed with the node
     /// @param directories the verified directories of this node
     /// @param onStorageLost called when the metadata directory or the last log directory can no
     ///   longer be written; the process must exit immediately
-    Server(
+    static Server open(
+            BrokerConfig config,
+            NodeEnvironment environment,
+            NodeNetwork.Opener network,
+            Plugins plugins,
+            NodeDirectories directories,
+            Consumer<Throwable> onStorageLost)
+            throws IOException, BindFailedException {
+        List<NodeNetwork> bound = new ArrayList<>();
+        NodeNetwork.Opener tracked =
+                (settings, limits, listeners, dispatcher, coldReads, clock) -> {
+                    bound.add(
+                            network.open(
+                                    settings, limits, listeners, dispatcher, coldReads, clock));
+                    return bound.getLast();
+                };
+        try {
+            return new Server(config, environment, tracked, plugins, directories, onStorageLost);
+        } catch (IOException | RuntimeException | LinkageError e) {
+            bound.forEach(NodeNetwork::close);
+            throw e;
+        }
+    }
+
+    private Server(
             BrokerConfig config,
             NodeEnvironment environment,
             NodeNetwork.Opener network,
@@ -118,7 +144,12 @@ final class Server {
         this.broker =
                 config.isBroker()
                         ? new BrokerServer(
-                                node, controllerClient, authorizer, plugins, directories.failed())
+                                node,
+                                core.connections().listeners(),
+                                controllerClient,
+                                authorizer,
+                                plugins,
+                                directories.failed())
                         : null;
         if (broker != null) {
             broker.registerWith(console);
@@ -329,6 +360,7 @@ final class Server {
         // Authentication is closed after the logs, because closing it may block on an unresponsive
         // KDC.
         core.authentication().close();
+        connections.listeners().close();
         plugins.close();
         anyDisk.step("the open files", node.environment().handles()::close);
         stalls.close(steps);

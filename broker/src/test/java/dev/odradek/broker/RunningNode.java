@@ -9,6 +9,7 @@ import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.net.NetworkServer;
 import dev.odradek.broker.net.RawClient;
+import dev.odradek.metadata.ClusterImage;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.codec.Message;
@@ -34,6 +35,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -146,6 +148,11 @@ final class RunningNode implements AutoCloseable {
 
     int port(String listener) {
         return server().port(listener);
+    }
+
+    /// Waits until the node has applied a metadata image that satisfies `condition`.
+    void awaitImage(Predicate<ClusterImage> condition) throws Exception {
+        server().awaitImage(condition).get(60, TimeUnit.SECONDS);
     }
 
     private EmbeddedNode server() {

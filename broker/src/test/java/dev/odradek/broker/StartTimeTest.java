@@ -49,7 +49,7 @@ class StartTimeTest {
                             new HandleCache(disk, 100),
                             new Random(1));
             var server =
-                    new Server(
+                    Server.open(
                             config,
                             environment,
                             NetworkServer::open,

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,7 +52,7 @@ public final class ColdReads implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ColdReads.class);
 
     private final WorkerPool pool;
-    private final int threadsPerDirectory;
+    private final IntSupplier threadsPerDirectory;
     private final Clock clock;
     private final Map<Path, Lane> lanes = new ConcurrentHashMap<>();
     private final AtomicInteger busyLanes = new AtomicInteger();
@@ -60,6 +61,10 @@ public final class ColdReads implements AutoCloseable {
 
     /// @param pool has `threadsPerDirectory` threads for each directory; closed with this object
     public ColdReads(WorkerPool pool, int threadsPerDirectory, Clock clock) {
+        this(pool, () -> threadsPerDirectory, clock);
+    }
+
+    private ColdReads(WorkerPool pool, IntSupplier threadsPerDirectory, Clock clock) {
         this.pool = pool;
         this.threadsPerDirectory = threadsPerDirectory;
         this.clock = clock;
@@ -67,10 +72,16 @@ public final class ColdReads implements AutoCloseable {
 
     /// Creates the workers of a node. Threads start on demand.
     public static ColdReads open(
-            Tasks tasks, int logDirectories, int threadsPerDirectory, Clock clock) {
-        long threads = (long) (logDirectories + OTHER_LANES) * threadsPerDirectory;
+            Tasks tasks, int logDirectories, IntSupplier threadsPerDirectory, Clock clock) {
+        long lanes = (long) logDirectories + OTHER_LANES;
         return new ColdReads(
-                tasks.pool("cold-read", Math.clamp(threads, 1, Integer.MAX_VALUE)),
+                tasks.pool(
+                        "cold-read",
+                        () ->
+                                Math.clamp(
+                                        lanes * threadsPerDirectory.getAsInt(),
+                                        1,
+                                        Integer.MAX_VALUE)),
                 threadsPerDirectory,
                 clock);
     }
@@ -229,7 +240,7 @@ public final class ColdReads implements AutoCloseable {
         }
 
         private boolean start() {
-            if (running == threadsPerDirectory) {
+            if (running >= threadsPerDirectory.getAsInt()) {
                 return true;
             }
             running(running + 1);
@@ -275,7 +286,9 @@ public final class ColdReads implements AutoCloseable {
         }
 
         private synchronized @Nullable Runnable next() {
-            Runnable task = demandReads.isEmpty() ? readAheads.poll() : demandReads.poll();
+            ArrayDeque<Runnable> queue = demandReads.isEmpty() ? readAheads : demandReads;
+            // After the limit was lowered, surplus workers leave the threads to other directories.
+            Runnable task = running > threadsPerDirectory.getAsInt() ? null : queue.poll();
             if (task == null) {
                 running(running - 1);
             }

@@ -1,5 +1,7 @@
 package dev.odradek.base.task;
 
+import java.util.function.IntSupplier;
+
 /// Creates task queues and worker pools. Apart from the broker's outermost layer, all code gets its
 /// threads from here.
 public interface Tasks {
@@ -18,6 +20,15 @@ public interface Tasks {
 
     /// Creates a pool of at most `threads` threads, which must be at least 1.
     WorkerPool pool(String name, int threads);
+
+    /// Like [#pool(String, int)], with a limit that may change. A higher limit applies from the
+    /// next submitted task on, and surplus threads exit after their current task. By default, the
+    /// pool keeps its initial limit, which suits pools without real threads.
+    ///
+    /// @param threads called for each task, on any thread
+    default WorkerPool pool(String name, IntSupplier threads) {
+        return pool(name, threads.getAsInt());
+    }
 
     /// The number of processors to size pools for. The default is fixed, so that simulations and
     /// tests behave the same on every machine.

@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,10 +33,10 @@ import org.slf4j.LoggerFactory;
 /// as idle or exited and then checks the queue.
 final class ThreadPool implements WorkerPool {
     private static final Logger log = LoggerFactory.getLogger(ThreadPool.class);
-    private static final long IDLE_MS = 60_000;
+    static final long IDLE_MS = 60_000;
 
     private final String name;
-    private final int threadsMax;
+    private final IntSupplier threadsMax;
     private final long idleMs;
     private final BiConsumer<String, Throwable> onFailure;
 
@@ -51,13 +52,17 @@ final class ThreadPool implements WorkerPool {
     private volatile boolean closed;
 
     ThreadPool(String name, int threads, BiConsumer<String, Throwable> onFailure) {
-        this(name, threads, IDLE_MS, onFailure);
+        this(name, () -> threads, IDLE_MS, onFailure);
     }
 
-    ThreadPool(String name, int threads, long idleMs, BiConsumer<String, Throwable> onFailure) {
-        if (threads < 1) {
+    ThreadPool(
+            String name,
+            IntSupplier threads,
+            long idleMs,
+            BiConsumer<String, Throwable> onFailure) {
+        if (threads.getAsInt() < 1) {
             throw new IllegalArgumentException(
-                    "Pool " + name + " needs at least 1 thread, not " + threads);
+                    "Pool " + name + " needs at least 1 thread, not " + threads.getAsInt());
         }
         this.name = name;
         this.threadsMax = threads;
@@ -156,7 +161,8 @@ final class ThreadPool implements WorkerPool {
             worker.wake();
             return;
         }
-        for (int count = threadCount.get(); count < threadsMax; count = threadCount.get()) {
+        int max = threadsMax.getAsInt();
+        for (int count = threadCount.get(); count < max; count = threadCount.get()) {
             if (threadCount.compareAndSet(count, count + 1)) {
                 startThread();
                 return;
@@ -232,7 +238,7 @@ final class ThreadPool implements WorkerPool {
 
         @Override
         public void run() {
-            while (runNext() || awaitTask()) {
+            while (!isSurplus() && (runNext() || awaitTask())) {
                 // Clear any interrupt that was meant for the completed task.
                 Thread.interrupted();
             }
@@ -241,6 +247,11 @@ final class ThreadPool implements WorkerPool {
                 // The submitter of the queued task may have relied on this thread.
                 findThread();
             }
+        }
+
+        /// Whether the limit has been lowered below the number of threads.
+        private boolean isSurplus() {
+            return threadCount.get() > threadsMax.getAsInt();
         }
 
         /// Runs the next task in a separate stack frame, so that an idle thread does not keep its

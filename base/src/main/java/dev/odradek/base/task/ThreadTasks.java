@@ -2,6 +2,7 @@ package dev.odradek.base.task;
 
 import dev.odradek.base.time.Clock;
 import java.util.function.BiConsumer;
+import java.util.function.IntSupplier;
 
 /// Runs tasks on platform threads that are named after their queue or pool. A thread starts with
 /// its first task, and blocks without polling until the next task or timer is due.
@@ -32,6 +33,11 @@ public final class ThreadTasks implements Tasks {
     @Override
     public WorkerPool pool(String name, int threads) {
         return new ThreadPool(name, threads, onFailure);
+    }
+
+    @Override
+    public WorkerPool pool(String name, IntSupplier threads) {
+        return new ThreadPool(name, threads, ThreadPool.IDLE_MS, onFailure);
     }
 
     @Override

@@ -66,6 +66,39 @@ class ThreadPoolTest {
     }
 
     @Test
+    void followsAChangingLimit() throws InterruptedException {
+        var limit = new AtomicInteger(1);
+        var running = new Semaphore(0);
+        var release = new Semaphore(0);
+        Runnable blocking =
+                () -> {
+                    running.release();
+                    release.acquireUninterruptibly();
+                };
+        var concurrent = new AtomicInteger();
+        Set<Integer> concurrency = ConcurrentHashMap.newKeySet();
+        try (var resized =
+                new ThreadPool("workers", limit::get, ThreadPool.IDLE_MS, (_, _) -> {})) {
+            limit.set(3);
+            for (int i = 0; i < 3; i++) {
+                resized.execute(blocking);
+            }
+            boolean threeRan = running.tryAcquire(3, 30, TimeUnit.SECONDS);
+            limit.set(1);
+            for (int i = 0; i < 1_000; i++) {
+                resized.execute(() -> {
+                    concurrency.add(concurrent.incrementAndGet());
+                    concurrent.decrementAndGet();
+                });
+            }
+            release.release(3);
+            assertThat(threeRan).isTrue();
+        }
+
+        assertThat(concurrency).containsExactly(1);
+    }
+
+    @Test
     void growsToItsLimitAndQueuesTheRest() throws InterruptedException {
         var running = new Semaphore(0);
         var release = new Semaphore(0);
@@ -89,7 +122,7 @@ class ThreadPoolTest {
 
     @Test
     void replacesThreadThatExitedWhileIdle() throws Exception {
-        try (var brief = new ThreadPool("workers", 1, 1, (_, _) -> {})) {
+        try (var brief = new ThreadPool("workers", () -> 1, 1, (_, _) -> {})) {
             Thread first = threadOfTask(brief);
 
             assertThat(first.join(Duration.ofSeconds(30))).isTrue();
@@ -100,7 +133,7 @@ class ThreadPoolTest {
     @Test
     void losesNoTaskWhileThreadsBecomeIdleAndExit() throws Exception {
         for (long idleMs : new long[] {0, 60_000}) {
-            try (var racing = new ThreadPool("workers", 2, idleMs, (_, _) -> {});
+            try (var racing = new ThreadPool("workers", () -> 2, idleMs, (_, _) -> {});
                     var submitters = Executors.newFixedThreadPool(3)) {
                 Callable<Integer> inTurn =
                         () -> {

@@ -47,7 +47,7 @@ class SettingReadersTest {
     private static final Set<SupportLevel> EFFECTIVE_LEVELS =
             EnumSet.of(
                     SupportLevel.SUPPORTED,
-                    SupportLevel.READ_AT_STARTUP,
+                    SupportLevel.FOR_NEW_LISTENERS,
                     SupportLevel.FOR_CONTROLLERS,
                     SupportLevel.FOR_SASL_LISTENERS,
                     SupportLevel.FOR_TLS_LISTENERS);

@@ -44,6 +44,7 @@ final class DirectoryWorkers implements LogScheduler, AutoCloseable {
     private final WriteLane writes;
     // The logs written to since the last takeWritten(). Guarded by this.
     private Set<PartitionLog> written = new LinkedHashSet<>();
+    private volatile int threads;
     private volatile boolean hasWritten;
     private volatile BooleanSupplier behind = () -> false;
     private volatile Runnable onWritten = () -> {};
@@ -55,17 +56,25 @@ final class DirectoryWorkers implements LogScheduler, AutoCloseable {
             LogTimers timers,
             LogDirectorySettings settings,
             Path directory) {
-        int threads = settings.ioThreads();
-        int flushThreads = Math.clamp((long) threads * FLUSHES_PER_IO_THREAD, 1, Integer.MAX_VALUE);
+        this.threads = settings.ioThreads();
         this.timers = timers;
         this.number = settings.directories().indexOf(directory);
-        this.writers = tasks.pool(poolName("log-write"), threads);
-        this.flushers = tasks.pool(poolName("log-flush"), flushThreads);
+        this.writers = tasks.pool(poolName("log-write"), () -> threads);
+        this.flushers = tasks.pool(poolName("log-flush"), this::flushThreads);
         this.background =
-                tasks.pool(poolName("log-worker"), Math.max(threads, BACKGROUND_THREADS_MIN));
+                tasks.pool(poolName("log-worker"), () -> Math.max(threads, BACKGROUND_THREADS_MIN));
         this.writes =
                 new WriteLane(
                         clock, writers::execute, queuedBytesMax(settings.directories().size()));
+    }
+
+    /// Resizes the pools for a new value of `num.io.threads`.
+    void resize(int ioThreads) {
+        threads = ioThreads;
+    }
+
+    private int flushThreads() {
+        return Math.clamp((long) threads * FLUSHES_PER_IO_THREAD, 1, Integer.MAX_VALUE);
     }
 
     /// Returns the write queue limit of one directory: a sixteenth of the maximum heap size, but no

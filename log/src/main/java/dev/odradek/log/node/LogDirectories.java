@@ -73,6 +73,7 @@ public final class LogDirectories {
     private final List<OfflineDirectory> offline = new ArrayList<>();
     private volatile @Nullable DirectoryListener listener;
     private volatile boolean closed;
+    private volatile int recoveryThreads;
 
     private LogDirectories(
             LogEnvironment environment,
@@ -86,6 +87,7 @@ public final class LogDirectories {
         this.tasks = tasks;
         this.timers = timers;
         this.settings = settings;
+        this.recoveryThreads = settings.recoveryThreads();
         this.directories = directories;
         this.unusable = unusable;
         this.placement = new DirectoryPlacement(directories, settings.directories());
@@ -703,6 +705,13 @@ public final class LogDirectories {
         return all ? first.orElse(-1) : -1;
     }
 
+    /// Applies new values of [LogDirectorySettings#recoveryThreads], which after startup only close
+    /// logs, and of [LogDirectorySettings#ioThreads].
+    public void resizePools(int recoveryThreads, int ioThreads) {
+        this.recoveryThreads = recoveryThreads;
+        directories.forEach(directory -> directory.workers().resize(ioThreads));
+    }
+
     /// Shuts down cleanly: flushes everything, then writes the clean-shutdown marker in each
     /// directory whose logs all closed cleanly. A directory that was never in use keeps its
     /// existing marker.
@@ -723,10 +732,7 @@ public final class LogDirectories {
         }
         var stop =
                 new CleanShutdown(
-                        environment.disk(),
-                        directory.fileSystem(),
-                        tasks,
-                        settings.recoveryThreads());
+                        environment.disk(), directory.fileSystem(), tasks, recoveryThreads);
         boolean closedCleanly = stop.close(directory.path(), allIn(directory));
         try {
             checkpoints.writeRecoveryPoints(directory);

@@ -7,6 +7,7 @@ import dev.odradek.base.task.WorkerPool;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.IntSupplier;
 
 /// Tasks whose queues can be woken up after the clock has advanced. A queue otherwise sleeps for
 /// the delay that it computed for its next timer.
@@ -52,6 +53,11 @@ final class WakeableTasks implements Tasks {
 
     @Override
     public WorkerPool pool(String name, int threads) {
+        return tasks.pool(name, threads);
+    }
+
+    @Override
+    public WorkerPool pool(String name, IntSupplier threads) {
         return tasks.pool(name, threads);
     }
 }

@@ -85,6 +85,8 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
     private volatile long brokerEpoch = -1;
     private volatile ClusterImage cluster = ClusterImage.EMPTY;
     private long amendedEpoch = -1;
+    private boolean hasNewListeners;
+    private boolean isAmending;
     private final ExponentialBackoff registrationBackoff =
             new ExponentialBackoff(REGISTRATION_BACKOFF_MS, REGISTRATION_BACKOFF_MS_MAX);
     private final ExponentialBackoff heartbeatBackoff;
@@ -201,6 +203,15 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
                 cordonedDirectories = List.copyOf(directories);
                 sendHeartbeat();
             }
+        });
+    }
+
+    /// Updates the registration, because the advertised listeners have changed. May be called on
+    /// any thread.
+    public void listenersChanged() {
+        queue.tryExecute(() -> {
+            hasNewListeners = true;
+            registerListenersIfChanged();
         });
     }
 
@@ -364,6 +375,7 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
             tryRegister();
             return;
         }
+        registerListenersIfChanged();
         logIfRejected(error);
         queue.schedule(nextHeartbeatDelayMs(error), () -> sendHeartbeatIfLatest(number));
     }
@@ -385,6 +397,28 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
         amendedEpoch = own.epoch();
         controller.register(
                 registration.get(), response -> queue.execute(() -> onAmended(response)));
+    }
+
+    /// Registers again with the current listeners. Controllers before `metadata.version` 3.7-IV2
+    /// fence a broker that does so, so in such a cluster only a broker that is still fenced
+    /// registers again.
+    private void registerListenersIfChanged() {
+        boolean amends =
+                cluster.features().metadataVersionOrMinimum().isDirectoryAssignmentSupported();
+        boolean mayRegister = state == State.RECOVERY || (state == State.RUNNING && amends);
+        if (!hasNewListeners || isAmending || !mayRegister) {
+            return;
+        }
+        hasNewListeners = false;
+        isAmending = true;
+        controller.register(
+                registration.get(),
+                response ->
+                        queue.execute(() -> {
+                            isAmending = false;
+                            hasNewListeners |= response.errorCode() != ErrorCode.NONE.code();
+                            onAmended(response);
+                        }));
     }
 
     private void onAmended(BrokerRegistrationResponse response) {

@@ -5,6 +5,7 @@ import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.Tasks;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.LiveThreadCounts;
 import dev.odradek.broker.config.NodeEnvironment;
 import dev.odradek.broker.config.ThreadCounts;
 import dev.odradek.broker.dispatch.ListenerControl;
@@ -14,6 +15,8 @@ import dev.odradek.broker.metadata.LiveConfig;
 import dev.odradek.broker.peer.PeerChannels;
 import dev.odradek.metadata.ClusterImage;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
+import java.util.function.ToIntFunction;
 
 /// The services that the parts ([NodePart]) of a node share. The node opens and closes them. A part
 /// passes on to its classes only the services that they use.
@@ -52,8 +55,9 @@ public record NodeContext(
         return environment.tasks();
     }
 
-    public ThreadCounts threads() {
-        return environment.threads(config);
+    /// Returns a thread limit that follows dynamic updates.
+    public IntSupplier threads(ToIntFunction<ThreadCounts> rule) {
+        return new LiveThreadCounts(live::current, tasks().processors()).limit(rule);
     }
 
     /// The inter-broker listener name.

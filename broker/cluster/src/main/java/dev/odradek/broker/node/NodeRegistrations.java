@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /// Builds a node's registration requests, with its endpoints and supported features.
 public final class NodeRegistrations {
@@ -22,15 +23,23 @@ public final class NodeRegistrations {
     private static final short KRAFT_VERSION_MAX = 1;
 
     private final BrokerConfig config;
+    private final Supplier<List<Listener>> advertised;
     private final ListenerControl listeners;
     private final Map<String, VersionRange> features;
     private final String clusterId;
     private final Uuid incarnation;
 
+    /// @param advertised supplies the broker listeners to register, which dynamic updates may
+    ///   change
     /// @param incarnation distinguishes this process from earlier processes of the same node
     public NodeRegistrations(
-            BrokerConfig config, ListenerControl listeners, String clusterId, Uuid incarnation) {
+            BrokerConfig config,
+            Supplier<List<Listener>> advertised,
+            ListenerControl listeners,
+            String clusterId,
+            Uuid incarnation) {
         this.config = config;
+        this.advertised = advertised;
         this.listeners = listeners;
         this.features =
                 new LinkedHashMap<>(
@@ -57,8 +66,7 @@ public final class NodeRegistrations {
                         .rack(config.get(NodeSettings.BROKER_RACK))
                         .logDirs(new ArrayList<>(directories))
                         .previousBrokerEpoch(previousEpoch);
-        for (Listener listener :
-                AdvertisedListeners.resolve(config.listeners().advertisedBroker(), listeners)) {
+        for (Listener listener : AdvertisedListeners.resolve(advertised.get(), listeners)) {
             request.listeners()
                     .add(
                             new BrokerRegistrationRequest.Listener()

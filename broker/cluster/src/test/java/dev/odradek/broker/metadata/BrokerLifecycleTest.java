@@ -202,6 +202,25 @@ class BrokerLifecycleTest {
     }
 
     @Test
+    void registersChangedListenersOnceTheControllerCanAmendARegistration() {
+        metadata.subscribe(lifecycle);
+        commit(0, feature(MetadataVersion.FEATURE_NAME, 14));
+        run();
+        lifecycle.listenersChanged();
+        nextHeartbeat();
+        assertThat(registrations).isEmpty();
+
+        commit(1, feature(MetadataVersion.FEATURE_NAME, 17));
+        nextHeartbeat();
+        respondToRegistration(ErrorCode.REQUEST_TIMED_OUT, -1);
+        nextHeartbeat();
+        respondToRegistration(ErrorCode.NONE, 40);
+        nextHeartbeat();
+
+        assertThat(registrations).isEmpty();
+    }
+
+    @Test
     void logsARejectedHeartbeatOnce() {
         run();
         try (var log = new CapturedLog(BrokerLifecycle.class.getName(), Level.WARNING)) {

@@ -45,6 +45,7 @@ public final class BrokerConfig {
     private final Map<String, Object> values;
     private final List<Voter> voters;
     private final ListenerPlan listeners;
+    private final ListenerPlan fileListeners;
     private final Consumer<BrokerConfig> validator;
     private final List<String> problems;
     private final DynamicVariables variables;
@@ -55,7 +56,8 @@ public final class BrokerConfig {
             Map<String, String> brokerOverrides,
             List<String> problems,
             Consumer<BrokerConfig> validator,
-            DynamicVariables variables) {
+            DynamicVariables variables,
+            @Nullable ListenerPlan fileListeners) {
         this.variables = variables;
         this.givenFile = givenFile;
         this.file = withNodeId(givenFile);
@@ -66,6 +68,7 @@ public final class BrokerConfig {
         this.values = parsed(effective);
         this.voters = Voter.parseAll(get(QuorumSettings.CONTROLLER_QUORUM_VOTERS));
         this.listeners = ListenerPlan.of(this);
+        this.fileListeners = fileListeners == null ? listeners : fileListeners;
         this.problems = List.copyOf(problems);
         this.validator = validator;
     }
@@ -94,7 +97,8 @@ public final class BrokerConfig {
                         Map.of(),
                         List.of(),
                         _ -> {},
-                        DynamicVariables.NONE);
+                        DynamicVariables.NONE,
+                        null);
         CrossChecks.check(config);
         GroupChecks.check(config);
         return config;
@@ -106,7 +110,13 @@ public final class BrokerConfig {
     /// @param validator throws [InvalidSettingException] for settings that the node cannot apply
     public BrokerConfig withUpdateValidator(Consumer<BrokerConfig> validator) {
         return new BrokerConfig(
-                givenFile, clusterDefaults, brokerOverrides, problems, validator, variables);
+                givenFile,
+                clusterDefaults,
+                brokerOverrides,
+                problems,
+                validator,
+                variables,
+                fileListeners);
     }
 
     /// Returns a copy that can resolve variables in dynamic settings, as can the instances derived
@@ -123,7 +133,8 @@ public final class BrokerConfig {
                 brokerOverrides,
                 problems,
                 validator,
-                DynamicVariables.of(environment, plugins));
+                DynamicVariables.of(environment, plugins),
+                fileListeners);
     }
 
     /// Returns the message, or a substitute if it could reveal the value of a variable in a dynamic
@@ -234,8 +245,15 @@ public final class BrokerConfig {
             List<String> problems) {
         var config =
                 new BrokerConfig(
-                        givenFile, clusterDefaults, brokerOverrides, problems, validator, resolved);
+                        givenFile,
+                        clusterDefaults,
+                        brokerOverrides,
+                        problems,
+                        validator,
+                        resolved,
+                        fileListeners);
         CrossChecks.check(config);
+        DynamicUpdateChecks.checkProtocols(fileListeners, config.listeners);
         GroupChecks.check(config);
         return config;
     }
@@ -332,6 +350,11 @@ public final class BrokerConfig {
     /// The bound and advertised listeners.
     public ListenerPlan listeners() {
         return listeners;
+    }
+
+    /// The listeners according to the properties file alone.
+    ListenerPlan fileListeners() {
+        return fileListeners;
     }
 
     /// The listeners that this node binds for its roles.

@@ -1,5 +1,7 @@
 package dev.odradek.broker.config;
 
+import static dev.odradek.broker.config.ListenerPlan.names;
+
 import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.config.setting.Setting;
 import dev.odradek.broker.config.table.CleanerSettings;
@@ -11,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Limits on the dynamic updates that a running node can apply. Source: Kafka DynamicThreadPool,
@@ -47,7 +49,28 @@ public final class DynamicUpdateChecks {
                         after.getForListener(listener, setting));
             }
         }
+        Setting<Integer> network = NetworkSettings.NUM_NETWORK_THREADS;
+        for (String listener : names(before.listeners().bound())) {
+            threads(
+                    network,
+                    before.getForListener(listener, network),
+                    after.getForListener(listener, network));
+        }
         listeners(before, after);
+    }
+
+    /// @throws InvalidSettingException if a listener that both plans bind changes its security
+    ///   protocol
+    static void checkProtocols(ListenerPlan before, ListenerPlan after) {
+        for (Listener listener : before.bound()) {
+            if (ListenerPlan.named(after.bound(), listener.name())
+                    .filter(next -> next.protocol() != listener.protocol())
+                    .isPresent()) {
+                throw new InvalidSettingException(
+                        "Security protocol cannot be updated for existing listener "
+                                + listener.name());
+            }
+        }
     }
 
     /// Returns the error for a value that is valid in the properties file but never as a dynamic
@@ -101,7 +124,9 @@ public final class DynamicUpdateChecks {
 
     private static void listeners(BrokerConfig before, BrokerConfig after) {
         Set<String> names = names(after.listeners().bound());
-        Set<String> advertised = names(before.listeners().advertisedBroker());
+        // Unlike in Kafka, a listener that an update has added can always be removed again.
+        Set<String> advertised = new TreeSet<>(names(before.fileListeners().advertisedBroker()));
+        advertised.retainAll(names(before.listeners().bound()));
         if (!names.containsAll(advertised)) {
             throw new InvalidSettingException(
                     "Advertised listeners '"
@@ -120,16 +145,8 @@ public final class DynamicUpdateChecks {
                                 + name
                                 + ", restart broker or create a new listener for update");
             }
-            if (before.listeners().protocols().get(name)
-                    != after.listeners().protocols().get(name)) {
-                throw new InvalidSettingException(
-                        "Security protocol cannot be updated for existing listener " + name);
-            }
         }
-    }
-
-    private static Set<String> names(List<Listener> listeners) {
-        return listeners.stream().map(Listener::name).collect(Collectors.toSet());
+        checkProtocols(before.listeners(), after.listeners());
     }
 
     /// Returns the per-listener settings that cannot be updated while the listener is open.

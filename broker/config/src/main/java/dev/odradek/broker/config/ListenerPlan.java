@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The listeners that a node binds and advertises, and the role that each serves.
@@ -281,7 +282,12 @@ public record ListenerPlan(
         return new Listener(listener.name(), listener.protocol(), null, listener.port());
     }
 
-    private static Optional<Listener> named(List<Listener> listeners, String name) {
+    /// Returns the names of the listeners.
+    public static Set<String> names(List<Listener> listeners) {
+        return listeners.stream().map(Listener::name).collect(Collectors.toSet());
+    }
+
+    static Optional<Listener> named(List<Listener> listeners, String name) {
         return listeners.stream()
                 .filter(listener -> listener.name().equals(upper(name)))
                 .findFirst();

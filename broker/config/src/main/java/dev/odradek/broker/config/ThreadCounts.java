@@ -27,14 +27,39 @@ public record ThreadCounts(BrokerConfig config, int processors) {
         if (!config.isBroker()) {
             return withinMachine(config.get(NetworkSettings.NUM_NETWORK_THREADS));
         }
-        int threads = ioThreads();
-        boolean isDefault = threads == NodeSettings.NUM_IO_THREADS.defaultValue();
+        boolean isDefault = ioThreads() == NodeSettings.NUM_IO_THREADS.defaultValue();
         for (Listener listener : config.listeners().boundForBroker()) {
-            int own = networkThreads(listener.name());
-            isDefault &= own == NetworkSettings.NUM_NETWORK_THREADS.defaultValue();
-            threads = (int) Math.min((long) threads + own, processors);
+            isDefault &=
+                    networkThreads(listener.name())
+                            == NetworkSettings.NUM_NETWORK_THREADS.defaultValue();
         }
-        return withinMachine(isDefault ? processors : threads);
+        return withinMachine(isDefault ? processors : (int) Math.min(requestThreads(), processors));
+    }
+
+    /// Like [#clientLoops()], after dynamic updates. Raising a setting above its default turns it
+    /// into a limit, but must not take event loops from a broker whose operator asked for more
+    /// threads.
+    ///
+    /// @param atStartup the counts from the properties file
+    public int clientLoops(ThreadCounts atStartup) {
+        return requestThreads() >= atStartup.requestThreads()
+                ? Math.max(clientLoops(), atStartup.clientLoops())
+                : clientLoops();
+    }
+
+    /// The number of network and request handler threads that Kafka would run for the broker
+    /// listeners.
+    private long requestThreads() {
+        long threads = ioThreads();
+        for (Listener listener : config.listeners().boundForBroker()) {
+            threads += networkThreads(listener.name());
+        }
+        return threads;
+    }
+
+    /// The most event loops that any settings can give to one role.
+    public int loopsMax() {
+        return withinMachine(processors);
     }
 
     /// Event loops for replica fetchers and the inter-broker listener; 0 to use the client loops.

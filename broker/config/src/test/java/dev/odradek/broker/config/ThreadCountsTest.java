@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -54,6 +56,28 @@ class ThreadCountsTest {
         assertThat(counts.networkWork("PLAINTEXT")).isEqualTo(network);
         assertThat(counts.handlerWork()).isEqualTo(handler);
         assertThat(counts.blockingHandlerWork()).isEqualTo(blocking);
+    }
+
+    @Test
+    void raisingAThreadCountAtRunTimeNeverRemovesEventLoops() {
+        ThreadCounts defaults = counts(32, Map.of());
+        ThreadCounts limited = counts(32, Map.of("num.io.threads", "4"));
+
+        assertThat(counts(32, Map.of("num.io.threads", "16")).clientLoops(defaults)).isEqualTo(32);
+        assertThat(counts(32, Map.of("num.io.threads", "6")).clientLoops(limited)).isEqualTo(9);
+        assertThat(limited.clientLoops(defaults)).isEqualTo(7);
+    }
+
+    @Test
+    void liveLimitFollowsDynamicUpdates() {
+        BrokerConfig file = counts(32, Map.of()).config();
+        var current = new AtomicReference<>(file);
+        IntSupplier limit = new LiveThreadCounts(current::get, 32).limit(ThreadCounts::handlerWork);
+        assertThat(limit.getAsInt()).isEqualTo(8);
+
+        current.set(file.withDynamic(Map.of("num.io.threads", "16"), Map.of()));
+
+        assertThat(limit.getAsInt()).isEqualTo(16);
     }
 
     @Test

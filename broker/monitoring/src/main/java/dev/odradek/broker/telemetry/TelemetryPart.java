@@ -2,6 +2,7 @@ package dev.odradek.broker.telemetry;
 
 import dev.odradek.base.measure.Metrics;
 import dev.odradek.base.task.WorkerPool;
+import dev.odradek.broker.config.ThreadCounts;
 import dev.odradek.broker.config.table.MetricSettings;
 import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.metadata.MetadataPublisher;
@@ -28,7 +29,7 @@ public final class TelemetryPart implements NodePart {
                         node.config().get(MetricSettings.TELEMETRY_MAX_BYTES),
                         Runtime.getRuntime().maxMemory() / HEAP_SHARE,
                         receivers);
-        this.workers = node.tasks().pool("client-metrics", node.threads().handlerWork());
+        this.workers = node.tasks().pool("client-metrics", node.threads(ThreadCounts::handlerWork));
     }
 
     public ClientMetrics clients() {

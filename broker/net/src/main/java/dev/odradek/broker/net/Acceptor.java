@@ -95,7 +95,9 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
         isAccepting = false;
         // Closing on the event loop ensures that a connection being accepted right now is closed
         // too. offer() drops the task if the event loop is shutting down.
-        loop.offer(() -> connections.closeAll(listener, "the broker has fenced itself"));
+        loop.offer(() ->
+                connections.closeAll(
+                        listener, CloseReason.STORAGE, "the broker has fenced itself"));
     }
 
     private void open() {

@@ -5,6 +5,7 @@ import dev.odradek.base.measure.WindowedCounters;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.Authenticator;
+import dev.odradek.broker.dispatch.CloseReason;
 import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.dispatch.RequestDispatcher;
 import dev.odradek.broker.net.frame.FrameAssembler;
@@ -39,8 +40,12 @@ import java.util.function.Function;
 ///
 /// On a TLS listener, [TlsAuthenticator] adds the TLS handler next to the socket.
 final class ConnectionInitializer extends ChannelInitializer<Channel> {
+    private static final String REMOVED = "the listener was removed or moved";
+
     private final ListenerBinding listener;
+    private final NetworkMeters.ListenerMeters meters;
     private final Shared shared;
+    private volatile boolean isRemoved;
 
     /// The dependencies that all connections share.
     ///
@@ -67,7 +72,15 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
 
     ConnectionInitializer(ListenerBinding listener, Shared shared) {
         this.listener = listener;
+        this.meters = shared.meters().add(listener);
         this.shared = shared;
+    }
+
+    /// Closes the listener's connections, including those that were accepted but have not reached
+    /// their event loop. May be called on any thread.
+    void closeConnections() {
+        isRemoved = true;
+        shared.table().closeAll(listener, CloseReason.SHUTDOWN, REMOVED);
     }
 
     @Override
@@ -93,10 +106,7 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
                         heldNanos -> bindings.assembler().resume(channel.alloc(), heldNanos));
         ConnectionState state = state(channel);
         WindowedCounters<ConnectionTraffic> traffic =
-                shared.meters()
-                        .listener(listener.name())
-                        .traffic()
-                        .get(shared.requestRecorders().apply(loop).loop());
+                meters.traffic().get(shared.requestRecorders().apply(loop).loop());
         traffic.add(ConnectionTraffic.OPENED, 1);
         var flow =
                 new RequestFlow(
@@ -147,6 +157,9 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
                     shared.table().remove(connection);
                     traffic.add(ConnectionTraffic.CLOSED, 1);
                 });
+        if (isRemoved) {
+            connection.close(CloseReason.SHUTDOWN, REMOVED);
+        }
     }
 
     private ConnectionState state(Channel channel) {

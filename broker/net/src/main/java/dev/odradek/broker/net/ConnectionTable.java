@@ -102,14 +102,13 @@ final class ConnectionTable {
         }
     }
 
-    /// Closes the connections of a listener because of a storage failure. May be called on any
-    /// thread.
-    void closeAll(ListenerBinding listener, String reason) {
+    /// Closes the connections of a listener. May be called on any thread.
+    void closeAll(ListenerBinding listener, CloseReason reason, String detail) {
         byLoop.forEach((loop, connections) ->
                 loop.execute(() -> {
                     for (Connection connection : connections) {
                         if (connection.listener().equals(listener)) {
-                            connection.close(CloseReason.STORAGE, reason);
+                            connection.close(reason, detail);
                         }
                     }
                 }));

@@ -1,11 +1,14 @@
 package dev.odradek.broker.net;
 
+import dev.odradek.base.measure.Metric;
+import dev.odradek.base.measure.MetricSource;
 import dev.odradek.base.measure.Metrics;
 import dev.odradek.base.measure.WindowedCounters;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.table.NetworkSettings;
 import dev.odradek.wire.Api;
 import java.util.EnumSet;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /// Registers the metrics of a node's event loops and listeners under the metric names of Kafka's
@@ -58,21 +61,26 @@ public final class NetworkGauges {
                 REQUEST_CHANNEL + "ResponseQueueSize",
                 () -> IntStream.range(0, loops).map(server::waitingTasks).sum());
         metrics.gauge(SOCKET_SERVER + "NetworkProcessorAvgIdlePercent", () -> meters.idleRatio());
-        for (int i = 0; i < loops; i++) {
-            int loop = i;
-            metrics.gauge(
-                    REQUEST_CHANNEL + "ResponseQueueSize,processor=" + loop,
-                    () -> server.waitingTasks(loop));
-            metrics.gauge(
-                    "kafka.network:type=Processor,name=IdlePercent,networkProcessor=" + loop,
-                    () -> meters.idleRatio(loop));
-        }
-        meters.listeners()
-                .forEach((name, listener) ->
-                        metrics.add(
-                                "kafka.network:type=Acceptor,name=AcceptorBlockedPercent,listener="
-                                        + name,
-                                listener.blocked()));
+        metrics.addAll(
+                REQUEST_CHANNEL + "ResponseQueueSize,processor=*",
+                perLoop(meters, server::waitingTasks));
+        metrics.addAll(
+                "kafka.network:type=Processor,name=IdlePercent,networkProcessor=*",
+                perLoop(meters, meters::idleRatio));
+        metrics.addAll(
+                "kafka.network:type=Acceptor,name=AcceptorBlockedPercent,listener=*",
+                visitor ->
+                        meters.listeners()
+                                .forEach((name, listener) ->
+                                        visitor.metric(listener.blocked(), name)));
+    }
+
+    private static MetricSource perLoop(NetworkMeters meters, Function<Integer, ?> value) {
+        return visitor -> {
+            for (int loop : meters.loopsInService()) {
+                visitor.metric(new Metric.Gauge(() -> value.apply(loop)), String.valueOf(loop));
+            }
+        };
     }
 
     private static void addMemory(Metrics metrics, NetworkServer server) {

@@ -1,7 +1,5 @@
 package dev.odradek.broker.net;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.odradek.base.measure.Meter;
 import dev.odradek.base.measure.WindowedCounters;
 import dev.odradek.base.time.Clock;
@@ -11,10 +9,12 @@ import dev.odradek.broker.net.loop.BusyTime;
 import dev.odradek.broker.net.loop.EventLoops;
 import dev.odradek.broker.net.loop.LoopRole;
 import dev.odradek.broker.net.loop.LoopWork;
+import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 
 /// The counters of event loops, listeners and connections. Each event loop updates its own
@@ -23,32 +23,27 @@ import java.util.concurrent.TimeUnit;
 /// The counters may be read on any thread.
 public final class NetworkMeters {
     private final Clock clock;
+    private final EventLoops eventLoops;
     private final Pool brokerPool;
     private final Pool controllerPool;
     private final boolean hasBrokerListener;
     private final List<LoopMeters> loops = new ArrayList<>();
-    private final Map<String, ListenerMeters> listeners = new TreeMap<>();
+    private final Map<String, ListenerMeters> listeners = new ConcurrentSkipListMap<>();
 
     /// The counters of one listener.
     ///
     /// @param traffic the connection counters, one per event loop
     /// @param blocked the nanoseconds during which the listener accepted no connections because a
     ///   limit was reached
-    /// @param loops the indexes of the event loops that serve the listener
+    /// @param role the role of the event loops that serve the listener
     public record ListenerMeters(
             WindowedCounters<AcceptorCounter> acceptorCounters,
             Meter blocked,
             List<WindowedCounters<ConnectionTraffic>> traffic,
-            List<Integer> loops) {}
+            LoopRole role) {}
 
     /// The event loops that correspond to one of Kafka's request handler pools.
-    private record Pool(List<Integer> loops, Meter idle) {
-        void addIdle(int loop, long idleNanos, long nowNanos) {
-            if (loops.contains(loop)) {
-                idle.mark(idleNanos / loops.size(), nowNanos);
-            }
-        }
-    }
+    private record Pool(LoopRole role, Meter idle) {}
 
     private static final class LoopMeters {
         private final WindowedCounters<LoopWork> work;
@@ -81,34 +76,60 @@ public final class NetworkMeters {
 
     NetworkMeters(Clock clock, EventLoops eventLoops, List<ListenerBinding> listeners) {
         this.clock = clock;
-        brokerPool = pool(eventLoops, LoopRole.CLIENTS, clock);
-        controllerPool = pool(eventLoops, LoopRole.CONTROL, clock);
+        this.eventLoops = eventLoops;
+        brokerPool = pool(LoopRole.CLIENTS, clock);
+        controllerPool = pool(LoopRole.CONTROL, clock);
         hasBrokerListener = listeners.stream().anyMatch(each -> each.role() == ListenerRole.BROKER);
         int loops = eventLoops.all().size();
         for (int i = 0; i < loops; i++) {
             this.loops.add(new LoopMeters(clock.nanoTime()));
         }
-        for (ListenerBinding listener : listeners) {
-            var traffic = new ArrayList<WindowedCounters<ConnectionTraffic>>();
-            for (int i = 0; i < loops; i++) {
-                traffic.add(new WindowedCounters<>(ConnectionTraffic.class, clock.nanoTime()));
-            }
-            this.listeners.put(
-                    listener.name(),
-                    new ListenerMeters(
-                            new WindowedCounters<>(AcceptorCounter.class, clock.nanoTime()),
-                            new Meter("blocked time", TimeUnit.NANOSECONDS, clock),
-                            List.copyOf(traffic),
-                            numbers(eventLoops, LoopRole.of(listener))));
+    }
+
+    /// Returns the counters of a listener, and creates them if the listener is new.
+    ListenerMeters add(ListenerBinding listener) {
+        return listeners.computeIfAbsent(listener.name(), _ -> create(LoopRole.of(listener)));
+    }
+
+    private ListenerMeters create(LoopRole role) {
+        var traffic = new ArrayList<WindowedCounters<ConnectionTraffic>>();
+        for (int i = 0; i < loops.size(); i++) {
+            traffic.add(new WindowedCounters<>(ConnectionTraffic.class, clock.nanoTime()));
         }
+        return new ListenerMeters(
+                new WindowedCounters<>(AcceptorCounter.class, clock.nanoTime()),
+                new Meter("blocked time", TimeUnit.NANOSECONDS, clock),
+                List.copyOf(traffic),
+                role);
     }
 
-    private static Pool pool(EventLoops loops, LoopRole role, Clock clock) {
-        return new Pool(numbers(loops, role), new Meter("percent", TimeUnit.NANOSECONDS, clock));
+    /// Removes the counters of all listeners but the named ones.
+    void retain(Set<String> names) {
+        listeners.keySet().retainAll(names);
     }
 
-    private static List<Integer> numbers(EventLoops loops, LoopRole role) {
-        return loops.of(role).stream().map(loops::number).toList();
+    private static Pool pool(LoopRole role, Clock clock) {
+        return new Pool(role, new Meter("percent", TimeUnit.NANOSECONDS, clock));
+    }
+
+    /// Returns the indexes of the event loops that receive a role's new connections.
+    List<Integer> activeLoops(LoopRole role) {
+        return eventLoops.of(role).stream().map(eventLoops::number).toList();
+    }
+
+    /// Returns the indexes of the event loops that are [in service][EventLoops#isInService].
+    List<Integer> loopsInService() {
+        return eventLoops.all().stream()
+                .filter(eventLoops::isInService)
+                .map(eventLoops::number)
+                .toList();
+    }
+
+    private void addIdle(Pool pool, int loop, long idleNanos, long nowNanos) {
+        List<EventLoop> active = eventLoops.of(pool.role());
+        if (active.contains(eventLoops.all().get(loop))) {
+            pool.idle().mark(idleNanos / active.size(), nowNanos);
+        }
     }
 
     /// Records that the event loop calls [#tick] itself from now on. May be called on any thread.
@@ -119,10 +140,10 @@ public final class NetworkMeters {
     /// Counts the loops that have not started as idle. Called on the control loop, once a second.
     void tickUnusedLoops() {
         long nowNanos = clock.nanoTime();
-        for (int loop : brokerPool.loops()) {
+        for (int loop = 0; loop < loops.size(); loop++) {
             long idleNanos = loops.get(loop).advanceUnlessStarted(nowNanos);
             if (idleNanos > 0) {
-                brokerPool.addIdle(loop, idleNanos, nowNanos);
+                addIdle(brokerPool, loop, idleNanos, nowNanos);
             }
         }
     }
@@ -136,8 +157,8 @@ public final class NetworkMeters {
         loopMeters.work.add(LoopWork.BUSY_NANOS, busyNanos);
         loopMeters.work.add(LoopWork.IDLE_NANOS, elapsedNanos - busyNanos);
         loopMeters.work.tick(nowNanos);
-        brokerPool.addIdle(loop, elapsedNanos - busyNanos, nowNanos);
-        controllerPool.addIdle(loop, elapsedNanos - busyNanos, nowNanos);
+        addIdle(brokerPool, loop, elapsedNanos - busyNanos, nowNanos);
+        addIdle(controllerPool, loop, elapsedNanos - busyNanos, nowNanos);
         listeners.values().forEach(listener -> listener.traffic().get(loop).tick(nowNanos));
     }
 
@@ -163,7 +184,10 @@ public final class NetworkMeters {
     /// control loop on a controller-only node. Event loops of other roles are left out, because
     /// their idle time would hide an overload.
     public double idleRatio() {
-        return mainPool().loops().stream().mapToDouble(this::idleRatio).average().orElse(1);
+        return activeLoops(mainPool().role()).stream()
+                .mapToDouble(this::idleRatio)
+                .average()
+                .orElse(1);
     }
 
     /// Returns a meter of the idle nanoseconds, averaged over the same event loops as
@@ -185,10 +209,6 @@ public final class NetworkMeters {
     /// Returns the counters of each listener, by name.
     public Map<String, ListenerMeters> listeners() {
         return listeners;
-    }
-
-    ListenerMeters listener(String name) {
-        return requireNonNull(listeners.get(name));
     }
 
     /// Returns the current time of the clock with which rates are computed.

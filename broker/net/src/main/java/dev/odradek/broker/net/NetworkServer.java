@@ -14,35 +14,25 @@ import dev.odradek.broker.net.frame.DirectMemory;
 import dev.odradek.broker.net.frame.FrameBudget;
 import dev.odradek.broker.net.http.HttpListener;
 import dev.odradek.broker.net.http.HttpPages;
-import dev.odradek.broker.net.listener.BindAdvice;
 import dev.odradek.broker.net.listener.BindFailedException;
-import dev.odradek.broker.net.listener.ConnectionAdmission;
 import dev.odradek.broker.net.listener.ConnectionLimits;
 import dev.odradek.broker.net.listener.ListenerBinding;
 import dev.odradek.broker.net.loop.EventLoops;
-import dev.odradek.broker.net.loop.LoopRole;
+import dev.odradek.broker.net.loop.LoopCounts;
 import dev.odradek.broker.net.outbound.SocketPeers;
 import dev.odradek.broker.net.response.ResponseBudget;
-import dev.odradek.broker.net.response.ResponseSizeEstimator;
 import dev.odradek.broker.net.tls.TlsEngines;
-import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
-import io.netty.channel.WriteBufferWaterMark;
 import io.netty.util.concurrent.SingleThreadEventExecutor;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -57,28 +47,22 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Methods are called by the thread that starts and stops the node, unless documented otherwise.
 public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
-    private static final int WRITE_BUFFER_LOW_BYTES = 256 * 1024;
-    private static final int WRITE_BUFFER_HIGH_BYTES = 1024 * 1024;
     private static final long SWEEP_MS = 1000;
     private static final long CLOSE_POLL_MS = 10;
     private static final long LOOP_SHUTDOWN_TIMEOUT_MS = 2000;
 
-    private final NetworkConfig config;
     private final Clock clock;
     private final ByteBufAllocator allocator;
     private final EventLoops loops;
     private final FrameBudget budget;
     private final ResponseBudget responses = ResponseBudget.forThisJvm();
     private final ConnectionTable connections;
-    private final Map<ListenerRole, ConnectionAdmission> admissions =
-            new EnumMap<>(ListenerRole.class);
     private final CloseLog closeLog;
     private final RequestMeters requests;
     private final NetworkMeters meters;
     private final SlowRequestLog slow;
-    private final ConnectionInitializer.Shared shared;
     private final SocketPeers peers;
-    private final List<Acceptor> acceptors = new CopyOnWriteArrayList<>();
+    private final ListeningSockets sockets;
     private final List<Channel> http = new CopyOnWriteArrayList<>();
     private final List<Runnable> everySecond = new CopyOnWriteArrayList<>();
     private boolean closed;
@@ -91,15 +75,11 @@ public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
             ColdReads coldReads,
             Clock clock,
             ByteBufAllocator allocator) {
-        this.config = config;
         this.clock = clock;
         this.allocator = allocator;
         this.loops = new EventLoops(config.loops(), config.nativeTransport(), this::startSweeping);
         this.budget = new FrameBudget(config.requestMemoryBytes());
         this.connections = new ConnectionTable(clock, config.idleMs());
-        for (ListenerRole role : ListenerRole.values()) {
-            admissions.put(role, new ConnectionAdmission(clock, limits));
-        }
         this.closeLog = new CloseLog(clock);
         this.peers = new SocketPeers(loops, allocator, clock);
         this.requests = new RequestMeters(clock, loops.all().size());
@@ -111,7 +91,7 @@ public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
             recorders.put(
                     loop, new RequestRecorder(clock, requests, slow, meters.work(number), number));
         }
-        this.shared =
+        var shared =
                 new ConnectionInitializer.Shared(
                         clock,
                         dispatcher,
@@ -127,6 +107,7 @@ public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
                         new AtomicLong(),
                         meters,
                         config.requestBytesMax());
+        this.sockets = new ListeningSockets(config, limits, loops, shared);
     }
 
     /// Binds `listeners`. Connections wait in the backlog until [#serve] is called.
@@ -141,8 +122,7 @@ public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
             ColdReads coldReads,
             Clock clock)
             throws BindFailedException {
-        var allocator =
-                DirectMemory.allocator(config.loops().clients() + config.loops().replication());
+        var allocator = DirectMemory.allocator(config.loops().totalMax());
         return open(config, limits, listeners, dispatcher, coldReads, clock, allocator);
     }
 
@@ -159,9 +139,7 @@ public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
                 new NetworkServer(
                         config, limits, listeners, dispatcher, coldReads, clock, allocator);
         try {
-            for (ListenerBinding listener : listeners) {
-                server.bind(listener);
-            }
+            server.replaceListeners(Set.of(), listeners, () -> {});
         } catch (BindFailedException e) {
             server.close(0);
             throw e;
@@ -173,12 +151,32 @@ public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
     /// Returns the bound addresses, in the order of the listeners. For port 0, the result has the
     /// port that the system chose.
     public List<BoundListener> bound() {
-        return acceptors.stream()
-                .map(acceptor ->
-                        new BoundListener(
-                                acceptor.listener(),
-                                (InetSocketAddress) acceptor.server().localAddress()))
-                .toList();
+        return sockets.bound();
+    }
+
+    /// Removes and adds listeners, all or nothing. A name in both arguments moves a listener.
+    /// Removed and moved listeners lose their connections, and new ones accept connections if their
+    /// role is being served. Called by one thread at a time, and not after [#close].
+    ///
+    /// @param beforeServing runs after the last failure is possible, before the new listeners
+    ///   accept
+    /// @throws BindFailedException if a listener cannot be bound; the previous ones keep serving
+    public void replaceListeners(
+            Set<String> removed, List<ListenerBinding> added, Runnable beforeServing)
+            throws BindFailedException {
+        sockets.replace(removed, added, beforeServing);
+    }
+
+    /// Checks that [#replaceListeners] could bind the listeners now. May be called on any thread
+    /// that may block.
+    public void checkListeners(Set<String> removed, List<ListenerBinding> added)
+            throws BindFailedException {
+        sockets.check(removed, added);
+    }
+
+    /// Changes the number of event loops that receive new connections. May be called on any thread.
+    public void resizeLoops(LoopCounts counts) {
+        loops.resize(counts);
     }
 
     @Override
@@ -196,34 +194,29 @@ public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
 
     @Override
     public void serve(ListenerRole role) {
-        acceptors(role).forEach(Acceptor::accept);
+        sockets.serve(role);
     }
 
     @Override
     public void serve(String listener) {
-        acceptors.stream()
+        sockets.acceptors()
                 .filter(each -> each.listener().name().equals(listener))
                 .forEach(Acceptor::accept);
     }
 
     @Override
     public void rejectConnections(ListenerRole role) {
-        acceptors(role).forEach(Acceptor::rejectConnections);
+        sockets.acceptors(role).forEach(Acceptor::rejectConnections);
     }
 
     @Override
     public void suspend(ListenerRole role) {
-        acceptors(role).forEach(Acceptor::suspend);
-    }
-
-    private List<Acceptor> acceptors(ListenerRole role) {
-        return acceptors.stream().filter(each -> each.listener().role() == role).toList();
+        sockets.suspend(role);
     }
 
     @Override
     public void limits(ConnectionLimits changed) {
-        admissions.values().forEach(admission -> admission.limits(changed));
-        onCapacityAvailable();
+        sockets.limits(changed);
     }
 
     @Override
@@ -350,9 +343,7 @@ public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
             return;
         }
         closed = true;
-        for (Acceptor acceptor : acceptors) {
-            acceptor.server().close().awaitUninterruptibly();
-        }
+        sockets.close();
         http.forEach(listening -> listening.close().awaitUninterruptibly());
         onEachLoop(connections::stopReading);
         long untilNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(graceMs);
@@ -362,68 +353,6 @@ public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
         onEachLoop(connections::closeAll);
         peers.close();
         loops.close(LOOP_SHUTDOWN_TIMEOUT_MS);
-    }
-
-    private void bind(ListenerBinding listener) throws BindFailedException {
-        InetSocketAddress address;
-        try {
-            address =
-                    listener.host().isEmpty()
-                            ? new InetSocketAddress(listener.port())
-                            : new InetSocketAddress(
-                                    InetAddress.getByName(listener.host()), listener.port());
-        } catch (UnknownHostException e) {
-            throw new BindFailedException(
-                    listener, "the host name could not be resolved; correct `listeners`", e);
-        }
-        ConnectionAdmission admission = requireNonNull(admissions.get(listener.role()));
-        var holder = new @Nullable Acceptor[1];
-        ServerBootstrap bootstrap = bootstrap(LoopRole.of(listener));
-        bootstrap.childHandler(new ConnectionInitializer(listener, shared));
-        bootstrap.handler(
-                new ChannelInitializer<>() {
-                    @Override
-                    protected void initChannel(Channel server) {
-                        loops.use(server.eventLoop());
-                        var acceptor =
-                                new Acceptor(
-                                        server,
-                                        loops.queue(server.eventLoop()),
-                                        listener,
-                                        admission,
-                                        connections,
-                                        closeLog,
-                                        clock,
-                                        meters.listener(listener.name()),
-                                        NetworkServer.this::onCapacityAvailable);
-                        holder[0] = acceptor;
-                        server.pipeline().addLast("acceptor", acceptor);
-                    }
-                });
-        ChannelFuture future = bootstrap.bind(address).awaitUninterruptibly();
-        Acceptor acceptor = holder[0];
-        Throwable failure = future.cause();
-        if (failure != null || acceptor == null) {
-            throw new BindFailedException(listener, BindAdvice.of(listener, failure), failure);
-        }
-        acceptors.add(acceptor);
-    }
-
-    private ServerBootstrap bootstrap(LoopRole role) {
-        var bootstrap = new ServerBootstrap();
-        bootstrap
-                .group(loops.group(role))
-                .channel(loops.serverChannel())
-                .option(ChannelOption.SO_REUSEADDR, true)
-                .option(ChannelOption.SO_BACKLOG, config.backlog())
-                .option(ChannelOption.AUTO_READ, false)
-                .childOption(ChannelOption.ALLOCATOR, allocator)
-                .childOption(ChannelOption.MESSAGE_SIZE_ESTIMATOR, ResponseSizeEstimator.INSTANCE)
-                .childOption(
-                        ChannelOption.WRITE_BUFFER_WATER_MARK,
-                        new WriteBufferWaterMark(WRITE_BUFFER_LOW_BYTES, WRITE_BUFFER_HIGH_BYTES));
-        ClientSocketOptions.configure(bootstrap, config, loops.isNative());
-        return bootstrap;
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the periodic task ends with the loop
@@ -450,15 +379,9 @@ public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
             meters.tickUnusedLoops();
             everySecond.forEach(Runnable::run);
         }
-        for (Acceptor acceptor : acceptors) {
-            if (acceptor.server().eventLoop().equals(loop)) {
-                acceptor.tick();
-            }
-        }
-    }
-
-    private void onCapacityAvailable() {
-        acceptors.forEach(Acceptor::onCapacityAvailable);
+        sockets.acceptors()
+                .filter(acceptor -> acceptor.server().eventLoop().equals(loop))
+                .forEach(Acceptor::tick);
     }
 
     private void onEachLoop(Consumer<EventLoop> task) {

@@ -7,12 +7,11 @@ import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.NodeEnvironment;
 import dev.odradek.broker.config.table.OwnSettings;
-import dev.odradek.broker.dispatch.RequestDispatcher;
 import dev.odradek.broker.net.listener.BindFailedException;
 import dev.odradek.broker.net.listener.ConnectionLimits;
 import dev.odradek.broker.peer.PeerChannels;
+import dev.odradek.broker.security.assembly.AuthenticationSetup;
 import dev.odradek.broker.security.assembly.NodeSasl;
-import dev.odradek.broker.security.assembly.SecurityPlugins;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ImageDelta;
 import java.util.List;
@@ -25,8 +24,10 @@ public final class NodeConnections {
     private static final long GRACE_MS = 2_000;
 
     private final BrokerConfig config;
+    private final NodeEnvironment environment;
     private final NodeTls tls;
     private final NodeNetwork network;
+    private final DynamicListeners listeners;
     private final ConnectionQuotas quotas;
     private final PeerChannels brokers;
     private final PeerChannels controllers;
@@ -35,25 +36,25 @@ public final class NodeConnections {
     /// [dev.odradek.broker.dispatch.ListenerControl#serve] is called.
     public NodeConnections(
             BrokerConfig config,
-            NodeEnvironment environment,
             NodeNetwork.Opener opener,
-            SecurityPlugins plugins,
+            AuthenticationSetup setup,
             NodeSasl logins,
-            RequestDispatcher dispatcher,
             ColdReads coldReads)
             throws BindFailedException {
+        this.environment = setup.environment();
         Clock clock = environment.clock();
         this.config = config;
-        this.tls = new NodeTls(config, environment, plugins);
+        this.tls = NodeTls.ofNode(config, setup);
         ConnectionLimits limits = NodeListeners.limits(config);
         this.network =
                 opener.open(
                         NodeListeners.network(config, environment.threads(config)),
                         limits,
-                        tls.withEngines(NodeListeners.bindings(config)),
-                        dispatcher,
+                        NodeListeners.bindings(config).stream().map(tls::withEngines).toList(),
+                        setup.dispatcher(),
                         coldReads,
                         clock);
+        this.listeners = new DynamicListeners(config, network, tls, setup);
         this.quotas = new ConnectionQuotas(network::limits, limits);
         limitSlowRequests(config);
 
@@ -76,6 +77,18 @@ public final class NodeConnections {
         return tls;
     }
 
+    public DynamicListeners listeners() {
+        return listeners;
+    }
+
+    /// Validates a dynamic config update. May block.
+    ///
+    /// @throws dev.odradek.broker.config.setting.InvalidSettingException if it could not be applied
+    public void check(BrokerConfig proposed) {
+        tls.check(proposed);
+        listeners.check(proposed);
+    }
+
     /// Channels to other brokers.
     public PeerChannels brokers() {
         return brokers;
@@ -92,7 +105,16 @@ public final class NodeConnections {
         return List.of(
                 changed -> quotas.settings(NodeListeners.limits(changed)),
                 this::limitSlowRequests,
-                tls::settings);
+                this::resizeLoops,
+                tls::settings,
+                listeners::settings);
+    }
+
+    private void resizeLoops(BrokerConfig current) {
+        if (network instanceof NetworkServer server) {
+            server.resizeLoops(
+                    NodeListeners.loops(environment.threads(current), environment.threads(config)));
+        }
     }
 
     private void limitSlowRequests(BrokerConfig current) {
@@ -116,6 +138,7 @@ public final class NodeConnections {
 
     /// Waits up to [#GRACE_MS] for pending responses to be sent, then closes all connections.
     public void closeNetwork() {
+        listeners.stop();
         network.close(GRACE_MS);
     }
 }

@@ -45,7 +45,7 @@ public final class NodeListeners {
 
     static NetworkConfig network(BrokerConfig config, ThreadCounts threads) {
         return new NetworkConfig(
-                new LoopCounts(threads.clientLoops(), threads.replicationLoops()),
+                loops(threads, threads),
                 config.get(NetworkSettings.SOCKET_SEND_BUFFER_BYTES),
                 config.get(NetworkSettings.SOCKET_RECEIVE_BUFFER_BYTES),
                 config.get(NetworkSettings.SOCKET_LISTEN_BACKLOG_SIZE),
@@ -54,6 +54,12 @@ public final class NodeListeners {
                         config.get(NetworkSettings.QUEUED_MAX_REQUEST_BYTES)),
                 config.get(NetworkSettings.CONNECTIONS_MAX_IDLE_MS),
                 true);
+    }
+
+    /// @param atStartup the thread counts from the properties file
+    static LoopCounts loops(ThreadCounts threads, ThreadCounts atStartup) {
+        return new LoopCounts(
+                threads.clientLoops(atStartup), threads.replicationLoops(), threads.loopsMax());
     }
 
     static ConnectionLimits limits(BrokerConfig config) {

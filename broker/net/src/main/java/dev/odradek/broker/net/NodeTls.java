@@ -9,7 +9,7 @@ import dev.odradek.broker.config.NodeEnvironment;
 import dev.odradek.broker.config.table.OwnSettings;
 import dev.odradek.broker.net.listener.ListenerBinding;
 import dev.odradek.broker.net.tls.TlsEngines;
-import dev.odradek.broker.security.assembly.SecurityPlugins;
+import dev.odradek.broker.security.assembly.AuthenticationSetup;
 import dev.odradek.broker.security.tls.TlsCredentials;
 import dev.odradek.broker.security.tls.TlsEnginePlugin;
 import dev.odradek.broker.security.tls.TlsListener;
@@ -19,7 +19,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// TLS for this node's listeners and for its connections to the listeners of other nodes. If no
@@ -29,66 +32,102 @@ public final class NodeTls implements AutoCloseable {
     private static final long FILE_POLL_INTERVAL_MS = 1_000;
 
     private final Map<String, TlsEngines> engines = new HashMap<>();
-    private final List<TlsListener> listeners = new ArrayList<>();
-    private final List<TlsEnginePlugin> enginePlugins = new ArrayList<>();
+    private final Map<String, TlsListener> listeners = new TreeMap<>();
+    private final Map<String, TlsEnginePlugin> enginePlugins = new TreeMap<>();
     private final List<WorkerPool> handshakes = new ArrayList<>();
     private final @Nullable TaskQueue certificates;
     private final @Nullable String httpListener;
 
+    /// Sets up the listeners of the properties file, the HTTP port and the connections to other
+    /// nodes.
+    ///
     /// @throws dev.odradek.broker.config.setting.InvalidSettingException if the TLS settings of a
     ///   listener would make every connection fail; the one-line message says how to fix them
-    NodeTls(BrokerConfig config, NodeEnvironment environment, SecurityPlugins plugins) {
+    static NodeTls ofNode(BrokerConfig config, AuthenticationSetup setup) {
+        return new NodeTls(config, setup, uses(config), httpListener(config));
+    }
+
+    /// Like [#ofNode], for one listener that is added at run time.
+    static NodeTls ofListener(BrokerConfig config, AuthenticationSetup setup, String listener) {
+        Map<String, TlsCredentials.Use> uses = uses(config);
+        uses.keySet().retainAll(Set.of(listener));
+        return new NodeTls(config, setup, uses, null);
+    }
+
+    private NodeTls(
+            BrokerConfig config,
+            AuthenticationSetup setup,
+            Map<String, TlsCredentials.Use> uses,
+            @Nullable String httpListener) {
+        this.httpListener = httpListener;
+        uses.forEach((name, use) -> open(config, setup, name, use));
+        if (uses.isEmpty()) {
+            certificates = null;
+            return;
+        }
+        certificates = setup.environment().tasks().queue("certificates", QUEUE_CAPACITY);
+        schedulePoll(certificates);
+    }
+
+    /// Returns how a node with these settings uses each TLS listener, by name.
+    private static Map<String, TlsCredentials.Use> uses(BrokerConfig config) {
         ListenerPlan plan = config.listeners();
         String brokers = plan.interBroker();
         String controllers = plan.controllerNames().getFirst();
         var served = new ArrayList<String>();
         config.servedListeners().forEach(listener -> served.add(listener.name()));
-        httpListener = httpListener(config);
-        if (httpListener != null) {
-            served.add(httpListener);
+        String http = httpListener(config);
+        if (http != null) {
+            served.add(http);
         }
         var names = new TreeSet<>(served);
         names.add(controllers);
         if (config.isBroker()) {
             names.add(brokers);
         }
-        names.removeIf(name -> !plan.protocol(name).isTls());
-        if (names.isEmpty()) {
-            certificates = null;
-            return;
-        }
+        Map<String, TlsCredentials.Use> uses = new TreeMap<>();
         for (String name : names) {
-            // Each listener has its own handshake pool, so that a burst of client handshakes does
-            // not delay the handshakes of brokers on another listener.
-            WorkerPool workers =
-                    environment
-                            .tasks()
-                            .pool(
-                                    "tls-" + name.toLowerCase(Locale.ROOT),
-                                    environment.threads(config).networkWork(name));
-            handshakes.add(workers);
-            var settings = new TlsSettings(config, name);
-            if (settings.hasCustomEngineFactory()) {
-                TlsEnginePlugin plugin = plugins.tlsEngines(config, settings);
-                enginePlugins.add(plugin);
-                engines.put(name, new TlsEngines(plugin, workers, environment.clock()));
-                continue;
+            if (plan.protocol(name).isTls()) {
+                boolean isInterBroker = config.isBroker() && name.equals(brokers);
+                uses.put(
+                        name,
+                        new TlsCredentials.Use(
+                                served.contains(name),
+                                isInterBroker || name.equals(controllers),
+                                isInterBroker));
             }
-            boolean isInterBroker = config.isBroker() && name.equals(brokers);
-            var listener =
-                    new TlsListener(
-                            settings,
-                            new TlsCredentials.Use(
-                                    served.contains(name),
-                                    isInterBroker || name.equals(controllers),
-                                    isInterBroker),
-                            environment.disk(),
-                            environment.clock());
-            listeners.add(listener);
+        }
+        return uses;
+    }
+
+    private void open(
+            BrokerConfig config, AuthenticationSetup setup, String name, TlsCredentials.Use use) {
+        NodeEnvironment environment = setup.environment();
+        // Each listener has its own handshake pool, so that a burst of client handshakes does not
+        // delay the handshakes of brokers on another listener.
+        WorkerPool workers =
+                environment
+                        .tasks()
+                        .pool(
+                                "tls-" + name.toLowerCase(Locale.ROOT),
+                                setup.threads().limit(counts -> counts.networkWork(name)));
+        handshakes.add(workers);
+        var settings = new TlsSettings(config, name);
+        if (settings.hasCustomEngineFactory()) {
+            TlsEnginePlugin plugin = setup.plugins().tlsEngines(config, settings);
+            enginePlugins.put(name, plugin);
+            engines.put(name, new TlsEngines(plugin, workers, environment.clock()));
+        } else {
+            var listener = new TlsListener(settings, use, environment.disk(), environment.clock());
+            listeners.put(name, listener);
             engines.put(name, new TlsEngines(listener, workers, environment.clock()));
         }
-        certificates = environment.tasks().queue("certificates", QUEUE_CAPACITY);
-        schedulePoll(certificates);
+    }
+
+    /// Returns the entries of the listeners that `config` has not removed.
+    private static <T> Stream<T> inUse(Map<String, T> byListener, BrokerConfig config) {
+        return uses(config).keySet().stream()
+                .flatMap(name -> Stream.ofNullable(byListener.get(name)));
     }
 
     private void schedulePoll(TaskQueue queue) {
@@ -96,14 +135,14 @@ public final class NodeTls implements AutoCloseable {
                 queue.schedule(
                         FILE_POLL_INTERVAL_MS,
                         () -> {
-                            listeners.forEach(TlsListener::pollFiles);
+                            listeners.values().forEach(TlsListener::pollFiles);
                             schedulePoll(queue);
                         });
     }
 
-    /// Returns the same bindings, with TLS engines attached to those that use TLS.
-    List<ListenerBinding> withEngines(List<ListenerBinding> bindings) {
-        return bindings.stream().map(each -> each.withTls(engines.get(each.name()))).toList();
+    /// Returns the same binding, with TLS engines attached if it uses TLS.
+    ListenerBinding withEngines(ListenerBinding binding) {
+        return binding.withTls(engines.get(binding.name()));
     }
 
     /// Returns the name of the listener whose TLS settings the HTTP port uses, or null if HTTPS is
@@ -133,22 +172,22 @@ public final class NodeTls implements AutoCloseable {
                 "Listener " + listener + " uses TLS, which this network does not support");
     }
 
-    /// Validates a dynamic config update for all listeners. This reads the store files on the event
-    /// loop, which is acceptable for such a rare operation.
+    /// Validates a dynamic config update for all listeners. This reads the store files.
     ///
     /// @throws dev.odradek.broker.config.setting.InvalidSettingException if a listener would not
     ///   apply the update, with a one-line reason
-    public void check(BrokerConfig proposed) {
-        listeners.forEach(listener -> listener.check(proposed));
-        enginePlugins.forEach(plugin -> plugin.check(proposed));
+    void check(BrokerConfig proposed) {
+        inUse(listeners, proposed).forEach(listener -> listener.check(proposed));
+        inUse(enginePlugins, proposed).forEach(plugin -> plugin.check(proposed));
     }
 
     /// Applies a dynamic config update.
     void settings(BrokerConfig changed) {
         if (certificates != null) {
-            certificates.execute(() -> {
-                listeners.forEach(listener -> listener.settings(changed));
-                enginePlugins.forEach(plugin -> plugin.reconfigure(changed));
+            // The queue of a removed listener may have just closed.
+            certificates.tryExecute(() -> {
+                inUse(listeners, changed).forEach(listener -> listener.settings(changed));
+                inUse(enginePlugins, changed).forEach(plugin -> plugin.reconfigure(changed));
             });
         }
     }

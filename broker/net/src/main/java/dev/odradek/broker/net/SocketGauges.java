@@ -1,12 +1,16 @@
 package dev.odradek.broker.net;
 
+import dev.odradek.base.measure.ChangingMetrics;
 import dev.odradek.base.measure.Metric;
 import dev.odradek.base.measure.Metrics;
 import dev.odradek.base.measure.WindowedCounters;
 import dev.odradek.broker.net.loop.LoopWork;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Registers connection metrics under the names of Kafka's `socket-server-metrics`. Kafka defines
 /// these names from a client's point of view: "requests" are outgoing frames, which on a broker are
@@ -34,21 +38,23 @@ final class SocketGauges {
                                         listener -> acceptRate(meters, listener.acceptorCounters()))
                                 .sum());
         metrics.add(TYPE, new Metric.Group(node));
-        meters.listeners()
-                .forEach((name, listener) -> {
-                    metrics.add(
-                            TYPE + ",listener=" + name,
-                            acceptor(meters, listener.acceptorCounters()));
-                    for (int loop = 0; loop < meters.loops(); loop++) {
-                        if (loop >= networkThreads && !listener.loops().contains(loop)) {
-                            continue;
-                        }
-                        metrics.add(
-                                TYPE + ",listener=" + name + ",networkProcessor=" + loop,
+        metrics.addAll(
+                TYPE + ",listener=*",
+                visitor ->
+                        meters.listeners()
+                                .forEach((name, listener) ->
+                                        visitor.metric(
+                                                acceptor(meters, listener.acceptorCounters()),
+                                                name)));
+        metrics.addAll(
+                TYPE + ",listener=*,networkProcessor=*",
+                new ChangingMetrics(
+                        () -> processors(meters, networkThreads),
+                        keys ->
                                 connections(
-                                        meters, listener.traffic().get(loop), meters.work(loop)));
-                    }
-                });
+                                        meters,
+                                        keys.getFirst(),
+                                        Integer.parseInt(keys.getLast()))));
         metrics.addAll(
                 TYPE
                         + ",clientSoftwareName=*,clientSoftwareVersion=*,listener=*,networkProcessor=*",
@@ -67,6 +73,26 @@ final class SocketGauges {
                         }
                     }
                 });
+    }
+
+    /// Returns the listener name and loop index of each MBean. A loop that is no longer active
+    /// keeps its MBean, because it may still have connections.
+    private static List<List<String>> processors(NetworkMeters meters, int networkThreads) {
+        var keys = new ArrayList<List<String>>();
+        List<Integer> inService = meters.loopsInService();
+        meters.listeners()
+                .forEach((name, listener) -> {
+                    List<Integer> active = meters.activeLoops(listener.role());
+                    for (int loop : inService) {
+                        if (loop < networkThreads
+                                || active.contains(loop)
+                                || listener.traffic().get(loop).total(ConnectionTraffic.OPENED)
+                                        > 0) {
+                            keys.add(List.of(name, String.valueOf(loop)));
+                        }
+                    }
+                });
+        return keys;
     }
 
     /// Registers the HTTP port as an additional listener named `http`, so that existing alerts on
@@ -113,6 +139,13 @@ final class SocketGauges {
                                 AcceptorCounter.IP_THROTTLE_MS,
                                 AcceptorCounter.IP_THROTTLES));
         return new Metric.Group(values);
+    }
+
+    private static @Nullable Metric connections(NetworkMeters meters, String name, int loop) {
+        NetworkMeters.ListenerMeters listener = meters.listeners().get(name);
+        return listener == null
+                ? null
+                : connections(meters, listener.traffic().get(loop), meters.work(loop));
     }
 
     private static Metric connections(

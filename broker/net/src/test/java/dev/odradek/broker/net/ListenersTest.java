@@ -169,7 +169,7 @@ class ListenersTest {
 
     private static ColdReads coldReads() {
         var clock = new SimClock();
-        return ColdReads.open(new SimTasks(clock, new Random(1)), 1, 1, clock);
+        return ColdReads.open(new SimTasks(clock, new Random(1)), 1, () -> 1, clock);
     }
 
     private static ListenerBinding listener(String host, int port) {

@@ -104,6 +104,28 @@ class LoopRolesTest {
     }
 
     @Test
+    void resizingAppliesToNewConnectionsAndKeepsExistingOnes() throws IOException {
+        try (TestNode node = node(new LoopCounts(1, 0, 3))) {
+            assertThat(List.of(loopOf(node.client()), loopOf(node.client())))
+                    .containsOnly("network-0");
+            assertThat(node.server.meters().loopsInService()).containsExactly(0, 1);
+
+            node.server.resizeLoops(new LoopCounts(3, 0, 3));
+            RawClient kept = node.client();
+            String keptLoop = loopOf(kept);
+            assertThat(List.of(keptLoop, loopOf(node.client())))
+                    .containsExactlyInAnyOrder("network-1", "network-2");
+
+            node.server.resizeLoops(new LoopCounts(1, 0, 3));
+            assertThat(loopOf(node.client())).isEqualTo("network-0");
+            assertThat(loopOf(kept)).isEqualTo(keptLoop);
+            assertThat(node.server.peers().loops())
+                    .extracting(TaskQueue::name)
+                    .containsExactly("network-0");
+        }
+    }
+
+    @Test
     void loopsThatHaveNotStartedCountAsIdle() throws IOException {
         try (TestNode node = node(new LoopCounts(16, 0))) {
             node.clock.advance(Duration.ofMinutes(1));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.dispatch.ClientSoftware;
+import dev.odradek.broker.net.loop.LoopRole;
 import dev.odradek.wire.message.ApiVersionsRequest;
 import dev.odradek.wire.message.Apis;
 import java.io.IOException;
@@ -97,7 +98,7 @@ class NetworkMetersTest {
     }
 
     private double sum(String attribute) {
-        return node.server.meters().listener("CLIENTS").loops().stream()
+        return node.server.meters().activeLoops(LoopRole.CLIENTS).stream()
                 .mapToDouble(loop ->
                         (double)
                                 metrics.read(

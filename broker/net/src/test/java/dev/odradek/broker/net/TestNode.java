@@ -34,7 +34,7 @@ public final class TestNode implements AutoCloseable {
             new ColdReads(new ThreadTasks(clock, TestNode::onBug).pool("cold-read", 2), 4, clock);
     public final NetworkServer server;
     private final LargeResponses largeResponses =
-            new LargeResponses(new ThreadTasks(clock, TestNode::onBug), 1, clock);
+            new LargeResponses(new ThreadTasks(clock, TestNode::onBug), () -> 1, clock);
     private final List<RawClient> clients = new ArrayList<>();
 
     public TestNode(RequestHandler<?, ?>... handlers) {

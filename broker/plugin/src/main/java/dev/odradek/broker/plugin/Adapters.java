@@ -4,6 +4,7 @@ import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.file.ValueSource;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.PrincipalBuilder;
+import dev.odradek.broker.dispatch.ReplicaSelectorPlugin;
 import dev.odradek.broker.security.acl.AuthorizerPlugin;
 import dev.odradek.broker.security.quota.QuotaCallbackPlugin;
 import dev.odradek.broker.security.sasl.CustomSasl;
@@ -40,6 +41,9 @@ public interface Adapters extends AutoCloseable {
     QuotaCallbackPlugin quotas(PluginClass pluginClass, BrokerConfig config, String clusterId);
 
     TlsEnginePlugin tlsEngines(BrokerConfig config, TlsSettings settings);
+
+    /// @param settings as for [#topicPolicy]
+    ReplicaSelectorPlugin replicaSelector(PluginClass pluginClass, Map<String, String> settings);
 
     /// Creates an assignor listed in `group.consumer.assignors`.
     Assignor assignor(PluginClass pluginClass, Map<String, String> settings);

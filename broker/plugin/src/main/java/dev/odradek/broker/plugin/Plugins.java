@@ -1,11 +1,5 @@
 package dev.odradek.broker.plugin;
 
-import dev.odradek.broker.config.table.ShareGroupSettings;
-import dev.odradek.broker.config.table.StreamsGroupSettings;
-import dev.odradek.groups.assignor.ShareAssignor;
-import dev.odradek.groups.streams.TaskAssignor;
-import dev.odradek.groups.streams.TopologyDescriptionStore;
-import java.util.LinkedHashMap;
 import static java.util.Objects.requireNonNull;
 
 import dev.odradek.broker.config.BrokerConfig;
@@ -16,10 +10,14 @@ import dev.odradek.broker.config.table.GroupSettings;
 import dev.odradek.broker.config.table.MetricSettings;
 import dev.odradek.broker.config.table.NodeSettings;
 import dev.odradek.broker.config.table.QuotaSettings;
+import dev.odradek.broker.config.table.ReplicationSettings;
 import dev.odradek.broker.config.table.SecuritySettings;
+import dev.odradek.broker.config.table.ShareGroupSettings;
 import dev.odradek.broker.config.table.SslSettings;
+import dev.odradek.broker.config.table.StreamsGroupSettings;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.PrincipalBuilder;
+import dev.odradek.broker.dispatch.ReplicaSelectorPlugin;
 import dev.odradek.broker.logging.ConfiguredLog;
 import dev.odradek.broker.logging.ConfiguredLog.UnusableConfigurationException;
 import dev.odradek.broker.security.acl.AuthorizerPlugin;
@@ -34,7 +32,11 @@ import dev.odradek.broker.telemetry.ReceiverPlugins;
 import dev.odradek.controller.spi.ConfigPolicy;
 import dev.odradek.controller.spi.TopicPolicy;
 import dev.odradek.groups.assignor.Assignor;
+import dev.odradek.groups.assignor.ShareAssignor;
+import dev.odradek.groups.streams.TaskAssignor;
+import dev.odradek.groups.streams.TopologyDescriptionStore;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -206,6 +208,13 @@ public final class Plugins implements SecurityPlugins, AutoCloseable {
                                         settings.listener(),
                                         SslSettings.SSL_ENGINE_FACTORY_CLASS)));
         return adapters(pluginClass).tlsEngines(config, settings);
+    }
+
+    /// Creates the plug-in of `replica.selector.class`.
+    public ReplicaSelectorPlugin replicaSelector(BrokerConfig config, String className) {
+        var pluginClass =
+                new PluginClass(ReplicationSettings.REPLICA_SELECTOR_CLASS.name(), className);
+        return adapters(pluginClass).replicaSelector(pluginClass, config.fileValues());
     }
 
     /// Registers the classes of `security.providers` in this JVM.

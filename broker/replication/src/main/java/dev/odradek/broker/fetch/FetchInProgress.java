@@ -34,8 +34,9 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// A read that would block on a disk runs on a worker, and the fetch then resumes on its event
-/// loop. The same applies to a blocking authorizer call. If a disk is too slow and the fetch has
-/// partitions in other log directories, it continues without the slow directory.
+/// loop. The same applies to a blocking authorizer call, and to a custom replica selector. If a
+/// disk is too slow and the fetch has partitions in other log directories, it continues without the
+/// slow directory.
 ///
 /// Appending threads only count bytes. Once enough have arrived, the fetch is woken up on its event
 /// loop, once.
@@ -249,8 +250,16 @@ final class FetchInProgress implements PartitionListener {
     }
 
     private void onRead(PartitionReads reads) {
+        ReplicaSelection selection = params.selection();
         if (completed) {
             reads.release();
+        } else if (selection != null && selection.hasPending()) {
+            reads.release();
+            isReadOffloaded = true;
+            selection.resolve(() -> {
+                isReadOffloaded = false;
+                wake();
+            });
         } else if (params.waitMsMax() == 0 || isExpired || canComplete(reads)) {
             FetchResponse response = context.buildResponse(reads.reads(), params.bound());
             if (response.errorCode() == 0) {

@@ -2,6 +2,7 @@ package dev.odradek.broker.fetch;
 
 import dev.odradek.broker.dispatch.FetchAuthorization;
 import dev.odradek.log.ReadBound;
+import org.jspecify.annotations.Nullable;
 
 /// The parameters that apply to all partitions of one fetch.
 ///
@@ -11,6 +12,7 @@ import dev.odradek.log.ReadBound;
 /// @param waitMsMax the maximum wait; 0 for no wait
 /// @param byTopicId whether topics are identified by topic ID
 /// @param authorization authorizes the partitions for the fetcher
+/// @param selection null unless a custom class selects the preferred read replicas
 record FetchParams(
         Fetcher fetcher,
         ReadBound bound,
@@ -18,4 +20,5 @@ record FetchParams(
         int bytesMin,
         long waitMsMax,
         boolean byTopicId,
-        FetchAuthorization authorization) {}
+        FetchAuthorization authorization,
+        @Nullable ReplicaSelection selection) {}

@@ -70,9 +70,20 @@ public final class FetchService {
         return sessions;
     }
 
+    /// Starts serving a fetch without a custom replica selector.
+    public @Nullable Runnable fetch(
+            FetchRequest request,
+            short version,
+            FetchAuthorization authorization,
+            TaskQueue loop,
+            Consumer<FetchResponse> onResponse) {
+        return fetch(request, version, authorization, null, loop, onResponse);
+    }
+
     /// Starts serving a fetch.
     ///
     /// @param authorization authorizes the partitions for the fetcher
+    /// @param selection replaces the built-in selector if the fetcher is a consumer
     /// @param loop the connection's event loop, on which this method is called
     /// @param onResponse receives the response on that loop; it has a top-level error if the whole
     ///   request is rejected
@@ -82,6 +93,7 @@ public final class FetchService {
             FetchRequest request,
             short version,
             FetchAuthorization authorization,
+            @Nullable ReplicaSelection selection,
             TaskQueue loop,
             Consumer<FetchResponse> onResponse) {
         int replicaId = version >= 15 ? request.replicaState().replicaId() : request.replicaId();
@@ -115,7 +127,8 @@ public final class FetchService {
                                 Math.min(request.maxBytes(), limits.responseBytesMax())),
                         Math.clamp(request.maxWaitMs(), 0, limits.waitMsMax()),
                         byTopicId,
-                        authorization);
+                        authorization,
+                        selection);
         var fetch =
                 new FetchInProgress(context, params, reader, coldReads, meters, loop, onResponse);
         return fetch.start() ? null : fetch::cancel;

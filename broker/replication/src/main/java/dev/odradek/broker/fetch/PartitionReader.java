@@ -151,8 +151,11 @@ final class PartitionReader {
                 if (replicaError != ErrorCode.NONE) {
                     return failed(requested, replicaError);
                 }
-            } else if (!fetcher.rack().isEmpty()) {
-                int preferred = selector.select(partition, fetcher.rack(), position.fetchOffset());
+            } else {
+                int preferred = preferredReplica(partition, params, position.fetchOffset());
+                if (preferred == ReplicaSelection.PENDING) {
+                    return withheld(requested, partition.log().offsets());
+                }
                 if (preferred != ReplicaSelector.NONE) {
                     return redirect(requested, partition, preferred);
                 }
@@ -202,6 +205,15 @@ final class PartitionReader {
         }
     }
 
+    private int preferredReplica(Partition partition, FetchParams params, long offset) {
+        ReplicaSelection selection = params.selection();
+        if (selection != null) {
+            return selection.preferred(partition, offset);
+        }
+        String rack = params.fetcher().rack();
+        return rack.isEmpty() ? ReplicaSelector.NONE : selector.select(partition, rack, offset);
+    }
+
     /// Whether the slice can be sent without disk I/O. This must be checked in advance, because a
     /// slice cannot be dropped once the response is being sent.
     private static boolean isResident(LogSlice slice) {
@@ -227,9 +239,9 @@ final class PartitionReader {
         return false;
     }
 
-    /// Returns a result without records, for a partition that is throttled or on a slow disk. The
-    /// result has no source partition, so the fetch does not watch it: new records would be
-    /// withheld too.
+    /// Returns a result without records, for a partition that is throttled, on a slow disk or
+    /// waiting for a replica selection. The result has no source partition, so the fetch does not
+    /// watch it: new records would be withheld too.
     private static PartitionRead withheld(SessionPartition requested, LogOffsets offsets) {
         PartitionData data = data(requested, offsets).records(BufferedRecords.EMPTY);
         data.abortedTransactions(null);

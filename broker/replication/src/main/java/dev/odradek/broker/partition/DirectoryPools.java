@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Workers for the parts of requests that may block on a log directory, such as offset lookups by
@@ -25,13 +26,13 @@ public final class DirectoryPools implements AutoCloseable {
     private static final Path ANY_DIRECTORY = Path.of("");
 
     private final Tasks tasks;
-    private final int threadsPerDirectory;
+    private final IntSupplier threadsPerDirectory;
 
     // Guarded by this.
     private final Map<Path, WorkerPool> pools = new LinkedHashMap<>();
     private boolean closed;
 
-    public DirectoryPools(Tasks tasks, int threadsPerDirectory) {
+    public DirectoryPools(Tasks tasks, IntSupplier threadsPerDirectory) {
         this.tasks = tasks;
         this.threadsPerDirectory = threadsPerDirectory;
     }

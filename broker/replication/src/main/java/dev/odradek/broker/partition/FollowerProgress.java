@@ -89,6 +89,11 @@ final class FollowerProgress {
         caughtUpMs = NEVER_CAUGHT_UP_MS;
     }
 
+    InSyncFollower snapshot(long leaderEnd, long nowMs) {
+        return new InSyncFollower(
+                brokerId, endOffset, endOffset >= leaderEnd ? 0 : nowMs - caughtUpMs);
+    }
+
     boolean isCaughtUp(long leaderEnd, long nowMs, long lagMsMax) {
         return endOffset == leaderEnd || nowMs - caughtUpMs <= lagMsMax;
     }

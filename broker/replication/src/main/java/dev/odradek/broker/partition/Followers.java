@@ -116,7 +116,8 @@ final class Followers {
     }
 
     /// Returns the in-sync followers that have `offset`, by descending log end offset.
-    List<Integer> inSyncWithOffset(Leadership.Leading leading, long offset) {
+    List<InSyncFollower> inSyncWithOffset(Leadership.Leading leading, long offset, long leaderEnd) {
+        long nowMs = context.clock().monotonicMs();
         return all.stream()
                 .filter(follower ->
                         leading.isr().contains(follower.brokerId())
@@ -126,7 +127,7 @@ final class Followers {
                         Comparator.comparingLong(FollowerProgress::endOffset)
                                 .thenComparingLong(FollowerProgress::caughtUpMs)
                                 .reversed())
-                .map(FollowerProgress::brokerId)
+                .map(follower -> follower.snapshot(leaderEnd, nowMs))
                 .toList();
     }
 

@@ -760,11 +760,11 @@ public final class Partition {
 
     /// Returns the in-sync followers from which a consumer may read at `offset`, by descending log
     /// end offset. Empty if this broker is not the leader.
-    public List<Integer> inSyncFollowersAt(long offset) {
+    public List<InSyncFollower> inSyncFollowersAt(long offset) {
         lock.lock();
         try {
             return leadership instanceof Leadership.Leading leading
-                    ? leader.inSyncWithOffset(leading, offset)
+                    ? leader.inSyncWithOffset(leading, offset, log.logEndOffset())
                     : List.of();
         } finally {
             lock.unlock();

@@ -153,8 +153,8 @@ final class PartitionLeader {
 
     /// Returns the in-sync followers from which a consumer may read at `offset`, by descending log
     /// end offset.
-    List<Integer> inSyncWithOffset(Leading leading, long offset) {
-        return followers.inSyncWithOffset(leading, offset);
+    List<InSyncFollower> inSyncWithOffset(Leading leading, long offset, long leaderEnd) {
+        return followers.inSyncWithOffset(leading, offset, leaderEnd);
     }
 
     /// Returns an ISR expansion for the followers that have caught up.

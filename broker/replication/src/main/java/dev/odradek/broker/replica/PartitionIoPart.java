@@ -3,9 +3,13 @@ package dev.odradek.broker.replica;
 import dev.odradek.base.measure.Metrics;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.ThreadCounts;
+import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.config.table.NetworkSettings;
 import dev.odradek.broker.config.table.OwnSettings;
 import dev.odradek.broker.config.table.ReplicationSettings;
+import dev.odradek.broker.dispatch.ReplicaSelectorPlugin;
+import dev.odradek.broker.fetch.CustomReplicaSelector;
 import dev.odradek.broker.fetch.FetchService;
 import dev.odradek.broker.fetch.FetchSessions;
 import dev.odradek.broker.fetch.PurgatoryMetrics;
@@ -17,10 +21,17 @@ import dev.odradek.broker.partition.BrokerMeters;
 import dev.odradek.broker.partition.DirectoryPools;
 import dev.odradek.broker.partition.metrics.TrafficMetrics;
 import io.netty.buffer.PooledByteBufAllocator;
+import java.util.function.Function;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Serves the appends and reads of requests on this broker's partitions, and owns the workers for
 /// request work that must not run on an event loop.
 public final class PartitionIoPart implements NodePart {
+    private static final Logger log = LoggerFactory.getLogger(PartitionIoPart.class);
+
     /// Kafka's `min.incremental.fetch.session.eviction.ms`, which is not configurable.
     private static final long SESSION_EVICTION_MS = 120_000;
 
@@ -33,11 +44,16 @@ public final class PartitionIoPart implements NodePart {
     private final BatchAppender appender;
     private final FetchService.Limits fetchLimits;
     private final FetchService fetches;
+    private final @Nullable CustomReplicaSelector customSelector;
 
-    public PartitionIoPart(NodeContext node, ReplicationPart replicas) {
+    /// @param selectors creates the plug-in of `replica.selector.class` from its class name
+    public PartitionIoPart(
+            NodeContext node,
+            ReplicationPart replicas,
+            Function<String, ReplicaSelectorPlugin> selectors) {
         BrokerConfig config = node.config();
         LiveConfig live = node.live();
-        int threads = node.threads().blockingHandlerWork();
+        IntSupplier threads = node.threads(ThreadCounts::blockingHandlerWork);
         this.meters = replicas.meters();
         this.directoryPools = new DirectoryPools(node.tasks(), threads);
         this.requestWorkers = node.tasks().pool("request-worker", threads);
@@ -64,6 +80,35 @@ public final class PartitionIoPart implements NodePart {
                         node.coldReads(),
                         node.clock(),
                         fetchLimits);
+        this.customSelector = customSelector(node, selectors, threads);
+    }
+
+    private static @Nullable CustomReplicaSelector customSelector(
+            NodeContext node,
+            Function<String, ReplicaSelectorPlugin> selectors,
+            IntSupplier threads) {
+        String className = node.config().get(ReplicationSettings.REPLICA_SELECTOR_CLASS);
+        if (className == null
+                || className.isEmpty()
+                || className.equals(RackAwareReplicaSelector.KAFKA_CLASS_NAME)) {
+            return null;
+        }
+        try {
+            return new CustomReplicaSelector(
+                    selectors.apply(className), node.nodeId(), node::image, node.tasks(), threads);
+        } catch (InvalidSettingException e) {
+            // Earlier releases started with any class name, so this is not a reason to refuse to
+            // start.
+            log.warn(
+                    "Consumers read from leaders, because the replica selector cannot be used: {}",
+                    e.line());
+            return null;
+        }
+    }
+
+    /// Returns null unless `replica.selector.class` names a usable custom class.
+    public @Nullable CustomReplicaSelector customSelector() {
+        return customSelector;
     }
 
     public BatchAppender appender() {
@@ -98,5 +143,8 @@ public final class PartitionIoPart implements NodePart {
     public void close(Shutdown shutdown) {
         shutdown.step("the per-directory request workers", directoryPools::close);
         shutdown.step("the request workers", requestWorkers::close);
+        if (customSelector != null) {
+            customSelector.close();
+        }
     }
 }

@@ -1,6 +1,7 @@
 package dev.odradek.broker.replica;
 
 import dev.odradek.broker.fetch.ReplicaSelector;
+import dev.odradek.broker.partition.InSyncFollower;
 import dev.odradek.broker.partition.Partition;
 import java.util.Objects;
 
@@ -24,7 +25,8 @@ final class RackAwareReplicaSelector implements ReplicaSelector {
         if (Objects.equals(rack, brokers.rack(brokerId))) {
             return NONE;
         }
-        for (int follower : partition.inSyncFollowersAt(offset)) {
+        for (InSyncFollower inSync : partition.inSyncFollowersAt(offset)) {
+            int follower = inSync.brokerId();
             if (brokers.isAlive(follower) && Objects.equals(rack, brokers.rack(follower))) {
                 return follower;
             }

@@ -12,8 +12,6 @@ import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ImageDelta;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Replication on this node: the fetchers for the partitions that it follows, and the ISR checks
 /// for the partitions that it leads.
@@ -25,7 +23,6 @@ import org.slf4j.LoggerFactory;
 /// ```
 @OwnedBy("the metadata queue; follower checks run on their own queue")
 public final class Replication implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(Replication.class);
 
     private final Partitions partitions;
     private final TaskQueue queue;
@@ -97,17 +94,11 @@ public final class Replication implements AutoCloseable {
 
     /// Returns the selector of preferred read replicas.
     ///
-    /// @param className `replica.selector.class`; if it is null or unsupported, consumers fetch
-    ///   from the leader
+    /// @param className `replica.selector.class`; unless it names the built-in selector, the result
+    ///   keeps consumers on the leader
     public ReplicaSelector selector(@Nullable String className) {
         if (RackAwareReplicaSelector.KAFKA_CLASS_NAME.equals(className)) {
             return new RackAwareReplicaSelector(brokerId, brokers);
-        }
-        if (className != null) {
-            log.warn(
-                    "replica.selector.class={} is not supported; consumers will fetch from"
-                            + " leaders",
-                    className);
         }
         return ReplicaSelector.LEADER;
     }

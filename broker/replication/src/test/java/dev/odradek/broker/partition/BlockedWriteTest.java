@@ -90,7 +90,9 @@ class BlockedWriteTest {
         partition.checkFollowers();
 
         assertThat(results).containsExactly(NONE);
-        assertThat(partition.inSyncFollowersAt(1)).containsExactly(2);
+        assertThat(partition.inSyncFollowersAt(1))
+                .extracting(InSyncFollower::brokerId)
+                .containsExactly(2);
         var slice =
                 (LogSlice) partition.read(log -> log.read(0, 99, ReadBound.HIGH_WATERMARK, true));
         assertThat(slice.isEmpty()).isFalse();

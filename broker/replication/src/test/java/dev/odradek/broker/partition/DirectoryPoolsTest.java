@@ -26,7 +26,7 @@ class DirectoryPoolsTest {
         var disk = new CompletableFuture<Boolean>();
         try (var first = logs(root, "a");
                 var second = logs(root, "b");
-                var workers = new DirectoryPools(tasks, 1)) {
+                var workers = new DirectoryPools(tasks, () -> 1)) {
             Partition stalled = first.led(0);
             Partition healthy = second.led(0);
             DirectoryPools.Batch both = workers.batch();

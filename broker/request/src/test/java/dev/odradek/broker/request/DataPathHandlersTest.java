@@ -70,7 +70,7 @@ class DataPathHandlersTest {
 
     private final SimTasks tasks = new SimTasks(new SimClock(), new Random(3));
     private final TestConnection connection = new TestConnection(tasks, ListenerRole.BROKER);
-    private final DirectoryPools workers = new DirectoryPools(tasks, 1);
+    private final DirectoryPools workers = new DirectoryPools(tasks, () -> 1);
     private final TestCluster cluster =
             new TestCluster()
                     .broker(1, "PLAINTEXT")

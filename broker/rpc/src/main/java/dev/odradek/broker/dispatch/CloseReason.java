@@ -31,6 +31,6 @@ public enum CloseReason {
     STORAGE,
     /// An internal error left no response to send.
     BUG,
-    /// The node is shutting down.
+    /// The node is shutting down, or a dynamic update has removed or moved the listener.
     SHUTDOWN
 }

@@ -4,6 +4,7 @@ import dev.odradek.base.task.Tasks;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
 import java.util.PriorityQueue;
+import java.util.function.IntSupplier;
 
 /// Builds and encodes large responses on workers, a bounded number at a time. Further requests wait
 /// in a queue, where they take little memory because their responses do not exist yet. See
@@ -36,16 +37,16 @@ public final class LargeResponses implements AutoCloseable {
     }
 
     private final WorkerPool workers;
-    private final int buildsMax;
+    private final IntSupplier buildsMax;
     private final Clock clock;
     private final PriorityQueue<Waiting> waiting = new PriorityQueue<>();
     private long submitted;
     private int builds;
 
     /// @param threads the maximum number of concurrent builds; reduced if the heap is too small
-    public LargeResponses(Tasks tasks, int threads, Clock clock) {
+    public LargeResponses(Tasks tasks, IntSupplier threads, Clock clock) {
         long affordable = Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_BUILD;
-        this.buildsMax = Math.clamp(affordable, 1, threads);
+        this.buildsMax = () -> Math.clamp(affordable, 1, threads.getAsInt());
         this.workers = tasks.pool("large-response", buildsMax);
         this.clock = clock;
     }
@@ -76,7 +77,7 @@ public final class LargeResponses implements AutoCloseable {
     private void startNext() {
         Waiting next;
         synchronized (this) {
-            if (builds == buildsMax || waiting.isEmpty()) {
+            if (builds >= buildsMax.getAsInt() || waiting.isEmpty()) {
                 return;
             }
             builds++;

@@ -12,6 +12,7 @@ import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -76,6 +77,17 @@ public final class RequestDispatcher {
     /// @param byListener keyed by listener name; other listeners require no authentication
     public void installAuthenticators(Map<String, Authenticator.Factory> byListener) {
         authenticators = Map.copyOf(byListener);
+    }
+
+    /// Sets the authenticator of a listener that is added at run time, before it accepts
+    /// connections. Called by one thread at a time. The entry outlives its listener, so that a
+    /// connection that was accepted just before the removal still has to authenticate.
+    ///
+    /// @param factory null if the listener requires no authentication
+    public void installAuthenticator(String listener, Authenticator.@Nullable Factory factory) {
+        var changed = new HashMap<>(authenticators);
+        changed.compute(listener, (_, _) -> factory);
+        installAuthenticators(changed);
     }
 
     /// Returns the authenticator factory of a listener, or null if it requires no authentication.

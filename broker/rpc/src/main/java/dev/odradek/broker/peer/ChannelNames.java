@@ -36,7 +36,15 @@ public final class ChannelNames {
     /// Console fetches from partitions that other brokers lead.
     public static final String CONSOLE_FETCH = "console-fetch";
 
+    /// The client ID of console requests to the broker in the same process.
+    public static final String LOCAL_CONSOLE_CLIENT_ID = "odradek-console";
+
     private ChannelNames() {}
+
+    /// Whether a fetch with this client ID comes from the console of this or another node.
+    public static boolean isConsoleFetch(String clientId) {
+        return clientId.equals(LOCAL_CONSOLE_CLIENT_ID) || clientId.startsWith(CONSOLE_FETCH);
+    }
 
     /// Whether channels with this name connect to controllers, and therefore run on
     /// [dev.odradek.base.net.Peers#controlLoop].

@@ -28,6 +28,10 @@ public final class PeerChannels implements AutoCloseable {
     private record Key(String purpose, PeerAddress address) {}
 
     private final Peers peers;
+
+    /// The loops at startup. [Peers#loops] changes with the thread settings.
+    private final List<TaskQueue> localLoops;
+
     private final Clock clock;
     private final int nodeId;
     private final @Nullable PeerAuthenticator authenticator;
@@ -48,6 +52,7 @@ public final class PeerChannels implements AutoCloseable {
     public PeerChannels(
             Peers peers, Clock clock, int nodeId, @Nullable PeerAuthenticator authenticator) {
         this.peers = peers;
+        this.localLoops = peers.loops();
         this.clock = clock;
         this.nodeId = nodeId;
         this.authenticator = authenticator;
@@ -90,8 +95,7 @@ public final class PeerChannels implements AutoCloseable {
     /// Returns an event loop for work that is done within this node and so has no channel to take a
     /// loop from. A given `key` always gets the same loop.
     public TaskQueue loopFor(long key) {
-        List<TaskQueue> loops = peers.loops();
-        return loops.get(Math.floorMod(key, loops.size()));
+        return localLoops.get(Math.floorMod(key, localLoops.size()));
     }
 
     /// Returns the traffic meters of the channels with this purpose.

@@ -70,7 +70,7 @@ class ArchiverTest {
                         new ShareContext(
                                 clock,
                                 timers,
-                                new DirectoryPools(tasks, 1),
+                                new DirectoryPools(tasks, () -> 1),
                                 states,
                                 writer,
                                 _ ->

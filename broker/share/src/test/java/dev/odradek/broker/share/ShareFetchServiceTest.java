@@ -1,6 +1,5 @@
 package dev.odradek.broker.share;
 
-import dev.odradek.broker.share.deadletter.FakeDeadLetterTopics;
 import static dev.odradek.broker.partition.TestLogs.BROKER;
 import static dev.odradek.broker.partition.TestLogs.TOPIC_ID;
 import static dev.odradek.broker.partition.TestLogs.batch;
@@ -23,6 +22,7 @@ import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.broker.partition.TestLogs;
 import dev.odradek.broker.partition.metrics.TrafficMetrics;
 import dev.odradek.broker.share.ShareMember.Pending;
+import dev.odradek.broker.share.deadletter.FakeDeadLetterTopics;
 import dev.odradek.log.AppendOutcome;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.sim.SimClock;
@@ -91,7 +91,7 @@ class ShareFetchServiceTest {
                         new ShareContext(
                                 clock,
                                 tasks.queue("share-timer", 100),
-                                new DirectoryPools(tasks, 1),
+                                new DirectoryPools(tasks, () -> 1),
                                 states,
                                 new FakeDeadLetterTopics().writer(tasks, clock),
                                 _ -> config),

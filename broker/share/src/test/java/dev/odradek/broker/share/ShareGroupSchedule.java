@@ -1,8 +1,5 @@
 package dev.odradek.broker.share;
 
-import dev.odradek.broker.share.deadletter.DeadLetterTopics.Callback;
-import dev.odradek.broker.share.deadletter.FakeDeadLetterTopics;
-import dev.odradek.broker.share.deadletter.FakeDeadLetterTopics.Letter;
 import static dev.odradek.broker.partition.TestLogs.BROKER;
 import static dev.odradek.broker.partition.TestLogs.registration;
 
@@ -17,6 +14,9 @@ import dev.odradek.broker.partition.TestLogs;
 import dev.odradek.broker.share.ShareHistory.Exchange;
 import dev.odradek.broker.share.ShareHistory.ShareInvariant;
 import dev.odradek.broker.share.ShareMember.Pending;
+import dev.odradek.broker.share.deadletter.DeadLetterTopics.Callback;
+import dev.odradek.broker.share.deadletter.FakeDeadLetterTopics;
+import dev.odradek.broker.share.deadletter.FakeDeadLetterTopics.Letter;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
@@ -112,7 +112,7 @@ final class ShareGroupSchedule {
                         new ShareContext(
                                 clock,
                                 tasks.queue("timers", 10_000),
-                                new DirectoryPools(tasks, 1),
+                                new DirectoryPools(tasks, () -> 1),
                                 states,
                                 topics.writer(tasks, clock),
                                 _ -> config),

@@ -99,8 +99,8 @@ public final class SettingBuilder<T extends @Nullable Object> {
         return this;
     }
 
-    public SettingBuilder<T> readAtStartup() {
-        supportLevel = SupportLevel.READ_AT_STARTUP;
+    public SettingBuilder<T> forNewListeners() {
+        supportLevel = SupportLevel.FOR_NEW_LISTENERS;
         return this;
     }
 

@@ -5,9 +5,9 @@ package dev.odradek.broker.config.setting;
 public enum SupportLevel {
     /// The setting is fully implemented.
     SUPPORTED,
-    /// The setting is read from the properties file at startup. A dynamic update is accepted, and
-    /// the node warns once that it has no effect.
-    READ_AT_STARTUP,
+    /// The setting is read when a listener is set up. A dynamic update applies to the listeners
+    /// that dynamic updates add, and the node warns once that it has no effect on the others.
+    FOR_NEW_LISTENERS,
     /// The setting applies to controllers. A broker-only node ignores it and warns once at startup.
     FOR_CONTROLLERS,
     /// The setting is validated but has no effect, for the reason in [Setting#noEffectReason]. If
@@ -16,8 +16,8 @@ public enum SupportLevel {
     /// The setting is not implemented, and ignoring it would endanger data or access control. If it
     /// is set, the node refuses to start.
     UNSUPPORTED,
-    /// The setting applies to SASL listeners only, per listener or for all of them, and is read
-    /// from the properties file at startup.
+    /// The setting applies to SASL listeners only, per listener or for all of them, and is updated
+    /// like [#FOR_NEW_LISTENERS].
     FOR_SASL_LISTENERS,
     /// The setting applies to TLS listeners only. A dynamic update applies to new connections,
     /// except for the engine factory.

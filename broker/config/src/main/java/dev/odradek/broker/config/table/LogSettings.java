@@ -274,7 +274,6 @@ public final class LogSettings {
             TABLE.intOf("num.recovery.threads.per.data.dir", 2)
                     .atLeast(1)
                     .clusterWide()
-                    .readAtStartup()
                     .high()
                     .doc(
                             "The number of threads per log directory that load and recover logs"

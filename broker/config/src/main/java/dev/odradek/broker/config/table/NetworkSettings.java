@@ -16,7 +16,6 @@ public final class NetworkSettings {
             TABLE.listOf("listeners", "PLAINTEXT://:9092")
                     .distinctNonEmpty()
                     .perBroker()
-                    .readAtStartup()
                     .high()
                     .doc(
                             "The listeners that this node binds, each as NAME://host:port. An"
@@ -37,7 +36,6 @@ public final class NetworkSettings {
                             "listener.security.protocol.map",
                             "SASL_SSL:SASL_SSL,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT")
                     .perBroker()
-                    .readAtStartup()
                     .low()
                     .doc("The security protocol of each listener, as NAME:PROTOCOL pairs.");
 
@@ -45,7 +43,6 @@ public final class NetworkSettings {
             TABLE.intOf("num.network.threads", 3)
                     .atLeast(1)
                     .clusterWide()
-                    .readAtStartup()
                     .high()
                     .doc(
                             "The number of event loops added for each client listener, up to"

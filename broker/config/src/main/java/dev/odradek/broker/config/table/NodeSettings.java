@@ -79,7 +79,6 @@ public final class NodeSettings {
             TABLE.intOf("num.io.threads", 8)
                     .atLeast(1)
                     .clusterWide()
-                    .readAtStartup()
                     .high()
                     .doc(
                             "The number of event loops added to run request handlers, up to one"

@@ -23,7 +23,7 @@ public final class SecuritySettings {
                             "principal.builder.class",
                             "org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder")
                     .perBroker()
-                    .readAtStartup()
+                    .forNewListeners()
                     .doc(
                             "The KafkaPrincipalBuilder class that determines the principal of"
                                     + " each connection.");

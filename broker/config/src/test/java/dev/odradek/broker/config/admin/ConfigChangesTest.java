@@ -251,9 +251,6 @@ class ConfigChangesTest {
                 .containsExactly(
                         "listener.name.plaintext.message.max.bytes=7 has no effect: it cannot"
                                 + " be set per listener; set message.max.bytes instead",
-                        "num.network.threads=4 has no effect: it is only read from the"
-                                + " properties file at startup; set it there and restart the"
-                                + " node",
                         "remote.log.reader.threads=9 has no effect: tiered storage is not supported");
     }
 
@@ -280,9 +277,9 @@ class ConfigChangesTest {
 
     /// All other settings cannot be updated dynamically, so they need no such mark.
     @Test
-    void onlyDynamicSettingsAreMarkedReadAtStartup() {
+    void onlyDynamicSettingsAreMarkedForNewListeners() {
         assertThat(Settings.all())
-                .filteredOn(setting -> setting.supportLevel() == SupportLevel.READ_AT_STARTUP)
+                .filteredOn(setting -> setting.supportLevel() == SupportLevel.FOR_NEW_LISTENERS)
                 .isNotEmpty()
                 .allMatch(setting -> DynamicRules.isDynamic(setting.name()));
     }

@@ -131,8 +131,12 @@ class SettingsPageTest {
         boolean isDynamic = setting.mode() != UpdateMode.READ_ONLY;
         return switch (setting.supportLevel()) {
             case SUPPORTED, FOR_TLS_LISTENERS -> text;
-            case READ_AT_STARTUP, FOR_SASL_LISTENERS ->
-                    isDynamic ? text + " **A dynamic update has no effect.**" : text;
+            case FOR_NEW_LISTENERS, FOR_SASL_LISTENERS ->
+                    isDynamic
+                            ? text
+                                    + " **A dynamic update applies only to listeners"
+                                    + " that are added at run time.**"
+                            : text;
             case FOR_CONTROLLERS -> text + " Controllers only.";
             case NO_EFFECT -> "**No effect:** " + setting.noEffectReason() + ". In Kafka: " + text;
             case UNSUPPORTED ->

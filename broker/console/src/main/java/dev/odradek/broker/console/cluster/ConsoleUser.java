@@ -4,6 +4,7 @@ import dev.odradek.base.time.Clock;
 import dev.odradek.broker.console.access.Identity;
 import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.dispatch.RequestContext;
+import dev.odradek.broker.peer.ChannelNames;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 public final class ConsoleUser {
     /// The client ID of console requests, in logs and for quotas.
-    static final String CLIENT_ID = "odradek-console";
+    static final String CLIENT_ID = ChannelNames.LOCAL_CONSOLE_CLIENT_ID;
 
     private final ConnectionState connection;
     private final @Nullable Identity identity;

@@ -23,10 +23,21 @@ public final class EventLoopChooser implements EventExecutorChooserFactory {
     private final AtomicIntegerArray loads;
     private final AtomicInteger listeners = new AtomicInteger();
     private List<EventExecutor> loops = List.of();
+    private volatile int active;
 
     /// @param count the number of event loops
     EventLoopChooser(int count) {
         loads = new AtomicIntegerArray(count);
+        active = count;
+    }
+
+    /// The number of loops, counted from the first, that receive new connections.
+    int active() {
+        return active;
+    }
+
+    void active(int count) {
+        active = count;
     }
 
     /// Called once, while the event loops are created.
@@ -39,13 +50,15 @@ public final class EventLoopChooser implements EventExecutorChooserFactory {
     /// Called on an event loop for each connection that it has accepted, and by other threads for
     /// listening sockets, which are assigned round-robin.
     private EventExecutor next() {
+        int candidates = active;
         int currentLoop = currentLoop();
         if (currentLoop < 0) {
-            return loops.get(Math.floorMod(listeners.getAndIncrement(), loops.size()));
+            return loops.get(Math.floorMod(listeners.getAndIncrement(), candidates));
         }
         int chosen = currentLoop;
-        int lowest = loads.get(currentLoop) - TOLERANCE;
-        for (int loop = 0; loop < loops.size(); loop++) {
+        int lowest =
+                currentLoop < candidates ? loads.get(currentLoop) - TOLERANCE : Integer.MAX_VALUE;
+        for (int loop = 0; loop < candidates; loop++) {
             int load = loads.get(loop);
             if (load < lowest) {
                 chosen = loop;

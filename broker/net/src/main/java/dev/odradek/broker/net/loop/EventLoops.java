@@ -17,7 +17,6 @@ import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -33,9 +32,13 @@ import java.util.function.Consumer;
 /// The event loops of the node, by [LoopRole], on epoll or on the JDK's selectors. The thread of a
 /// loop starts when the loop is first used.
 ///
-/// Loops are numbered from 0 in the order of the roles. Metrics use these numbers.
+/// Each role has as many loops as it may ever need, so that the set of loops never changes. Only
+/// the *active* ones receive new connections; see [#resize].
+///
+/// The loops that are active at startup are numbered from 0 in the order of the roles, and the
+/// others follow. Metrics use these numbers.
 public final class EventLoops {
-    private record Group(EventLoopGroup netty, List<EventLoop> loops) {}
+    private record Group(EventLoopGroup netty, List<EventLoop> loops, EventLoopChooser choice) {}
 
     private record Loop(
             int number, TaskQueue queue, EventLoopChooser choice, AtomicBoolean isUsed) {}
@@ -58,14 +61,16 @@ public final class EventLoops {
         this.socketChannel = epoll ? EpollSocketChannel.class : NioSocketChannel.class;
         this.onFirstUse = onFirstUse;
         IoHandlerFactory io = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
-        var numbered = new ArrayList<EventLoop>();
         for (LoopRole role : LoopRole.values()) {
             if (counts.of(role) > 0) {
-                Group group = open(counts.of(role), role.threadPrefix(), io);
-                groups.put(role, group);
-                numbered.addAll(group.loops());
+                groups.put(role, open(counts.maxOf(role), role.threadPrefix(), io));
             }
         }
+        resize(counts);
+        var numbered = new ArrayList<EventLoop>();
+        groups.forEach((role, group) -> number(role, group, 0, counts.of(role), numbered));
+        groups.forEach((role, group) ->
+                number(role, group, counts.of(role), counts.maxOf(role), numbered));
         this.all = List.copyOf(numbered);
     }
 
@@ -73,13 +78,31 @@ public final class EventLoops {
         var choice = new EventLoopChooser(count);
         EventLoopGroup netty = newGroup(count, prefix, choice, io);
         var members = new ArrayList<EventLoop>();
-        for (EventExecutor executor : netty) {
-            var loop = (DetachingLoop) executor;
-            var queue = new LoopQueue(prefix + members.size(), loop);
-            loops.put(loop, new Loop(loops.size(), queue, choice, new AtomicBoolean()));
-            members.add(loop);
+        netty.forEach(executor -> members.add((EventLoop) executor));
+        return new Group(netty, List.copyOf(members), choice);
+    }
+
+    /// Gives the next numbers to the group's loops from index `from` up to `to`.
+    private void number(LoopRole role, Group group, int from, int to, List<EventLoop> numbered) {
+        for (int i = from; i < to; i++) {
+            var loop = (DetachingLoop) group.loops().get(i);
+            var queue = new LoopQueue(role.threadPrefix() + i, loop);
+            loops.put(loop, new Loop(numbered.size(), queue, group.choice(), new AtomicBoolean()));
+            numbered.add(loop);
         }
-        return new Group(netty, List.copyOf(members));
+    }
+
+    /// Sets the number of active loops of each role that has loops. A loop that is no longer active
+    /// keeps serving its connections. May be called on any thread.
+    public void resize(LoopCounts counts) {
+        groups.forEach((role, group) ->
+                group.choice().active(Math.clamp(counts.of(role), 1, group.loops().size())));
+    }
+
+    /// Whether a loop is active, or has been used and may therefore have connections.
+    public boolean isInService(EventLoop loop) {
+        return find(loop).isUsed().get()
+                || groups.keySet().stream().anyMatch(role -> of(role).contains(loop));
     }
 
     private EventLoopGroup newGroup(
@@ -102,9 +125,10 @@ public final class EventLoops {
         return groupOf(role).netty();
     }
 
-    /// The loops that serve a role. A role without loops of its own uses the client loops.
+    /// The active loops of a role. A role without loops of its own uses the client loops.
     public List<EventLoop> of(LoopRole role) {
-        return groupOf(role).loops();
+        Group group = groupOf(role);
+        return group.loops().subList(0, group.choice().active());
     }
 
     private Group groupOf(LoopRole role) {

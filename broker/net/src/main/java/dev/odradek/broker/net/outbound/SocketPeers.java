@@ -36,7 +36,6 @@ public final class SocketPeers implements Peers, AutoCloseable {
     private final EventLoops loops;
     private final ByteBufAllocator allocator;
     private final Clock clock;
-    private final List<TaskQueue> queues;
     private final HostLookup hosts = new HostLookup();
     private final ChannelGroup channels =
             new DefaultChannelGroup("peers", ImmediateEventExecutor.INSTANCE, true);
@@ -47,15 +46,14 @@ public final class SocketPeers implements Peers, AutoCloseable {
         this.loops = loops;
         this.allocator = allocator;
         this.clock = clock;
-        // Accepted connections tend to be assigned to the first loops, so the order is reversed for
-        // outbound connections to spread the load.
-        this.queues = loops.of(LoopRole.REPLICATION).reversed().stream().map(loops::queue).toList();
         this.handshakes = ConnectionLogs.limited(log, clock);
     }
 
     @Override
     public List<TaskQueue> loops() {
-        return queues;
+        // Accepted connections tend to be assigned to the first loops, so the order is reversed for
+        // outbound connections to spread the load.
+        return loops.of(LoopRole.REPLICATION).reversed().stream().map(loops::queue).toList();
     }
 
     @Override
@@ -68,7 +66,7 @@ public final class SocketPeers implements Peers, AutoCloseable {
         return new Peers() {
             @Override
             public List<TaskQueue> loops() {
-                return queues;
+                return SocketPeers.this.loops();
             }
 
             @Override

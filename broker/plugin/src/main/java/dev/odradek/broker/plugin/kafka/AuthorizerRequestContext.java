@@ -1,6 +1,8 @@
 package dev.odradek.broker.plugin.kafka;
 
 import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.Listener;
+import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.security.acl.Client;
 import java.net.InetAddress;
@@ -19,9 +21,24 @@ record AuthorizerRequestContext(
         if (request == null) {
             throw new IllegalArgumentException("The client has no request context");
         }
-        var protocol = config.listeners().protocol(request.listener());
         return new AuthorizerRequestContext(
-                client, request, SecurityProtocol.forName(protocol.name()));
+                client, request, protocol(request.connection(), config));
+    }
+
+    /// The properties file does not define the protocol of a listener that was added at run time,
+    /// but the listener's connections reveal it.
+    private static SecurityProtocol protocol(ConnectionState connection, BrokerConfig file) {
+        for (Listener listener : file.listeners().bound()) {
+            if (listener.name().equals(connection.listener())) {
+                return KafkaPrincipals.protocol(file, listener.name());
+            }
+        }
+        if (connection.isSaslAuthenticated()) {
+            return connection.tls() == null
+                    ? SecurityProtocol.SASL_PLAINTEXT
+                    : SecurityProtocol.SASL_SSL;
+        }
+        return connection.tls() == null ? SecurityProtocol.PLAINTEXT : SecurityProtocol.SSL;
     }
 
     @Override

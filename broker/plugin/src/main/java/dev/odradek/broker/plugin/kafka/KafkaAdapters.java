@@ -5,6 +5,7 @@ import dev.odradek.broker.config.file.ValueSource;
 import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.PrincipalBuilder;
+import dev.odradek.broker.dispatch.ReplicaSelectorPlugin;
 import dev.odradek.broker.plugin.Adapters;
 import dev.odradek.broker.plugin.ClusterClient;
 import dev.odradek.broker.plugin.PluginClass;
@@ -32,6 +33,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.kafka.common.config.provider.ConfigProvider;
 import org.apache.kafka.common.metrics.MetricsReporter;
 import org.apache.kafka.common.metrics.Monitorable;
+import org.apache.kafka.common.replica.ReplicaSelector;
 import org.apache.kafka.common.security.auth.KafkaPrincipalBuilder;
 import org.apache.kafka.common.security.auth.SecurityProviderCreator;
 import org.apache.kafka.coordinator.group.api.assignor.ConsumerGroupPartitionAssignor;
@@ -110,6 +112,14 @@ public final class KafkaAdapters implements Adapters {
         var engines = new KafkaEngines(config, settings);
         closeActions.add(engines::close);
         return engines;
+    }
+
+    @Override
+    public ReplicaSelectorPlugin replicaSelector(
+            PluginClass pluginClass, Map<String, String> settings) {
+        Plugin<ReplicaSelector> plugin = open(pluginClass, ReplicaSelector.class, settings);
+        meter(plugin, ListenerRole.BROKER);
+        return new KafkaReplicaSelector(plugin);
     }
 
     @Override

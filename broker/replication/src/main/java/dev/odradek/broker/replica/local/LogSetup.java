@@ -50,6 +50,10 @@ final class LogSetup {
                         environment.flushes());
         limitMoves(logs, config);
         live.onChange(changed -> limitMoves(logs, changed));
+        live.onChange(changed ->
+                logs.resizePools(
+                        changed.get(LogSettings.NUM_RECOVERY_THREADS_PER_DATA_DIR),
+                        changed.get(NodeSettings.NUM_IO_THREADS)));
         return logs;
     }
 

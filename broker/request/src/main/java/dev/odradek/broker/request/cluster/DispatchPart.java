@@ -1,5 +1,6 @@
 package dev.odradek.broker.request.cluster;
 
+import dev.odradek.broker.config.ThreadCounts;
 import dev.odradek.broker.dispatch.ApiVersionsHandler;
 import dev.odradek.broker.dispatch.FeatureView;
 import dev.odradek.broker.dispatch.LargeResponses;
@@ -25,7 +26,8 @@ public final class DispatchPart implements NodePart {
         this.node = node;
         this.controller = controller;
         this.largeResponses =
-                new LargeResponses(node.tasks(), node.threads().handlerWork(), node.clock());
+                new LargeResponses(
+                        node.tasks(), node.threads(ThreadCounts::handlerWork), node.clock());
     }
 
     /// Adds a forwarding handler for each controller API that is missing from `partHandlers`, and

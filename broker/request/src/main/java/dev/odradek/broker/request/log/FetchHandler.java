@@ -4,6 +4,7 @@ import dev.odradek.broker.dispatch.FetchAuthorization;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.dispatch.Responder;
+import dev.odradek.broker.fetch.CustomReplicaSelector;
 import dev.odradek.broker.fetch.FetchService;
 import dev.odradek.broker.request.CurrentLeaders;
 import dev.odradek.wire.Api;
@@ -24,15 +25,18 @@ public final class FetchHandler implements RequestHandler<FetchRequest, FetchRes
     private static final int FIRST_VERSION_WITH_LEADERS = 16;
 
     private final FetchService fetches;
+    private final @Nullable CustomReplicaSelector selector;
     private final CurrentLeaders leaders;
     private final BiFunction<RequestContext, FetchRequest, FetchAuthorization> permissions;
 
     /// @param permissions returns the read permissions of a request
     public FetchHandler(
             FetchService fetches,
+            @Nullable CustomReplicaSelector selector,
             CurrentLeaders leaders,
             BiFunction<RequestContext, FetchRequest, FetchAuthorization> permissions) {
         this.fetches = fetches;
+        this.selector = selector;
         this.leaders = leaders;
         this.permissions = permissions;
     }
@@ -65,6 +69,7 @@ public final class FetchHandler implements RequestHandler<FetchRequest, FetchRes
                             request,
                             context.apiVersion(),
                             permissions.apply(context, request),
+                            selector == null ? null : selector.begin(context, request.rackId()),
                             context.loop(),
                             this::onResponse);
             if (cancel != null) {

@@ -28,7 +28,11 @@ public record LogHandlers(
         DirectoryPools pools = io.directoryPools();
         var leaders = new CurrentLeaders(node.metadata().cluster(), lookup);
         return List.of(
-                new FetchHandler(io.fetches(), leaders, authorization.fetchPermissions(Apis.FETCH)),
+                new FetchHandler(
+                        io.fetches(),
+                        io.customSelector(),
+                        leaders,
+                        authorization.fetchPermissions(Apis.FETCH)),
                 new ListOffsetsHandler(lookup, pools),
                 new OffsetForLeaderEpochHandler(lookup),
                 new DeleteRecordsHandler(lookup, pools),

@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 
 /// The authorizer of a node: none, the standard one with the cluster's ACLs, or a custom class. As
 /// in Kafka, each role of the node has its own instance of a custom class, and a listener opens
@@ -82,7 +83,8 @@ public final class AuthorizerPart implements NodePart {
                 subscribers.add(custom::onImage);
                 customAuthorizers.put(role, custom);
                 String name = role.name().toLowerCase(Locale.ROOT) + "-authorizer";
-                int threads = Math.max(MIN_WORKERS, node.threads().blockingHandlerWork());
+                IntSupplier threads =
+                        node.threads(counts -> Math.max(MIN_WORKERS, counts.blockingHandlerWork()));
                 workers.put(role, node.tasks().pool(name, threads));
             }
             this.authorization =
@@ -199,6 +201,8 @@ public final class AuthorizerPart implements NodePart {
                 CompletableFuture.allOf(each.toArray(CompletableFuture[]::new))
                         .whenComplete((_, failure) -> {
                             if (failure == null) {
+                                // This also opens the listeners that dynamic updates add.
+                                network.serve(role);
                                 opened.complete(null);
                             } else {
                                 Throwable cause = failure.getCause();

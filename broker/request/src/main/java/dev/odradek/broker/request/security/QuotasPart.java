@@ -2,6 +2,7 @@ package dev.odradek.broker.request.security;
 
 import dev.odradek.base.measure.Metrics;
 import dev.odradek.base.time.Clock;
+import dev.odradek.broker.config.ThreadCounts;
 import dev.odradek.broker.config.table.QuotaSettings;
 import dev.odradek.broker.forward.ControllerChannel;
 import dev.odradek.broker.metadata.MetadataPublisher;
@@ -34,7 +35,7 @@ public final class QuotasPart implements NodePart {
         return new QuotaCallbackCache(
                 plugins.quotas(node.config(), node.clusterId()),
                 node.clock(),
-                node.tasks().pool("quota", node.threads().blockingHandlerWork()));
+                node.tasks().pool("quota", node.threads(ThreadCounts::blockingHandlerWork)));
     }
 
     public ClientQuotas quotas() {

@@ -8,9 +8,10 @@ import dev.odradek.broker.config.table.NetworkSettings;
 import dev.odradek.broker.dispatch.Authenticator;
 import dev.odradek.broker.dispatch.PrincipalBuilder;
 import dev.odradek.broker.dispatch.PrincipalBuilderAuthenticators;
-import dev.odradek.broker.dispatch.RequestDispatcher;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The custom principal builders of a node's listeners.
@@ -23,21 +24,19 @@ public final class NodePrincipals implements AutoCloseable {
 
     /// @throws dev.odradek.broker.config.setting.InvalidSettingException if a builder class cannot
     ///   be used
-    NodePrincipals(
-            BrokerConfig config,
-            NodeEnvironment environment,
-            SecurityPlugins plugins,
-            RequestDispatcher dispatcher) {
-        int threads = Math.max(MIN_WORKERS, environment.threads(config).networkWork());
+    NodePrincipals(AuthenticationSetup setup, BrokerConfig config, List<Listener> listeners) {
+        NodeEnvironment environment = setup.environment();
+        IntSupplier threads =
+                setup.threads().limit(counts -> Math.max(MIN_WORKERS, counts.networkWork()));
         WorkerPool pool = null;
-        for (Listener listener : config.servedListeners()) {
+        for (Listener listener : listeners) {
             if (config.hasCustomPrincipalBuilder(listener.name())) {
                 pool = pool == null ? environment.tasks().pool("principal", threads) : pool;
                 named.put(
                         listener.name(),
                         new PrincipalBuilderAuthenticators(
-                                plugins.principalBuilder(config, listener.name()),
-                                dispatcher,
+                                setup.plugins().principalBuilder(config, listener.name()),
+                                setup.dispatcher(),
                                 pool,
                                 environment.clock(),
                                 config.get(NetworkSettings.SOCKET_REQUEST_MAX_BYTES)));

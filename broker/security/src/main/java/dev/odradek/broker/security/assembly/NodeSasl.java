@@ -4,13 +4,12 @@ import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.Listener;
 import dev.odradek.broker.config.ListenerPlan;
 import dev.odradek.broker.config.NodeEnvironment;
+import dev.odradek.broker.config.ThreadCounts;
 import dev.odradek.broker.dispatch.Authenticator;
 import dev.odradek.broker.peer.PeerAuthenticator;
 import dev.odradek.broker.security.sasl.Sasl;
-import dev.odradek.metadata.ClusterImage;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The SASL authenticators of a node's listeners, and its credentials for other nodes. If no
@@ -29,18 +28,11 @@ public record NodeSasl(
 
     /// Sets up SASL for the listeners and the outgoing connections that use it.
     ///
-    /// @param image supplies the current metadata image; not called before the first connection is
-    ///   accepted
     /// @param principals builds the principals of authenticated clients
     /// @throws dev.odradek.broker.config.setting.InvalidSettingException if SASL is not configured
     ///   correctly
-    static NodeSasl of(
-            BrokerConfig config,
-            NodeEnvironment environment,
-            SecurityPlugins plugins,
-            String clusterId,
-            Supplier<ClusterImage> image,
-            NodePrincipals principals) {
+    static NodeSasl ofNode(
+            AuthenticationSetup setup, BrokerConfig config, NodePrincipals principals) {
         ListenerPlan plan = config.listeners();
         String toControllers = plan.controllerNames().getFirst();
         String toBrokers = plan.interBroker();
@@ -54,17 +46,7 @@ public record NodeSasl(
         if (bound.isEmpty() && !usesSaslToBrokers && !usesSaslToControllers) {
             return new NodeSasl(Map.of(), null, null, null);
         }
-        var sasl =
-                new Sasl(
-                        config,
-                        environment.disk(),
-                        environment.clock(),
-                        environment.tasks(),
-                        environment.random(),
-                        clusterId,
-                        image,
-                        plugins.sasl(config),
-                        principals::builder);
+        Sasl sasl = open(setup, config, principals);
         Map<String, Authenticator.Factory> clients = new HashMap<>();
         bound.forEach(name -> clients.put(name, sasl.listener(name)));
         return new NodeSasl(
@@ -72,6 +54,42 @@ public record NodeSasl(
                 usesSaslToBrokers ? sasl.brokerLogin(toBrokers) : null,
                 usesSaslToControllers ? sasl.controllerLogin(toControllers) : null,
                 sasl);
+    }
+
+    /// Like [#ofNode], for the clients of one listener.
+    static NodeSasl ofListener(
+            AuthenticationSetup setup,
+            BrokerConfig config,
+            Listener listener,
+            NodePrincipals principals) {
+        if (!listener.protocol().isSasl()) {
+            return new NodeSasl(Map.of(), null, null, null);
+        }
+        Sasl sasl = open(setup, config, principals);
+        try {
+            return new NodeSasl(
+                    Map.of(listener.name(), sasl.listener(listener.name())), null, null, sasl);
+        } catch (RuntimeException e) {
+            // An earlier mechanism may have started to renew its keys or tickets.
+            sasl.close();
+            throw e;
+        }
+    }
+
+    private static Sasl open(
+            AuthenticationSetup setup, BrokerConfig config, NodePrincipals principals) {
+        NodeEnvironment environment = setup.environment();
+        return new Sasl(
+                config,
+                environment.disk(),
+                environment.clock(),
+                environment.tasks(),
+                setup.threads().limit(ThreadCounts::networkWork),
+                environment.random(),
+                setup.clusterId(),
+                setup.image(),
+                setup.plugins().sasl(config),
+                principals::builder);
     }
 
     @Override

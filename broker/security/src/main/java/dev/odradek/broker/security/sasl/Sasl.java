@@ -7,7 +7,6 @@ import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.DelegationTokens;
-import dev.odradek.broker.config.ThreadCounts;
 import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.config.setting.Setting;
 import dev.odradek.broker.config.table.NetworkSettings;
@@ -35,6 +34,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +55,7 @@ public final class Sasl implements AutoCloseable {
     private final Disk disk;
     private final Clock clock;
     private final Tasks tasks;
+    private final IntSupplier threads;
     private final RandomGenerator random;
     private final String clusterId;
     private final Supplier<ClusterImage> image;
@@ -66,6 +67,7 @@ public final class Sasl implements AutoCloseable {
     private final CustomSasl customSasl;
     private final Function<String, @Nullable PrincipalBuilder> builders;
 
+    /// @param threads the maximum number of concurrent authentications
     /// @param random must be cryptographically strong and thread-safe
     /// @param image the current metadata image; not called before the first connection is accepted
     /// @param customSasl used where the settings name custom classes
@@ -75,6 +77,7 @@ public final class Sasl implements AutoCloseable {
             Disk disk,
             Clock clock,
             Tasks tasks,
+            IntSupplier threads,
             RandomGenerator random,
             String clusterId,
             Supplier<ClusterImage> image,
@@ -86,19 +89,16 @@ public final class Sasl implements AutoCloseable {
         this.disk = disk;
         this.clock = clock;
         this.tasks = tasks;
+        this.threads = threads;
         this.random = random;
         this.clusterId = clusterId;
         this.image = image;
-        this.workers = tasks.pool("login", threads());
+        this.workers = tasks.pool("login", threads);
         // This is a separate pool, so that an unresponsive token provider does not block client
         // authentication.
         this.outboundWorkers = tasks.pool("own-login", 1);
         this.keyReader = tasks.queue("issuer-keys", MAX_QUEUED_KEY_READS);
         this.gssapi = new GssapiSetup(config, disk, clock, tasks, random);
-    }
-
-    private int threads() {
-        return new ThreadCounts(config, tasks.processors()).networkWork();
     }
 
     /// Returns the authenticator factory for the clients of a listener.
@@ -148,7 +148,11 @@ public final class Sasl implements AutoCloseable {
 
     private WorkerPool pluginWorkers(String purpose) {
         return pluginWorkers.computeIfAbsent(
-                purpose, name -> tasks.pool("login-" + name, Math.max(PLUGIN_WORKERS, threads())));
+                purpose,
+                name ->
+                        tasks.pool(
+                                "login-" + name,
+                                () -> Math.max(PLUGIN_WORKERS, threads.getAsInt())));
     }
 
     /// Returns the SASL client with which this node authenticates to other brokers.

@@ -99,7 +99,7 @@ public record TlsSettings(BrokerConfig config, String listener) {
     }
 
     private boolean usesSasl() {
-        return config.listeners().protocol(listener) == SecurityProtocol.SASL_SSL;
+        return config.listeners().protocols().get(listener) == SecurityProtocol.SASL_SSL;
     }
 
     /// Returns the client authentication mode. On a SASL_SSL listener, only the listener-prefixed

@@ -96,6 +96,7 @@ class SaslTest {
                         new RealDisk(),
                         clock,
                         tasks,
+                        () -> 2,
                         new Random(1),
                         "cluster",
                         () -> ClusterImage.EMPTY,

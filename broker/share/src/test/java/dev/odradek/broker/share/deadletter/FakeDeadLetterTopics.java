@@ -65,7 +65,7 @@ public final class FakeDeadLetterTopics implements DeadLetterTopics {
         return new DeadLetterWriter(
                 this,
                 tasks.queue("dead-letters", 10_000),
-                new DirectoryPools(tasks, 1),
+                new DirectoryPools(tasks, () -> 1),
                 clock,
                 TIMEOUT_MS);
     }
