@@ -52,7 +52,7 @@ final class FrameCases {
                 same("Envelope to a broker", CLOSE, frame(header(ApiKeys.ENVELOPE.id, 0))),
                 same(
                         "ApiVersions v99",
-                        "35 [18:0-4]",
+                        "35 [18:0-5]",
                         frame(headerWithTags(API_VERSIONS, 99, bytes(0)))),
                 same("ApiVersions without a software name", "42", apiVersions("", "1")),
                 same("ApiVersions with a wrong software name", "42", apiVersions("a b!", "1")),
