@@ -9,8 +9,10 @@ import dev.odradek.wire.message.StreamsGroupHeartbeatRequest.Topology;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// A Kafka Streams application: its tasks, their partitions, and the threads that own them.
 ///
@@ -58,12 +60,28 @@ final class StreamsApplication {
         this.repartitions = repartitions;
     }
 
-    /// Adds a thread.
+    /// Where a thread runs.
     ///
-    /// @return the ID of its process
-    String add(StreamsMembership thread) {
+    /// @param instanceId null for a dynamic member
+    record Identity(String processId, @Nullable String instanceId) {}
+
+    /// Adds a thread. A static thread restarts a stopped static thread if there is one.
+    Identity add(StreamsMembership thread, boolean isStatic) {
+        Optional<Identity> released =
+                threads.stream()
+                        .map(StreamsMembership::identity)
+                        .filter(identity -> isStatic && identity.instanceId() != null)
+                        .filter(identity ->
+                                threads.stream()
+                                        .noneMatch(other ->
+                                                !other.isStopped()
+                                                        && other.identity().equals(identity)))
+                        .findFirst();
         threads.add(thread);
-        return name + "-process" + threads.size() % PROCESSES;
+        return released.orElse(
+                new Identity(
+                        name + "-process" + threads.size() % PROCESSES,
+                        isStatic ? name + "-instance" + threads.size() : null));
     }
 
     /// Returns the topology epoch for a thread whose process may not have been upgraded yet. The
@@ -117,13 +135,15 @@ final class StreamsApplication {
                 .toList();
     }
 
-    /// Checks the tasks newly assigned to a thread. Its process must not own any of them in any
-    /// role, because the threads of a process share a state directory.
+    /// Checks the tasks newly assigned to a thread. No other thread of its process may own any of
+    /// them in any role, because the threads of a process share a state directory.
     ///
     /// @param tasks the tasks that the thread does not yet own in that role
     void onAssigned(StreamsMembership thread, Map<Task, Role> tasks) {
         for (StreamsMembership other : threads) {
-            if (!other.processId().equals(thread.processId()) || !other.isCertainlyMember()) {
+            if (other.equals(thread)
+                    || !other.processId().equals(thread.processId())
+                    || !other.isCertainlyMember()) {
                 continue;
             }
             tasks.forEach((task, role) ->

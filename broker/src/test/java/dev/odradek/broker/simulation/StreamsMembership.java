@@ -21,16 +21,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The KIP-1071 protocol, as a thread of a Streams application uses it: the coordinator assigns
-/// active and standby tasks. Warm-up tasks and task offsets are omitted, because Kafka 4.3.1
-/// rejects both.
+/// active and standby tasks. Half of the threads are static members. Warm-up tasks are omitted,
+/// because no assignor produces them.
 final class StreamsMembership implements GroupMember.Membership {
     private static final int JOINING = 0;
     private static final int LEAVING = -1;
+    private static final int LEAVING_TEMPORARILY = -2;
 
     private final GroupMember member;
     private final StreamsApplication application;
     private final String memberId;
-    private final String processId;
+    private final StreamsApplication.Identity identity;
     private final int topologyEpoch;
     private int epoch = JOINING;
     private Map<Task, Role> tasks = Map.of();
@@ -50,7 +51,7 @@ final class StreamsMembership implements GroupMember.Membership {
         this.member = member;
         this.application = application;
         this.memberId = memberId.toString();
-        this.processId = application.add(this);
+        this.identity = application.add(this, memberId.leastSignificantBits() % 2 == 0);
         this.topologyEpoch = application.epoch(upgraded);
     }
 
@@ -64,8 +65,12 @@ final class StreamsMembership implements GroupMember.Membership {
         return epoch;
     }
 
+    StreamsApplication.Identity identity() {
+        return identity;
+    }
+
     String processId() {
-        return processId;
+        return identity.processId();
     }
 
     Map<Task, Role> tasks() {
@@ -87,7 +92,7 @@ final class StreamsMembership implements GroupMember.Membership {
 
     @Override
     public void leave() {
-        epoch = LEAVING;
+        epoch = identity.instanceId() == null ? LEAVING : LEAVING_TEMPORARILY;
         send(this::baseRequest, (_, _) -> {});
     }
 
@@ -106,6 +111,7 @@ final class StreamsMembership implements GroupMember.Membership {
         return new StreamsGroupHeartbeatRequest()
                 .groupId(member.groupId())
                 .memberId(memberId)
+                .instanceId(identity.instanceId())
                 .memberEpoch(epoch);
     }
 
@@ -119,7 +125,7 @@ final class StreamsMembership implements GroupMember.Membership {
         StreamsGroupHeartbeatRequest request = baseRequest();
         if (epoch == JOINING) {
             request.rebalanceTimeoutMs(GroupMember.REBALANCE_MS)
-                    .processId(processId)
+                    .processId(processId())
                     .topology(application.topology(topologyEpoch));
         }
         if (!tasks.equals(reported)) {
@@ -210,6 +216,6 @@ final class StreamsMembership implements GroupMember.Membership {
 
     @Override
     public String toString() {
-        return "%s (%s) with %s".formatted(memberId, processId, tasks);
+        return "%s (%s) with %s".formatted(memberId, identity, tasks);
     }
 }

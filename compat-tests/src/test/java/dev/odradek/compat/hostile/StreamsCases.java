@@ -26,9 +26,9 @@ final class StreamsCases {
                         heartbeat("s1", it -> it.setMemberEpoch(-5))),
                 same("StreamsGroupHeartbeat with an empty group ID", "42", heartbeat("", _ -> {})),
                 same(
-                        "StreamsGroupHeartbeat of a static member",
+                        "StreamsGroupHeartbeat with an empty instance ID",
                         "42",
-                        heartbeat("s2", it -> it.setInstanceId("i"))),
+                        heartbeat("s2", it -> it.setInstanceId(""))),
                 same(
                         "StreamsGroupHeartbeat of an unknown member",
                         "0 25",

@@ -74,7 +74,7 @@ class StickyTaskAssignorAgreesWithKafkaTest {
         return all;
     }
 
-    private static Map<String, Set<Integer>> toKafka(Set<TaskId> tasks) {
+    static Map<String, Set<Integer>> toKafka(Set<TaskId> tasks) {
         var all = new HashMap<String, Set<Integer>>();
         StreamsRecords.bySubtopology(tasks)
                 .forEach((id, partitions) -> all.put(id, new HashSet<>(partitions)));

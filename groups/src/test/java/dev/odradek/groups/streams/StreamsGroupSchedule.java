@@ -2,22 +2,24 @@ package dev.odradek.groups.streams;
 
 import dev.odradek.groups.GroupScenario;
 import dev.odradek.groups.GroupScenario.CapturedResponse;
+import dev.odradek.groups.shard.CoordinatorRecord;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.coordinator.StreamsGroupMemberMetadataKey;
+import dev.odradek.wire.coordinator.StreamsGroupMemberMetadataValue;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.StreamsGroupHeartbeatRequest;
-import dev.odradek.wire.message.StreamsGroupHeartbeatRequest.Subtopology;
 import dev.odradek.wire.message.StreamsGroupHeartbeatRequest.TaskIds;
-import dev.odradek.wire.message.StreamsGroupHeartbeatRequest.TopicInfo;
-import dev.odradek.wire.message.StreamsGroupHeartbeatRequest.Topology;
 import dev.odradek.wire.message.StreamsGroupHeartbeatResponse;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import static dev.odradek.groups.streams.StreamsRequests.CHANGELOG;
 
 /// Runs stream threads that join, process, pause, crash and leave in random order, while the log is
 /// slow, fails, or moves to another node. Each thread acts on the last response it received,
@@ -30,6 +32,10 @@ final class StreamsGroupSchedule {
         /// No process has a task twice, even as a standby, because its threads share a state
         /// directory.
         ONCE_IN_A_PROCESS,
+        /// The log never has two members with the same instance ID.
+        ONE_MEMBER_PER_INSTANCE,
+        /// A static member that restarts in a stable group gets its tasks back without a rebalance.
+        RESTART_KEEPS_TASKS,
         /// Every request completes exactly once.
         ANSWERED_ONCE,
         /// Within [#SETTLE_MS] after the last fault, the group is stable and each task has an
@@ -42,11 +48,11 @@ final class StreamsGroupSchedule {
     private static final int HEARTBEAT_MS = 5_000;
     private static final int REBALANCE_MS = 20_000;
     private static final int SETTLE_MS = 3 * SESSION_MS;
-    private static final String CHANGELOG = "g-counts-changelog";
 
     private static final class Member {
         final int number;
         final String processId;
+        final @Nullable String instanceId;
         String memberId = "";
         int epoch;
         TaskSet owned = TaskSet.NONE;
@@ -76,7 +82,10 @@ final class StreamsGroupSchedule {
 
         Member(int number) {
             this.number = number;
-            processId = "process-" + number % 3;
+            // Members 3 and 4 are static, and member 5 is a duplicate of member 4.
+            int identity = Math.min(number, 4);
+            processId = "process-" + identity % 3;
+            instanceId = identity < 3 ? null : "instance-" + identity;
         }
 
         void reset() {
@@ -96,9 +105,14 @@ final class StreamsGroupSchedule {
     private GroupScenario scenario = new GroupScenario();
     private int memberIdCount;
 
+    /// The instance IDs by member ID, according to the first [#recordsChecked] records of the log.
+    private final Map<String, String> instanceIds = new HashMap<>();
+
+    private int recordsChecked;
+
     StreamsGroupSchedule(long seed) {
         random = new Random(seed);
-        for (int i = 0; i < 5; i++) {
+        for (int i = 0; i < 6; i++) {
             members.add(new Member(i));
         }
         scenario.topics().put("words", PARTITIONS);
@@ -118,6 +132,7 @@ final class StreamsGroupSchedule {
             check();
         }
         settle();
+        restart(members.get(3));
         scenario.shard().unload(scenario.nowMs());
         for (CapturedResponse<?> pending : responses) {
             require(
@@ -157,12 +172,19 @@ final class StreamsGroupSchedule {
         if (member.heartbeat != null) {
             return;
         }
-        var request = new StreamsGroupHeartbeatRequest().groupId("g").memberEpoch(member.epoch);
+        var request =
+                new StreamsGroupHeartbeatRequest()
+                        .groupId("g")
+                        .instanceId(member.instanceId)
+                        .memberEpoch(member.epoch);
         if (member.epoch == 0) {
             member.memberId = "member-" + member.number + "-" + memberIdCount++;
             request.rebalanceTimeoutMs(REBALANCE_MS)
                     .processId(member.processId)
-                    .topology(topology());
+                    .topology(StreamsRequests.counting())
+                    // A restarted process has another address.
+                    .userEndpoint(
+                            new StreamsGroupHeartbeatRequest.Endpoint().host(member.memberId));
         }
         member.reportsTasks = !member.owned.equals(member.reported);
         if (member.reportsTasks) {
@@ -175,15 +197,6 @@ final class StreamsGroupSchedule {
         member.heartbeat =
                 scenario.send(Apis.STREAMS_GROUP_HEARTBEAT, 0, request.memberId(member.memberId));
         responses.add(member.heartbeat);
-    }
-
-    private static Topology topology() {
-        var counting =
-                new Subtopology()
-                        .subtopologyId("0")
-                        .sourceTopics(List.of("words"))
-                        .stateChangelogTopics(List.of(new TopicInfo().name(CHANGELOG)));
-        return new Topology().subtopologies(List.of(counting));
     }
 
     private static List<TaskIds> taskIds(Set<TaskId> tasks) {
@@ -249,7 +262,8 @@ final class StreamsGroupSchedule {
                             new StreamsGroupHeartbeatRequest()
                                     .groupId("g")
                                     .memberId(member.memberId)
-                                    .memberEpoch(-1)));
+                                    .instanceId(member.instanceId)
+                                    .memberEpoch(member.instanceId == null ? -1 : -2)));
         }
         member.reset();
     }
@@ -269,6 +283,7 @@ final class StreamsGroupSchedule {
     // Invariant checks.
 
     private void check() {
+        checkInstances();
         var workers = new HashMap<TaskId, Member>();
         var places = new HashSet<String>();
         for (Member member : members) {
@@ -291,6 +306,46 @@ final class StreamsGroupSchedule {
                         member.processId + " has " + task + " twice");
             }
         }
+    }
+
+    private void checkInstances() {
+        List<CoordinatorRecord> log = scenario.log();
+        for (CoordinatorRecord record : log.subList(recordsChecked, log.size())) {
+            if (record.key() instanceof StreamsGroupMemberMetadataKey key) {
+                instanceIds.remove(key.memberId());
+                if (record.value() instanceof StreamsGroupMemberMetadataValue value
+                        && value.instanceId() instanceof String instanceId) {
+                    require(
+                            GroupInvariant.ONE_MEMBER_PER_INSTANCE,
+                            !instanceIds.containsValue(instanceId),
+                            key.memberId() + " is the second member with " + instanceId);
+                    instanceIds.put(key.memberId(), instanceId);
+                }
+            }
+        }
+        recordsChecked = log.size();
+    }
+
+    private void restart(Member member) {
+        TaskSet tasks = member.owned;
+        int epoch = member.epoch;
+        leave(member);
+        sendHeartbeat(member);
+        handleResponse(member);
+        boolean hasTargets =
+                scenario
+                        .send(Apis.STREAMS_GROUP_DESCRIBE, 1, StreamsRequests.describeRequest())
+                        .get()
+                        .groups()
+                        .getFirst()
+                        .members()
+                        .stream()
+                        .allMatch(each -> each.assignment().equals(each.targetAssignment()));
+        require(
+                GroupInvariant.RESTART_KEEPS_TASKS,
+                member.assigned.equals(tasks) && member.epoch == epoch && hasTargets,
+                "%s in epoch %d became %s in epoch %d"
+                        .formatted(tasks, epoch, member.assigned, member.epoch));
     }
 
     /// Whether neither the session timeout nor the rebalance timeout of the member can have

@@ -1,7 +1,17 @@
 package dev.odradek.groups.streams;
 
+import dev.odradek.wire.message.StreamsGroupHeartbeatRequest.TaskOffset;
+import java.util.ArrayList;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import static dev.odradek.groups.GroupScenario.INITIAL_DELAY_MS;
 import static dev.odradek.groups.GroupScenario.commitRequest;
+import static dev.odradek.groups.streams.StreamsRequests.CHANGELOG;
+import static dev.odradek.groups.streams.StreamsRequests.counting;
+import static dev.odradek.groups.streams.StreamsRequests.heartbeat;
+import static dev.odradek.groups.streams.StreamsRequests.joinRequest;
+import static dev.odradek.groups.streams.StreamsRequests.owned;
+import static dev.odradek.groups.streams.StreamsRequests.tasks;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,8 +23,6 @@ import dev.odradek.wire.message.CreateTopicsRequest.CreatableTopic;
 import dev.odradek.wire.message.StreamsGroupHeartbeatRequest;
 import dev.odradek.wire.message.StreamsGroupHeartbeatRequest.CopartitionGroup;
 import dev.odradek.wire.message.StreamsGroupHeartbeatRequest.Subtopology;
-import dev.odradek.wire.message.StreamsGroupHeartbeatRequest.TaskIds;
-import dev.odradek.wire.message.StreamsGroupHeartbeatRequest.TopicInfo;
 import dev.odradek.wire.message.StreamsGroupHeartbeatRequest.Topology;
 import dev.odradek.wire.message.StreamsGroupHeartbeatResponse;
 import java.util.Collections;
@@ -24,7 +32,6 @@ import org.junit.jupiter.api.Test;
 /// Tests streams groups from the members' point of view. [StreamsGroupsAgreeWithKafkaTest] compares
 /// the behavior with Kafka's.
 class StreamsGroupTest {
-    private static final String CHANGELOG = "g-counts-changelog";
 
     private final GroupScenario scenario = new GroupScenario();
 
@@ -33,49 +40,8 @@ class StreamsGroupTest {
         scenario.streams(GroupScenario.streamsSettings(0, 0, 0, TaskAssignor.STICKY, List.of()));
     }
 
-    private static Topology counting() {
-        var subtopology =
-                new Subtopology()
-                        .subtopologyId("0")
-                        .sourceTopics(List.of("words"))
-                        .stateChangelogTopics(List.of(new TopicInfo().name(CHANGELOG)));
-        return new Topology().subtopologies(List.of(subtopology));
-    }
-
-    private static StreamsGroupHeartbeatRequest heartbeat(String memberId, int epoch) {
-        return new StreamsGroupHeartbeatRequest()
-                .groupId("g")
-                .memberId(memberId)
-                .memberEpoch(epoch);
-    }
-
-    private static StreamsGroupHeartbeatRequest joinRequest(String memberId, Topology topology) {
-        return heartbeat(memberId, 0)
-                .topology(topology)
-                .processId(memberId)
-                .rebalanceTimeoutMs(30_000)
-                .activeTasks(List.of())
-                .standbyTasks(List.of())
-                .warmupTasks(List.of());
-    }
-
     private StreamsGroupHeartbeatResponse send(StreamsGroupHeartbeatRequest request) {
         return scenario.send(Apis.STREAMS_GROUP_HEARTBEAT, 0, request).get();
-    }
-
-    /// @return "subtopology-partition" for each active task, or "unchanged" if the response has no
-    ///   assignment
-    private static List<String> tasks(StreamsGroupHeartbeatResponse response) {
-        return response.activeTasks() == null
-                ? List.of("unchanged")
-                : response.activeTasks().stream()
-                        .flatMap(each ->
-                                each.partitions().stream().map(p -> each.subtopologyId() + "-" + p))
-                        .toList();
-    }
-
-    private static TaskIds owned(Integer... partitions) {
-        return new TaskIds().subtopologyId("0").partitions(List.of(partitions));
     }
 
     @Test
@@ -230,6 +196,90 @@ class StreamsGroupTest {
         assertThat(scenario.committedOffset()).isEqualTo(17);
         assertThat(ErrorCode.of(send(joinRequest("a", counting())).errorCode()))
                 .isEqualTo(ErrorCode.GROUP_ID_NOT_FOUND);
+    }
+
+    /// Kafka's coordinator rejects the second join, which stops the application.
+    @Test
+    void staticMemberRejoinsAfterLostResponse() {
+        scenario.topics().put(CHANGELOG, 2);
+        send(joinRequest("a", counting()).instanceId("i"));
+
+        assertThat(tasks(send(joinRequest("a", counting()).instanceId("i"))))
+                .containsExactly("0-0", "0-1");
+    }
+
+    @Test
+    void staticMemberReturnsToFullGroup() {
+        scenario.topics().put(CHANGELOG, 2);
+        int epoch = send(joinRequest("a", counting()).instanceId("i")).memberEpoch();
+        send(heartbeat("a", -2).instanceId("i"));
+        GroupScenario full = scenario.failover(1, MigrationPolicy.DISABLED);
+
+        var response =
+                full.send(
+                                Apis.STREAMS_GROUP_HEARTBEAT,
+                                1,
+                                joinRequest("b", counting()).instanceId("i").processId("a"))
+                        .get();
+
+        assertThat(tasks(response)).containsExactly("0-0", "0-1");
+        assertThat(response.memberEpoch()).isEqualTo(epoch);
+    }
+
+    @Test
+    void membersKeepTasksUntilFailingAssignorRecovers() {
+        scenario.topics().put(CHANGELOG, 2);
+        int epoch = send(joinRequest("a", counting())).memberEpoch();
+        var failing =
+                new TaskAssignor() {
+                    @Override
+                    public String name() {
+                        return "broken";
+                    }
+
+                    @Override
+                    public @Nullable Map<String, TaskSet> assign(AssignmentSpec spec) {
+                        return null;
+                    }
+                };
+        scenario.streams(GroupScenario.streamsSettings(0, 0, 0, failing, List.of()));
+
+        StreamsGroupHeartbeatResponse joined = send(joinRequest("b", counting()));
+
+        assertThat(joined.errorCode()).isZero();
+        assertThat(joined.status())
+                .singleElement()
+                .satisfies(status ->
+                        assertThat(status.statusDetail()).contains("assignor broken failed"));
+        assertThat(tasks(send(heartbeat("a", epoch)))).containsExactly("unchanged");
+        scenario.streams(GroupScenario.streamsSettings(0, 0, 0, TaskAssignor.STICKY, List.of()));
+        assertThat(tasks(send(heartbeat("a", epoch)))).hasSize(1);
+    }
+
+    @Test
+    void boundsTaskOffsets() {
+        var offsets = new ArrayList<TaskOffset>();
+        for (int i = 0; i <= TaskOffsets.MAX_ENTRIES; i++) {
+            offsets.add(new TaskOffset().subtopologyId("0").partition(i));
+        }
+        int epoch = send(joinRequest("a", counting())).memberEpoch();
+
+        assertThat(ErrorCode.of(send(heartbeat("a", epoch).taskOffsets(offsets)).errorCode()))
+                .isEqualTo(ErrorCode.INVALID_REQUEST);
+        send(
+                heartbeat("a", epoch)
+                        .taskOffsets(
+                                List.of(
+                                        offsets.getFirst(),
+                                        new TaskOffset().subtopologyId("old"))));
+        var group =
+                scenario.send(Apis.STREAMS_GROUP_DESCRIBE, 1, StreamsRequests.describeRequest())
+                        .get()
+                        .groups()
+                        .getFirst();
+        assertThat(group.members().getFirst().taskOffsets())
+                .extracting(each -> each.subtopologyId())
+                .containsExactly("0");
     }
 
     /// Kafka's coordinator accepts such a topology and may take a long time to process it.

@@ -116,6 +116,7 @@ class StreamsGroupsAgreeWithKafkaTest {
                                             : 1 + random.nextInt(6));
                 }
             }
+            configure();
         }
 
         private static Topology topology(Random random) {
@@ -443,11 +444,15 @@ class StreamsGroupsAgreeWithKafkaTest {
             configure();
         }
 
+        /// Without warm-up replicas, Kafka does not cache assignments by member ID. A rejected
+        /// request with another member's instance ID would corrupt that cache.
         private void configure() {
             kafka.configure(
                     Map.of(
                             "streams.num.standby.replicas",
                             Integer.toString(standbys),
+                            "streams.num.warmup.replicas",
+                            "0",
                             "streams.rack.aware.assignment.tags",
                             String.join(",", rackAwareTags)));
             scenario.streams(

@@ -1,0 +1,80 @@
+package dev.odradek.groups.streams;
+
+import dev.odradek.groups.streams.DescriptionSchedule.DescriptionInvariant;
+import dev.odradek.groups.streams.StreamsGroupSchedule.GroupInvariant;
+import dev.odradek.sim.planted.PlantedBug;
+import java.util.List;
+import static dev.odradek.sim.planted.CodeEdit.dropCall;
+import static dev.odradek.sim.planted.PlantedBug.Tier.BUILD;
+import static dev.odradek.sim.planted.PlantedBug.bug;
+
+/// Planted bugs in the coordinator of streams groups.
+final class PlantedStreamsGroupBugs {
+    /// For [StreamsGroupSchedule].
+    static final List<PlantedBug> IN_MEMBERSHIP =
+            List.of(
+                    bug(38, "STATIC_THREAD_DUPLICATED")
+                            .describedAs("KIP-345: an instance ID has two members")
+                            .plantedBy(
+                                    dropCall("groups.streams.StreamsGroup", "staticMember", "get"))
+                            .foundBy(GroupInvariant.ONE_MEMBER_PER_INSTANCE.name(), 1, BUILD),
+                    bug(38, "STATIC_RESTART_REBALANCES")
+                            .describedAs(
+                                    "KIP-345: a static member with a new address causes a rebalance")
+                            .plantedBy(
+                                    dropCall(
+                                            "groups.streams.HeartbeatProcessor",
+                                            "process",
+                                            "isAssignedLike"))
+                            .foundBy(GroupInvariant.RESTART_KEEPS_TASKS.name(), 1, BUILD),
+                    bug(38, "STATIC_TARGET_LOST")
+                            .describedAs(
+                                    "KIP-345: a restarted static member has no target assignment")
+                            .plantedBy(
+                                    dropCall(
+                                            "groups.streams.StreamsRecords",
+                                            "replacement",
+                                            "target",
+                                            "dev.odradek.groups.streams.StreamsGroup"))
+                            .foundBy(GroupInvariant.RESTART_KEEPS_TASKS.name(), 1, BUILD),
+                    bug(38, "STANDBY_PROMOTED_TOO_EARLY")
+                            .describedAs(
+                                    "KIP-1071: a task becomes active while another member runs it")
+                            .plantedBy(
+                                    dropCall(
+                                            "groups.streams.TaskReconciliation",
+                                            "available",
+                                            "isActive"))
+                            .foundBy(GroupInvariant.ONE_WORKER.name(), 1, BUILD),
+                    bug(38, "ROLE_CHANGED_ACROSS_THREADS")
+                            .describedAs(
+                                    "KAFKA-4175: a thread gets a task that its process has in another role")
+                            .plantedBy(
+                                    dropCall(
+                                            "groups.streams.TaskReconciliation",
+                                            "isHeldByAnotherThread",
+                                            "hasBeyond"))
+                            .foundBy(GroupInvariant.ONCE_IN_A_PROCESS.name(), 1, BUILD));
+
+    /// For [DescriptionSchedule].
+    static final List<PlantedBug> IN_DESCRIPTIONS =
+            List.of(
+                    bug(36, "DESCRIPTION_CHANGE_NOT_MARKED")
+                            .describedAs("KIP-1331: the plug-in is called before the log says so")
+                            .plantedBy(
+                                    dropCall("groups.streams.DescriptionCalls", "change", "write"))
+                            .foundBy(DescriptionInvariant.NO_ORPHAN.name(), 1, BUILD),
+                    bug(36, "DESCRIPTION_OUTLIVES_GROUP")
+                            .describedAs(
+                                    "KIP-1331: a group is deleted although its description remains")
+                            .plantedBy(
+                                    dropCall("groups.GroupDeletion", "deleteGroup", "isRequired"))
+                            .foundBy(DescriptionInvariant.NO_ORPHAN.name(), 1, BUILD),
+                    bug(36, "DESCRIPTION_NEVER_EXPIRES")
+                            .describedAs("KIP-1331: a group with a description never expires")
+                            .plantedBy(
+                                    dropCall("groups.streams.StreamsGroups", "onExpiry", "cleanUp"))
+                            .foundBy(DescriptionInvariant.CLEANED_UP.name(), 1, BUILD));
+
+    private PlantedStreamsGroupBugs() {}
+}
