@@ -161,7 +161,11 @@ final class Server {
                 NodeParts.of(
                         console,
                         dispatch,
-                        new ConfigHandlers(node, channels, new JdkLoggerLevels()),
+                        new ConfigHandlers(
+                                node,
+                                channels,
+                                new JdkLoggerLevels(),
+                                plugins.taskAssignors(config).getFirst().name()),
                         authorizer,
                         core.settings(), // Early, so that later parts see the image's configs.
                         quotas,

@@ -53,6 +53,7 @@ public final class Plugins implements SecurityPlugins, AutoCloseable {
     private @Nullable PluginLoader loader;
     private @Nullable Adapters adapters;
     private @Nullable ReportedNode reported;
+    private List<TaskAssignor> taskAssignors = List.of();
     private volatile @Nullable ReporterPlugins reporters;
 
     /// Loads the logging configuration named by the system properties.
@@ -152,8 +153,16 @@ public final class Plugins implements SecurityPlugins, AutoCloseable {
                 : adapters(pluginClass).shareAssignor(pluginClass, config.fileValues());
     }
 
-    /// Creates the assignors of `group.streams.assignors`, the default first.
-    public List<TaskAssignor> taskAssignors(BrokerConfig config) {
+    /// Returns the assignors of `group.streams.assignors`, the default first. The first call
+    /// creates them. Controllers also need them, for their names.
+    public synchronized List<TaskAssignor> taskAssignors(BrokerConfig config) {
+        if (taskAssignors.isEmpty()) {
+            taskAssignors = createTaskAssignors(config);
+        }
+        return taskAssignors;
+    }
+
+    private List<TaskAssignor> createTaskAssignors(BrokerConfig config) {
         var byName = new LinkedHashMap<String, TaskAssignor>();
         for (PluginClass each :
                 PluginClass.all(StreamsGroupSettings.GROUP_STREAMS_ASSIGNORS, config)) {

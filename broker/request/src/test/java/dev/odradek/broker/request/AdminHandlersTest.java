@@ -212,7 +212,8 @@ class AdminHandlersTest {
                                 .resourceName(name)
                                 .configurationKeys(keys));
         return call(
-                        new DescribeConfigsHandler(() -> config, () -> image, new FakeLoggers()),
+                        new DescribeConfigsHandler(
+                                () -> config, () -> image, new FakeLoggers(), "sticky"),
                         request,
                         ListenerRole.BROKER)
                 .results()

@@ -12,7 +12,6 @@ import dev.odradek.broker.config.setting.Setting;
 import dev.odradek.broker.config.setting.SettingType;
 import dev.odradek.broker.config.table.GroupOverrideSettings;
 import dev.odradek.broker.config.table.Settings;
-import dev.odradek.broker.config.table.StreamsGroupSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -63,18 +62,22 @@ public final class ConfigEntries {
     /// Returns the settings of a group.
     ///
     /// @param overrides the group's raw overrides
-    public static List<ConfigEntry> ofGroup(BrokerConfig broker, Map<String, String> overrides) {
+    /// @param defaultTaskAssignor the name that the first of `group.streams.assignors` reports
+    public static List<ConfigEntry> ofGroup(
+            BrokerConfig broker, Map<String, String> overrides, String defaultTaskAssignor) {
         return entries(
                 Scope.GROUP,
                 ConfigSource.GROUP,
                 overrides,
                 broker,
-                setting -> groupDefault(broker, setting));
+                setting -> groupDefault(broker, setting, defaultTaskAssignor));
     }
 
-    private static @Nullable Object groupDefault(BrokerConfig broker, Setting<?> setting) {
+    private static @Nullable Object groupDefault(
+            BrokerConfig broker, Setting<?> setting, String defaultTaskAssignor) {
+
         if (setting.equals(GroupOverrideSettings.STREAMS_ASSIGNOR_NAME)) {
-            return broker.get(StreamsGroupSettings.GROUP_STREAMS_ASSIGNORS).getFirst();
+            return defaultTaskAssignor;
         }
         Setting<?> brokerSynonym =
                 setting.synonyms().isEmpty()

@@ -122,7 +122,7 @@ class ConfigEntriesAgreeWithKafkaTest {
                         "50000",
                         "share.auto.offset.reset",
                         "earliest");
-        assertThat(ours(ConfigEntries.ofGroup(changed, own)))
+        assertThat(ours(ConfigEntries.ofGroup(changed, own, "sticky")))
                 .isEqualTo(
                         theirs(
                                 ConfigResource.Type.GROUP,

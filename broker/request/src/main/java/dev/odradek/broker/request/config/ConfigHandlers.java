@@ -19,12 +19,19 @@ public final class ConfigHandlers implements NodePart {
     private final NodeContext node;
     private final ControllerChannel controller;
     private final LoggerLevels loggers;
+    private final String defaultTaskAssignor;
     private final WorkerPool validation;
 
-    public ConfigHandlers(NodeContext node, ControllerChannels controller, LoggerLevels loggers) {
+    /// @param defaultTaskAssignor the name of the assignor of streams groups that select none
+    public ConfigHandlers(
+            NodeContext node,
+            ControllerChannels controller,
+            LoggerLevels loggers,
+            String defaultTaskAssignor) {
         this.node = node;
         this.controller = controller.awaitingApplied();
         this.loggers = loggers;
+        this.defaultTaskAssignor = defaultTaskAssignor;
         this.validation = node.tasks().pool("config-validation", 1);
     }
 
@@ -33,7 +40,7 @@ public final class ConfigHandlers implements NodePart {
         Supplier<BrokerConfig> config = node.live()::current;
         Supplier<ClusterImage> image = node::image;
         List<RequestHandler<?, ?>> handlers = new ArrayList<>();
-        handlers.add(new DescribeConfigsHandler(config, image, loggers));
+        handlers.add(new DescribeConfigsHandler(config, image, loggers, defaultTaskAssignor));
         handlers.add(
                 new BrokerConfigChangeHandler<>(
                         new AlterConfigsHandler(config, image, controller), validation));

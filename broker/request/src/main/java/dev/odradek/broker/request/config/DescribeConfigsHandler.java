@@ -37,13 +37,18 @@ public final class DescribeConfigsHandler
     private final Supplier<BrokerConfig> node;
     private final Supplier<ClusterImage> image;
     private final LoggerLevels loggers;
+    private final String defaultTaskAssignor;
 
     /// @param node supplies the current config of this node
     public DescribeConfigsHandler(
-            Supplier<BrokerConfig> node, Supplier<ClusterImage> image, LoggerLevels loggers) {
+            Supplier<BrokerConfig> node,
+            Supplier<ClusterImage> image,
+            LoggerLevels loggers,
+            String defaultTaskAssignor) {
         this.node = node;
         this.image = image;
         this.loggers = loggers;
+        this.defaultTaskAssignor = defaultTaskAssignor;
     }
 
     @Override
@@ -149,7 +154,7 @@ public final class DescribeConfigsHandler
                             ? ConfigEntries.ofClusterDefault(config)
                             : ConfigEntries.ofBroker(config);
             case CLIENT_METRICS -> ConfigEntries.ofClientMetrics(config, overrides);
-            case GROUP -> ConfigEntries.ofGroup(config, overrides);
+            case GROUP -> ConfigEntries.ofGroup(config, overrides, defaultTaskAssignor);
             case BROKER_LOGGER ->
                     loggers.all().entrySet().stream()
                             .map(logger -> ConfigEntry.ofLogger(logger.getKey(), logger.getValue()))

@@ -99,7 +99,9 @@ class LoggerHandlersTest {
                                 .resourceType(LOGGER)
                                 .resourceName(node)
                                 .configurationKeys(null));
-        var handler = new DescribeConfigsHandler(() -> config, () -> ClusterImage.EMPTY, loggers);
+        var handler =
+                new DescribeConfigsHandler(
+                        () -> config, () -> ClusterImage.EMPTY, loggers, "sticky");
         return call(handler, request, role).results().getFirst();
     }
 
