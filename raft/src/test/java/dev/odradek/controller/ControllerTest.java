@@ -8,6 +8,7 @@ import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.Endpoint;
 import dev.odradek.metadata.Feature;
 import dev.odradek.metadata.MetadataVersion;
+import dev.odradek.raft.driver.CommittedBatch;
 import dev.odradek.raft.record.OffsetAndEpoch;
 import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.wire.ErrorCode;
@@ -23,6 +24,7 @@ import dev.odradek.wire.metadata.BeginTransactionRecord;
 import dev.odradek.wire.metadata.ConfigRecord;
 import dev.odradek.wire.metadata.EndTransactionRecord;
 import dev.odradek.wire.metadata.NoOpRecord;
+import dev.odradek.wire.metadata.ZkMigrationStateRecord;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -51,7 +53,8 @@ class ControllerTest {
                                 .value("1"));
         assertThat(records.get(8).message()).isEqualTo(new EndTransactionRecord());
         assertThat(records).hasSize(9);
-        assertThat(cluster.image().features().metadataVersion()).contains(MetadataVersion.V4_3_IV0);
+        assertThat(cluster.image().features().metadataVersion())
+                .contains(MetadataVersion.LATEST_PRODUCTION);
     }
 
     @Test
@@ -59,6 +62,27 @@ class ControllerTest {
         var cluster = TestCluster.at(MetadataVersion.MINIMUM);
 
         assertThat(cluster.log.records).isEqualTo(TestCluster.bootstrap(MetadataVersion.MINIMUM));
+    }
+
+    @Test
+    void doesNotBecomeActiveDuringAMigrationFromZooKeeper() {
+        var cluster = TestCluster.at(MetadataVersion.V3_9_IV0);
+        cluster.loseLeadership(2);
+        var migration = new ZkMigrationStateRecord().zkMigrationState((byte) 1);
+        long offset = cluster.log.end++;
+        cluster.controller.onCommitted(
+                new CommittedBatch(
+                        offset,
+                        offset,
+                        2,
+                        0,
+                        List.of(VersionedRecord.of(migration, 0)),
+                        TestCluster.BATCH_BYTES));
+
+        cluster.lead(3);
+
+        assertThat(cluster.image().zkMigrationState()).isEqualTo((byte) 1);
+        assertThat(cluster.controller.isActive()).isFalse();
     }
 
     @Test
@@ -348,7 +372,7 @@ class ControllerTest {
         assertThat(cluster.image().features().metadataVersion()).contains(MetadataVersion.V4_3_IV0);
         assertThat(update(cluster, "metadata.version", 21, 2))
                 .isEqualTo(code(ErrorCode.INVALID_UPDATE_VERSION));
-        assertThat(update(cluster, "metadata.version", 31, 1))
+        assertThat(update(cluster, "metadata.version", MetadataVersion.LATEST_TESTING.level(), 1))
                 .isEqualTo(code(ErrorCode.INVALID_UPDATE_VERSION));
         assertThat(update(cluster, "eligible.leader.replicas.version", 1, 1)).isZero();
         assertThat(cluster.image().features().level(Feature.ELIGIBLE_LEADER_REPLICAS_VERSION))

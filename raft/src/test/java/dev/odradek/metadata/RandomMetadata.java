@@ -49,7 +49,11 @@ public final class RandomMetadata {
     /// features.
     public List<VersionedRecord> first() {
         var versions = MetadataVersion.values();
-        var version = versions[random.nextInt(versions.length - 1)];
+        return first(versions[random.nextInt(versions.length - 1)]);
+    }
+
+    /// Like [#first()], at the given metadata version.
+    public List<VersionedRecord> first(MetadataVersion version) {
         var records = new ArrayList<VersionedRecord>();
         records.add(feature(MetadataVersion.FEATURE_NAME, version.level()));
         for (var feature : Feature.values()) {

@@ -29,7 +29,7 @@ class MessageBytesTest {
 
     @Test
     void everySchemaHasGeneratedClass() {
-        assertThat(messages()).hasSize(272);
+        assertThat(messages()).hasSize(278);
     }
 
     @Test

@@ -39,7 +39,8 @@ class ImageIT {
         Page page = Page.read("operating/container.md");
         assertThat(page.headings()).containsExactly(heading);
         Requirement.program("docker", "docker.io");
-        assertThat(Image.as("apache/kafka").asCanonicalNameString()).isEqualTo("odradek:0.1.0");
+        assertThat(String.join("", page.blocks(heading)))
+                .contains(Image.as("apache/kafka").asCanonicalNameString());
         int port = Ports.free();
         String name = "odradek-page-" + port;
         String script =

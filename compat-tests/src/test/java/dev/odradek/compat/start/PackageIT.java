@@ -47,7 +47,8 @@ class PackageIT {
     /// environment.
     @Test
     void runsFromAReadOnlyArchive() throws Exception {
-        String own = "Using /tmp/odradek-65534/data because /a box/odradek-0.1.0 is not writable\n";
+        String own =
+                "Using /tmp/odradek-65534/data because /a box/odradek-VERSION is not writable\n";
         try (GenericContainer<?> machine = machine()) {
             machine.start();
             run(machine, "mkdir '/a box' && tar xzf /packages/*.tgz -C '/a box'");
@@ -61,7 +62,8 @@ class PackageIT {
                                     + QUICK_START
                                     + "'");
 
-            assertThat(outcome).isEqualTo(own + "Created topic first.\nhello\n");
+            assertThat(outcome.replaceFirst("(?<=/a box/odradek-)\\S+", "VERSION"))
+                    .isEqualTo(own + "Created topic first.\nhello\n");
         }
     }
 

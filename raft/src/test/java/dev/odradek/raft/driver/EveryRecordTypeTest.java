@@ -6,6 +6,7 @@ import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ImageDelta;
 import dev.odradek.metadata.ImageLoader;
 import dev.odradek.metadata.KafkaImage;
+import dev.odradek.metadata.MetadataVersion;
 import dev.odradek.metadata.Provenance;
 import dev.odradek.metadata.RandomMetadata;
 import dev.odradek.raft.core.VoterNode;
@@ -30,9 +31,9 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.common.utils.internals.LogContext;
-import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.MetadataProvenance;
@@ -105,7 +106,12 @@ class EveryRecordTypeTest {
 
     private static List<VersionedRecord> records(long seed) {
         var source = new RandomMetadata(seed);
-        var records = new ArrayList<>(source.first());
+        // Some record types exist only at the latest level.
+        var records =
+                new ArrayList<>(
+                        seed == 0
+                                ? source.first(MetadataVersion.LATEST_PRODUCTION)
+                                : source.first());
         ClusterImage image = ClusterImage.EMPTY;
         for (VersionedRecord record : records) {
             image = with(image, record);
