@@ -448,7 +448,7 @@ public final class FilledDirectory implements AutoCloseable {
                                                 && !name.startsWith("00000000000000000000")));
     }
 
-    private static void await(String what, BooleanSupplier condition) {
+    static void await(String what, BooleanSupplier condition) {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadline) {

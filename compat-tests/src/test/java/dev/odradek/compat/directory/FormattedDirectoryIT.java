@@ -14,24 +14,34 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Starts Apache Kafka on a directory that Odradek has only formatted. Every release that supports
-/// the level must find the features and users, although they moved to another file in 4.4 (KIP-1170).
+/// the level must find the features and users, although they moved to another file in 4.4
+/// (KIP-1170).
 @Tag("long")
 class FormattedDirectoryIT {
     @ParameterizedTest
     @CsvSource({"3.9, 3.9, 21", "4.3, 4.3, 30", "4.4, 4.3, 30", "4.4, 4.4, 33"})
     void kafkaFindsFeaturesAndUsers(String kafka, String releaseVersion, short level) {
         KafkaRelease release =
-                KafkaRelease.ALL.stream().filter(each -> each.minorVersion().equals(kafka)).findFirst().orElseThrow();
+                KafkaRelease.ALL.stream()
+                        .filter(each -> each.minorVersion().equals(kafka))
+                        .findFirst()
+                        .orElseThrow();
         try (Node node = release.installOn(Node.create("formatted-directory", Map.of()))) {
             String user = "SCRAM-SHA-256=[name=admin,password=secret]";
-            node.format(Kind.ODRADEK, List.of("--standalone", "-r", releaseVersion, "--add-scram", user));
+            node.format(
+                    Kind.ODRADEK,
+                    List.of("--standalone", "-r", releaseVersion, "--add-scram", user));
 
             node.start(Kind.KAFKA);
 
             try (Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
                 var features = get(admin.describeFeatures().featureMetadata()).finalizedFeatures();
-                assertThat(features).extractingByKey("metadata.version").extracting(range -> range.maxVersionLevel()).isEqualTo(level);
-                assertThat(get(admin.describeUserScramCredentials().users())).containsExactly("admin");
+                assertThat(features)
+                        .extractingByKey("metadata.version")
+                        .extracting(range -> range.maxVersionLevel())
+                        .isEqualTo(level);
+                assertThat(get(admin.describeUserScramCredentials().users()))
+                        .containsExactly("admin");
             }
         }
     }

@@ -67,15 +67,19 @@ class ZooKeeperMigrationIT {
             cluster.finalizeMigration();
             broker.start(Kind.KAFKA);
             SortedMap<String, String> migrated = ClusterView.of(broker.bootstrap());
-            // Like Kafka 4, Odradek does not describe the topic configs that 4.0 removed.
-            migrated.keySet().removeIf(line -> line.endsWith(" message.format.version"));
+            // Kafka 4.0 removed this config, and the value of an unknown config is never shown.
+            migrated.replaceAll((line, value) ->
+                    line.endsWith(" message.format.version")
+                            ? value.replace("0.10.2", "null")
+                            : value);
             broker.stop();
             controller.stop();
             addLogWithoutTopicId(broker);
 
             controller.start(Kind.ODRADEK);
             broker.start(Kind.ODRADEK);
-            assertThat(ClusterView.of(broker.bootstrap())).containsExactlyInAnyOrderEntriesOf(migrated);
+            assertThat(ClusterView.of(broker.bootstrap()))
+                    .containsExactlyInAnyOrderEntriesOf(migrated);
             try (Admin admin = admin(broker)) {
                 assertThat(get(admin.describeUserScramCredentials().users()))
                         .containsExactly("alice");
