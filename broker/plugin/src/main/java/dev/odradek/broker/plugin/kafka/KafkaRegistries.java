@@ -42,6 +42,7 @@ final class KafkaRegistries {
             Pattern.compile(
                     "(socket-server|client)-metrics .*|.*-(rate|avg|max|p\\d+)"
                             + "|group-coordinator-metrics (offset-.*|.*-rebalance)-count"
+                            + "|group-coordinator-metrics streams-group-topology-description-.*"
                             + "|share-coordinator-metrics (write-total|last-pruned-offset)");
 
     private static final RateLimitedLog failures =
