@@ -17,6 +17,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// `bin/` runs Apache Kafka's own tools, under the names of Kafka's scripts.
 class ToolScriptsIT {
@@ -45,6 +48,25 @@ class ToolScriptsIT {
             assertThat(scripts.filter(ToolScriptsIT::callsATool).map(ToolScriptsIT::tool))
                     .containsExactlyInAnyOrderElementsOf(kafkaTools());
         }
+    }
+
+    /// After `git pull`, the scripts may name classes that the downloaded jars do not have.
+    @ParameterizedTest
+    @CsvSource({"2.0.0, 0", "1.0.0, 1"})
+    void toolsOfAnotherKafkaReleaseCountAsNotDownloaded(
+            String downloaded, int status, @TempDir Path home) {
+        String script =
+                """
+                mkdir -p tools/target/lib
+                echo '<kafka.version>2.0.0</kafka.version>' >pom.xml
+                touch tools/target/libraries.txt tools/target/lib/kafka-clients-%s.jar
+                . "$BIN/odradek-common.sh" && . "$BIN/odradek-build.sh" && odradek_has_tools .
+                """
+                        .formatted(downloaded);
+        var environment = Map.of("BIN", Home.checkout().resolve("bin").toString());
+
+        assertThat(Child.run(home, environment, List.of("bash", "-c", script)).status())
+                .isEqualTo(status);
     }
 
     @Tag("long")
