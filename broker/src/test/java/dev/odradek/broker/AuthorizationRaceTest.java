@@ -215,6 +215,7 @@ class AuthorizationRaceTest {
                         Apis.SHARE_FETCH,
                         Apis.SHARE_ACKNOWLEDGE,
                         Apis.OFFSET_COMMIT,
+                        Apis.TXN_OFFSET_COMMIT,
                         Apis.OFFSET_FETCH);
         return rows().filter(row ->
                 apis.contains(row.api())

@@ -1,5 +1,6 @@
 package dev.odradek.broker;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -82,8 +83,22 @@ final class RacedResources {
         };
     }
 
+    /// Returns the next value from which the controller derives a topic ID at the first attempt. It
+    /// discards IDs that contain a dash, and would never get a different one from a constant value.
+    private long nextSeed() {
+        while (true) {
+            long seed = ++count;
+            var draws = new AtomicInteger();
+            var others = new Random(1);
+            var _ = new Uuids(() -> draws.incrementAndGet() <= 2 ? seed : others.nextLong()).next();
+            if (draws.get() == 2) {
+                return seed;
+            }
+        }
+    }
+
     Resource topic(String topic) {
-        long seed = ++count;
+        long seed = nextSeed();
         return new Resource(topic, Uuid.fromString(new Uuids(() -> seed).next().toString())) {
             @Override
             void create() {
