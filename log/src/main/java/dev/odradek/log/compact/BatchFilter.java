@@ -19,7 +19,7 @@ import java.util.Map;
 /// | --- | --- |
 /// | all, and no delete horizon has to be set | the unchanged batch |
 /// | some | the retained records, with the same offsets, producer, codec and leader epoch |
-/// | none, in the last batch of an active producer or before the high watermark | the batch header |
+/// | none, in an active producer's last batch, or one that ends at the high watermark | the batch header |
 /// | none | nothing |
 ///
 /// A record is removed if a later record has the same key, if it has no key, if its transaction was
