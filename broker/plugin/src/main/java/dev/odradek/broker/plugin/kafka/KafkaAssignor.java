@@ -31,11 +31,7 @@ final class KafkaAssignor implements Assignor, ShareAssignor {
     ///   fails
     KafkaAssignor(Plugin<? extends PartitionAssignor> assignor) {
         this.assignor = assignor;
-        try {
-            this.name = assignor.call(PartitionAssignor::name);
-        } catch (RuntimeException | LinkageError e) {
-            throw assignor.invalid("its name() failed: " + Plugin.describe(e));
-        }
+        this.name = assignor.name(PartitionAssignor::name);
     }
 
     @Override

@@ -12,7 +12,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.coordinator.group.api.streams.assignor.AssignmentConfigs;
@@ -34,11 +33,7 @@ final class KafkaTaskAssignor implements dev.odradek.groups.streams.TaskAssignor
     ///   fails
     KafkaTaskAssignor(Plugin<TaskAssignor> assignor) {
         this.assignor = assignor;
-        try {
-            name = Objects.requireNonNull(assignor.call(TaskAssignor::name), "the name is null");
-        } catch (RuntimeException | LinkageError e) {
-            throw assignor.invalid("its name() failed: " + Plugin.describe(e));
-        }
+        this.name = assignor.name(TaskAssignor::name);
     }
 
     @Override

@@ -130,6 +130,17 @@ final class Plugin<T> implements AutoCloseable {
         return withPluginClassLoader(() -> invocation.apply(instance));
     }
 
+    /// Returns the name that the instance reports for itself.
+    ///
+    /// @throws InvalidSettingException if the call fails or returns null
+    String name(Function<T, String> invocation) {
+        try {
+            return Objects.requireNonNull(call(invocation), "the name is null");
+        } catch (RuntimeException | LinkageError e) {
+            throw invalid("its name() failed: " + describe(e));
+        }
+    }
+
     Class<?> type() {
         return instance.getClass();
     }
