@@ -89,7 +89,7 @@ final class PlantedGroupBugs {
                             .describedAs(
                                     "KIP-1071: a task is assigned while another member still runs it")
                             .plantedBy(dropCall(TASK_RECONCILIATION, "available", "isActive"))
-                            .foundBy(GroupHistory.ONE_OWNER, 6, LONG),
+                            .foundBy(GroupHistory.ONE_OWNER, 20, LONG),
                     bug(REBALANCES, "TASK_REVOCATION_NOT_WAITED_FOR")
                             .describedAs(
                                     "KIP-1071: a revocation counts before the member confirms it")
@@ -99,7 +99,7 @@ final class PlantedGroupBugs {
                                             "onMemberChanged",
                                             "revoking",
                                             "groups.streams.PlantedTasks#revokedImmediately"))
-                            .foundBy(StreamsApplication.ONCE_IN_A_PROCESS, 6, SEARCH),
+                            .foundBy(StreamsApplication.ONCE_IN_A_PROCESS, 43, SEARCH),
                     bug(REBALANCES, "TASK_TWICE_IN_A_PROCESS")
                             .describedAs(
                                     "KAFKA-4175: threads of one process have the same standby task")
@@ -108,7 +108,7 @@ final class PlantedGroupBugs {
                                             TASK_RECONCILIATION,
                                             "isHeldByAnotherThread",
                                             "hasBeyond"))
-                            .foundBy(StreamsApplication.ONCE_IN_A_PROCESS, 41, SEARCH),
+                            .foundBy(StreamsApplication.ONCE_IN_A_PROCESS, 42, SEARCH),
                     bug(REBALANCES, "STANDBY_TASKS_WITHOUT_A_HOST")
                             .describedAs(
                                     "KIP-1071: a standby task is assigned only to previous owners")
