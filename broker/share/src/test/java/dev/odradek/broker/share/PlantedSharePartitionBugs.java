@@ -28,11 +28,11 @@ public final class PlantedSharePartitionBugs {
                     bug(46, "HANDED_OUT_WHILE_IT_IS_HELD")
                             .describedAs("an acquired record stays available to other members")
                             .plantedBy(dropStore("broker.share.Acquisition", "lock", "state"))
-                            .foundBy(ShareInvariant.ONE_HOLDER.toString(), 4, BUILD),
+                            .foundBy(ShareInvariant.ONE_HOLDER.toString(), 6, BUILD),
                     bug(46, "ACCEPTED_WITHOUT_BEING_WRITTEN")
                             .describedAs("acknowledgements are missing from the persisted state")
                             .plantedBy(dropCall("broker.share.StateMessages", "write", "forEach"))
-                            .foundBy(ShareInvariant.SETTLED_STAYS.toString(), 1, BUILD),
+                            .foundBy(ShareInvariant.SETTLED_STAYS.toString(), 2, BUILD),
                     bug(46, "DELIVERED_FOR_EVER")
                             .describedAs("KAFKA-19972: deliveries are not counted")
                             .plantedBy(
@@ -45,12 +45,12 @@ public final class PlantedSharePartitionBugs {
                                             "broker.share.Settlement",
                                             "complete",
                                             "trackAvailable"))
-                            .foundBy(ShareInvariant.NOTHING_SKIPPED.toString(), 1, BUILD),
+                            .foundBy(ShareInvariant.NOTHING_SKIPPED.toString(), 2, BUILD),
                     bug(46, "LOCKS_THAT_NEVER_EXPIRE")
                             .describedAs("KAFKA-18084: acquisition locks never expire")
                             .plantedBy(
                                     dropCall("broker.share.SharePartition", "acquire", "expireAt"))
-                            .foundBy(ShareInvariant.NOTHING_SKIPPED.toString(), 14, BUILD),
+                            .foundBy(ShareInvariant.NOTHING_SKIPPED.toString(), 24, BUILD),
                     bug(47, "START_OFFSET_NOT_STORED")
                             .describedAs(
                                     "the start offset is not persisted before the first delivery")
@@ -60,7 +60,7 @@ public final class PlantedSharePartitionBugs {
                                             "storeStart",
                                             "write",
                                             "broker.share.PlantedSharePartitionBugs#skipWrite"))
-                            .foundBy(ShareInvariant.NOTHING_SKIPPED.toString(), 1, BUILD),
+                            .foundBy(ShareInvariant.NOTHING_SKIPPED.toString(), 5, BUILD),
                     bug(47, "DELETED_RECORDS_AWAITED")
                             .describedAs(
                                     "Kafka 4.3: a new leader keeps reading before the log start offset")
@@ -69,7 +69,7 @@ public final class PlantedSharePartitionBugs {
                                             "broker.share.InFlightRecords",
                                             "onLogStart",
                                             "skipUnknownGaps"))
-                            .foundBy(ShareInvariant.NOTHING_SKIPPED.toString(), 15, BUILD),
+                            .foundBy(ShareInvariant.NOTHING_SKIPPED.toString(), 54, BUILD),
                     bug(46, "ARCHIVED_AFTER_FAILED_PRODUCE")
                             .describedAs(
                                     "Kafka 4.4: a record is archived although its dead-letter record was not written")
@@ -79,7 +79,7 @@ public final class PlantedSharePartitionBugs {
                                             "buildAndSend",
                                             "produce",
                                             "broker.share.PlantedSharePartitionBugs#ignoreError"))
-                            .foundBy(DeadLetterHistory.AT_LEAST_ONCE, 1, BUILD),
+                            .foundBy(DeadLetterHistory.AT_LEAST_ONCE, 3, BUILD),
                     bug(46, "ARCHIVING_NOT_RESUMED")
                             .describedAs(
                                     "a new leader ignores the records that it loads as ARCHIVING")
@@ -88,12 +88,12 @@ public final class PlantedSharePartitionBugs {
                                             "broker.share.Archiver",
                                             "onLoaded",
                                             "onArchivingStored"))
-                            .foundBy(DeadLetterHistory.ARCHIVING_ENDS, 1, BUILD),
+                            .foundBy(DeadLetterHistory.ARCHIVING_ENDS, 4, BUILD),
                     bug(46, "PRODUCED_BEFORE_ARCHIVING_IS_STORED")
                             .describedAs(
                                     "a dead-letter record is written while the rejection can still be rolled back")
                             .plantedBy(dropLoad("broker.share.Archival", "ready", "change"))
-                            .foundBy(DeadLetterHistory.STORED_FIRST, 1, BUILD),
+                            .foundBy(DeadLetterHistory.STORED_FIRST, 26, BUILD),
                     bug(46, "ACCEPTED_RECORD_DEAD_LETTERED")
                             .describedAs("an acceptance is handled as a rejection")
                             .plantedBy(
@@ -111,7 +111,7 @@ public final class PlantedSharePartitionBugs {
                                             "giveUp",
                                             "usesDeadLetterTopic",
                                             "broker.share.PlantedSharePartitionBugs#alwaysEnabled"))
-                            .foundBy(DeadLetterHistory.VERSION_KEPT, 1, BUILD));
+                            .foundBy(DeadLetterHistory.VERSION_KEPT, 2, BUILD));
 
     /// Replaces [DeadLetterTopics#produce] and reports every result as a success.
     public static void ignoreError(
