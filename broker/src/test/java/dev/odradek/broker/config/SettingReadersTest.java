@@ -42,6 +42,7 @@ class SettingReadersTest {
                     "DynamicUpdateChecks",
                     "ConfigChanges",
                     "MetadataOutline",
+                    "RemoteCopyLag",
                     "StartupWarnings");
 
     private static final Set<SupportLevel> EFFECTIVE_LEVELS =
