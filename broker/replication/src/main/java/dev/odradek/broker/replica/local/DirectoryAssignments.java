@@ -51,6 +51,7 @@ public final class DirectoryAssignments {
     private ErrorCode lastError = ErrorCode.NONE;
     private boolean isInFlight;
     private volatile int pendingCount;
+    private volatile boolean isSupported = true;
 
     /// A replica of this broker.
     private record Replica(Uuid topicId, int partition) {}
@@ -66,6 +67,13 @@ public final class DirectoryAssignments {
         this.queue = queue;
         this.controller = controller;
         this.brokerEpoch = brokerEpoch;
+    }
+
+    /// Sets whether `metadata.version` has directory assignments. While it does not, they complete
+    /// without a request, which a controller older than Kafka 3.7 could not take. May be called on
+    /// any thread.
+    void setSupported(boolean supported) {
+        isSupported = supported;
     }
 
     /// Reports that the replica is in `directory`, replacing any pending assignment for it. May be
@@ -121,8 +129,12 @@ public final class DirectoryAssignments {
             }
             sent.put(entry.getKey(), entry.getValue());
         }
-        controller.accept(
-                request(sent), response -> queue.execute(() -> onResponse(sent, response)));
+        if (isSupported) {
+            controller.accept(
+                    request(sent), response -> queue.execute(() -> onResponse(sent, response)));
+        } else {
+            complete(sent);
+        }
     }
 
     private AssignReplicasToDirsRequest request(Map<Replica, Uuid> assignments) {
@@ -179,10 +191,14 @@ public final class DirectoryAssignments {
         }
         lastError = ErrorCode.NONE;
         backoff.onSuccess();
-        isInFlight = false;
         // Do not retry UNSUPPORTED_VERSION or per-partition errors: a cluster with an older
         // metadata version does not store assignments, and a rejected replica is no longer on this
         // broker.
+        complete(sent);
+    }
+
+    private void complete(Map<Replica, Uuid> sent) {
+        isInFlight = false;
         sent.forEach((replica, directory) -> {
             if (directory.equals(pending.get(replica)) && !repeated.remove(replica)) {
                 pending.remove(replica);

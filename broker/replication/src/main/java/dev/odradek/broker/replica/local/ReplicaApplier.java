@@ -98,6 +98,10 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
 
     @Override
     public void onImage(ImageDelta delta, ClusterImage image) {
+        image.features()
+                .metadataVersion()
+                .ifPresent(
+                        level -> assignments.setSupported(level.isDirectoryAssignmentSupported()));
         LocalReplicaChanges changes = LocalReplicaChanges.of(delta.topics(), brokerId);
         Function<String, LogConfig> settings = settings(image);
         changes.deleted().forEach(this::close);

@@ -60,6 +60,19 @@ class DirectoryAssignmentsTest {
     }
 
     @Test
+    void completesWithoutRequestAtOlderMetadataVersion() {
+        List<String> done = new ArrayList<>();
+        assignments.setSupported(false);
+        assignments.assign(TOPIC, 0, NEW, () -> done.add("move"));
+        assignments.restore(TOPIC, 1, NEW);
+        tasks.runDue();
+
+        assertThat(reported).isEmpty();
+        assertThat(done).containsExactly("move");
+        assertThat(assignments.pending()).isZero();
+    }
+
+    @Test
     void sendsNothingBeforeBrokerIsRegistered() {
         epoch = -1;
         assignments.assign(TOPIC, 0, NEW, () -> {});
