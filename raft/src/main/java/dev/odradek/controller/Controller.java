@@ -15,6 +15,7 @@ import dev.odradek.controller.spi.MutationQuotas;
 import dev.odradek.controller.spi.Quorum;
 import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.MetadataRecordLevels;
 import dev.odradek.metadata.MetadataReplayException;
 import dev.odradek.metadata.SnapshotTrigger;
 import dev.odradek.raft.driver.BatchTooLargeException;
@@ -270,6 +271,7 @@ public final class Controller implements QuorumListener {
         if (records.isEmpty()) {
             return;
         }
+        MetadataRecordLevels.check(records, newest().features().metadataVersionOrMinimum());
         int epoch = claimedEpoch;
         long last =
                 history.append(
