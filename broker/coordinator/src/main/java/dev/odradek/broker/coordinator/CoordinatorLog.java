@@ -1,6 +1,7 @@
 package dev.odradek.broker.coordinator;
 
 import dev.odradek.log.producer.VerificationGuard;
+import dev.odradek.metadata.FeaturesImage;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.compress.Codec;
 import io.netty.buffer.ByteBuf;
@@ -47,6 +48,9 @@ public interface CoordinatorLog {
 
     /// Returns the topic's current `compression.type`, or null for `producer`.
     @Nullable Codec codec();
+
+    /// Returns the cluster's current feature levels, which limit the records that may be appended.
+    FeaturesImage features();
 
     /// Appends one batch, with the same minimum ISR check as acks=all. Called on the coordinator's
     /// task queue; implementations must not call back into the coordinator.

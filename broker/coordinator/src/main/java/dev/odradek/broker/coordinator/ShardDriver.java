@@ -8,12 +8,14 @@ import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.text.LogText;
 import dev.odradek.base.time.Clock;
+import dev.odradek.broker.coordinator.LevelCheckingCodec.LevelNotFinalizedException;
 import dev.odradek.groups.shard.AppendErrors;
 import dev.odradek.groups.shard.ClientContext;
 import dev.odradek.groups.shard.CoordinatorOperation;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.groups.shard.CoordinatorShard;
 import dev.odradek.groups.shard.EncodedRecord;
+import dev.odradek.groups.shard.RecordCodec;
 import dev.odradek.groups.shard.ResponseFuture;
 import dev.odradek.groups.shard.ShardContext;
 import dev.odradek.groups.shard.ShardCore;
@@ -59,6 +61,7 @@ final class ShardDriver<S extends CoordinatorShard> {
     private final Clock clock;
     private final CoordinatorMeters meters;
     private final CommitTimer commitTimer;
+    private final RecordCodec codec;
     private final ShardCore<S> shard;
     private final ShardTimers timers;
     private final RecordBatches batches;
@@ -103,6 +106,7 @@ final class ShardDriver<S extends CoordinatorShard> {
         this.onWritten = onWritten;
         this.eventLog = eventLog;
         timers = new ShardTimers(queue, clock);
+        codec = new LevelCheckingCodec(definition.codec(), log::features);
         var undo = new UndoLog();
         batches =
                 new RecordBatches(
@@ -119,7 +123,7 @@ final class ShardDriver<S extends CoordinatorShard> {
                                                 this::discard)),
                         undo,
                         timers,
-                        definition.codec(),
+                        codec,
                         new ShardCore.Limits(batches, definition.settings().commitTimeoutMs()));
     }
 
@@ -269,11 +273,7 @@ final class ShardDriver<S extends CoordinatorShard> {
         long startNanos = clock.nanoTime();
         try {
             var loader =
-                    new ShardLoader(
-                            log,
-                            shard,
-                            definition.codec(),
-                            definition.settings().loadBufferBytes());
+                    new ShardLoader(log, shard, codec, definition.settings().loadBufferBytes());
             ShardLoader.LoadResult loaded = loader.load(closing::get);
             long tookMs = (clock.nanoTime() - startNanos) / 1_000_000;
             enqueue(() -> loaded(loaded, tookMs));
@@ -326,6 +326,12 @@ final class ShardDriver<S extends CoordinatorShard> {
             case ACTIVE -> {
                 try {
                     action.run();
+                } catch (LevelNotFinalizedException e) {
+                    // The sender may have seen an upgrade before this broker, so it should retry.
+                    failures.warn(
+                            "Rejected a write to %s with COORDINATOR_NOT_AVAILABLE: %s"
+                                    .formatted(name(), e.getMessage()));
+                    future.fail(ErrorCode.COORDINATOR_NOT_AVAILABLE);
                 } catch (RuntimeException | LinkageError | VirtualMachineError e) {
                     bugs.report("running an operation of " + name(), e);
                     future.fail(ErrorCode.UNKNOWN_SERVER_ERROR);

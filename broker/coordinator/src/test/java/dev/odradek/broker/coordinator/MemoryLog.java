@@ -1,6 +1,7 @@
 package dev.odradek.broker.coordinator;
 
 import dev.odradek.log.producer.VerificationGuard;
+import dev.odradek.metadata.FeaturesImage;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.compress.Codec;
 import dev.odradek.wire.record.RecordBatchView;
@@ -23,6 +24,7 @@ final class MemoryLog implements CoordinatorLog {
     private boolean commits = true;
     private int appendsAllowed = Integer.MAX_VALUE;
     private int batchBytesMax = 1_000_000;
+    private FeaturesImage features = TestFeatures.latest();
     private @Nullable Codec codec;
     private @Nullable ErrorCode rejection;
     private @Nullable Error nextFailure;
@@ -40,6 +42,15 @@ final class MemoryLog implements CoordinatorLog {
         next.endOffset = endOffset;
         next.highWatermark = endOffset;
         return next;
+    }
+
+    void features(FeaturesImage value) {
+        features = value;
+    }
+
+    @Override
+    public FeaturesImage features() {
+        return features;
     }
 
     void commits(boolean value) {

@@ -7,6 +7,7 @@ import dev.odradek.broker.partition.Leadership;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.Partitions;
 import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.FeaturesImage;
 import dev.odradek.metadata.ImageDelta;
 import dev.odradek.metadata.LocalReplicaChanges;
 import dev.odradek.metadata.TopicImage;
@@ -17,6 +18,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /// Notifies each coordinator when this broker gains or loses leadership of a partition of its
 /// internal topic, and when topics are deleted. Runs after the replica changes of a metadata image
@@ -25,15 +27,19 @@ public final class CoordinatorElections implements MetadataPublisher.Subscriber 
     private final int brokerId;
     private final Partitions partitions;
     private final TaskExecutor metadataQueue;
+    private final Supplier<FeaturesImage> features;
     private final Map<String, CoordinatorRuntime<?>> coordinatorByTopic = new LinkedHashMap<>();
 
     /// @param metadataQueue the queue that applies metadata images, so that its tasks never run
     ///   during an update
+    /// @param features the cluster's current feature levels; called on any thread
     public CoordinatorElections(
             int brokerId,
             Partitions partitions,
             List<CoordinatorRuntime<?>> coordinators,
-            TaskExecutor metadataQueue) {
+            TaskExecutor metadataQueue,
+            Supplier<FeaturesImage> features) {
+        this.features = features;
         this.metadataQueue = metadataQueue;
         this.brokerId = brokerId;
         this.partitions = partitions;
@@ -88,7 +94,8 @@ public final class CoordinatorElections implements MetadataPublisher.Subscriber 
             return;
         }
         if (partition != null && partition.leadership() instanceof Leadership.Leading leading) {
-            coordinator.onElection(new PartitionCoordinatorLog(partition, leading.epoch()));
+            coordinator.onElection(
+                    new PartitionCoordinatorLog(partition, leading.epoch(), features));
         } else {
             // The log is unavailable, so resign rather than serve state that can no longer be
             // written.

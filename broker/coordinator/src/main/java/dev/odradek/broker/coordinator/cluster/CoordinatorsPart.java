@@ -112,7 +112,11 @@ public final class CoordinatorsPart implements NodePart {
 
         this.elections =
                 new CoordinatorElections(
-                        node.nodeId(), partitions, all(), node.metadata()::betweenImages);
+                        node.nodeId(),
+                        partitions,
+                        all(),
+                        node.metadata()::betweenImages,
+                        groupTopics::features);
         replication.onLateLogs(elections::onServed);
     }
 

@@ -4,6 +4,7 @@ import dev.odradek.broker.metadata.MetadataPublisher;
 import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.FeaturesImage;
 import dev.odradek.metadata.ImageDelta;
 import dev.odradek.metadata.MetadataVersion;
 import dev.odradek.metadata.PartitionRegistration;
@@ -40,6 +41,12 @@ public final class GroupTopics implements MetadataPublisher.Subscriber, Supplier
     @Override
     public TopicsView get() {
         return view;
+    }
+
+    /// Returns the feature levels of the same image. The node's own image is published only after
+    /// the coordinators have seen it, so it may be older.
+    FeaturesImage features() {
+        return view.image().features();
     }
 
     private record View(ClusterImage image, long contentVersion, long newestTopicVersion)

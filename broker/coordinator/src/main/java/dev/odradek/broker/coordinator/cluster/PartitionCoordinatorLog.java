@@ -12,11 +12,13 @@ import dev.odradek.log.LogSlice;
 import dev.odradek.log.ReadBound;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.log.producer.VerificationGuard;
+import dev.odradek.metadata.FeaturesImage;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.compress.Codec;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,11 +30,14 @@ final class PartitionCoordinatorLog implements CoordinatorLog {
 
     private final Partition partition;
     private final int leaderEpoch;
+    private final Supplier<FeaturesImage> features;
     private volatile @Nullable PartitionListener watcher;
 
-    PartitionCoordinatorLog(Partition partition, int leaderEpoch) {
+    PartitionCoordinatorLog(
+            Partition partition, int leaderEpoch, Supplier<FeaturesImage> features) {
         this.partition = partition;
         this.leaderEpoch = leaderEpoch;
+        this.features = features;
     }
 
     @Override
@@ -86,6 +91,11 @@ final class PartitionCoordinatorLog implements CoordinatorLog {
     @Override
     public @Nullable Codec codec() {
         return partition.log().config().messages().codec();
+    }
+
+    @Override
+    public FeaturesImage features() {
+        return features.get();
     }
 
     @Override

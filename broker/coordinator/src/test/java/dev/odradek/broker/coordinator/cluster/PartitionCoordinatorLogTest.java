@@ -6,6 +6,7 @@ import static dev.odradek.broker.partition.TestLogs.registration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.coordinator.CoordinatorLog.AppendResult;
+import dev.odradek.broker.coordinator.TestFeatures;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.TestLogs;
 import dev.odradek.log.LogConfig;
@@ -21,7 +22,7 @@ class PartitionCoordinatorLogTest {
         var logs = new TestLogs(path);
         Partition partition = logs.partition(0);
         partition.apply(registration(BROKER, 0, List.of(BROKER, 2), List.of(BROKER, 2)));
-        var log = new PartitionCoordinatorLog(partition, 0);
+        var log = new PartitionCoordinatorLog(partition, 0, TestFeatures::latest);
         log.append(batch("a"), VerificationGuard.NONE, 0);
 
         partition.apply(registration(2, 1, List.of(BROKER, 2), List.of(BROKER, 2)));
@@ -36,7 +37,7 @@ class PartitionCoordinatorLogTest {
     void batchLimitFollowsASmallerSegmentSize(@TempDir Path path) {
         try (var logs = new TestLogs(path)) {
             Partition partition = logs.led(0);
-            var log = new PartitionCoordinatorLog(partition, 0);
+            var log = new PartitionCoordinatorLog(partition, 0, TestFeatures::latest);
             LogConfig defaults = LogConfig.defaults();
             String value = "x".repeat(2_000);
             int sizeBytes = batch(value).readableBytes();

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.coordinator.CoordinatorRuntime;
 import dev.odradek.broker.coordinator.MarkerAppender;
+import dev.odradek.broker.coordinator.TestFeatures;
 import dev.odradek.broker.coordinator.TestGroups;
 import dev.odradek.broker.coordinator.cluster.CoordinatorElections;
 import dev.odradek.broker.coordinator.cluster.ImageTopics;
@@ -122,7 +123,8 @@ class TransactionMarkersTest {
     /// Becomes the leader of the offsets partition, which loads the groups from its log.
     private void lead(int epoch) {
         offsets.apply(registration(BROKER, epoch, List.of(BROKER), List.of(BROKER)));
-        new CoordinatorElections(BROKER, partitions, List.of(groups), Runnable::run)
+        new CoordinatorElections(
+                        BROKER, partitions, List.of(groups), Runnable::run, TestFeatures::latest)
                 .onServed(List.of(GROUPS));
         tasks.runDue();
     }
