@@ -9,6 +9,8 @@
 #                                                   the same with consumer groups
 #   bin/odradek-simulate.sh --shares FROM COUNT [BROKERS]
 #                                                   the same with share groups
+#   bin/odradek-simulate.sh --upgrades FROM COUNT [BROKERS]
+#                                                   the same with nodes of an older Kafka release, which are replaced
 #   bin/odradek-simulate.sh --slow FROM COUNT       small clusters with a slow disk, follower or client, which must
 #                                                   delay nothing else
 #   bin/odradek-simulate.sh --quorum FROM COUNT     only the metadata quorum, which is faster
@@ -49,7 +51,7 @@ case ${1:-} in
         bugs=PlantedQuorumBugsTest
         shift
         ;;
-    --transactions | --groups | --shares | --slow)
+    --transactions | --groups | --shares | --upgrades | --slow)
         SIMULATE_OPTS="-D${1#--}=true ${SIMULATE_OPTS:-}"
         shift
         ;;

@@ -29,7 +29,6 @@ import dev.odradek.controller.spi.ControllerSettings;
 import dev.odradek.controller.spi.MutationQuotas;
 import dev.odradek.controller.spi.Quorum;
 import dev.odradek.groups.streams.TaskAssignor;
-import dev.odradek.metadata.Feature;
 import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.raft.store.BootstrapFile;
 import java.io.IOException;
@@ -65,7 +64,7 @@ final class ControllerServer implements NodePart {
                         queue,
                         environment.clock(),
                         Quorum.of(node.metadata().quorum()),
-                        settings(config, node.clusterId(), plugins),
+                        settings(node, plugins),
                         new ClusterConfigRules(
                                 node.live()::current,
                                 plugins.taskAssignors(config).stream()
@@ -78,12 +77,12 @@ final class ControllerServer implements NodePart {
         this.elections = new LeaderElections(environment.clock());
     }
 
-    private static ControllerSettings settings(
-            BrokerConfig config, String clusterId, Plugins plugins) {
+    private static ControllerSettings settings(NodeContext node, Plugins plugins) {
+        BrokerConfig config = node.config();
         boolean rebalances = config.get(ReplicationSettings.AUTO_LEADER_REBALANCE_ENABLE);
         return new ControllerSettings(
                 config.nodeId(),
-                clusterId,
+                node.clusterId(),
                 config.get(LogSettings.NUM_PARTITIONS),
                 config.get(ReplicationSettings.DEFAULT_REPLICATION_FACTOR).shortValue(),
                 config.get(NodeSettings.DELETE_TOPIC_ENABLE),
@@ -96,7 +95,7 @@ final class ControllerServer implements NodePart {
                 config.get(ReplicationSettings.UNCLEAN_LEADER_ELECTION_INTERVAL_MS),
                 config.get(QuorumSettings.METADATA_LOG_MAX_RECORD_BYTES_BETWEEN_SNAPSHOTS),
                 config.get(QuorumSettings.METADATA_LOG_MAX_SNAPSHOT_INTERVAL_MS),
-                Feature.supported(config.get(NodeSettings.UNSTABLE_FEATURE_VERSIONS_ENABLE)),
+                node.registrations().supportedFeatures(),
                 ControllerServer::isIp,
                 DelegationTokens.settings(config),
                 plugins.topicPolicy(config),

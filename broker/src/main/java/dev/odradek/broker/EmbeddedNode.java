@@ -2,6 +2,7 @@ package dev.odradek.broker;
 
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.HandleCache;
+import dev.odradek.base.measure.Timer;
 import dev.odradek.base.task.Tasks;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
@@ -15,10 +16,14 @@ import dev.odradek.broker.plugin.Plugins;
 import dev.odradek.broker.storage.NodeDirectories;
 import dev.odradek.groups.sharestate.ShareStates;
 import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.VersionRange;
+import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.message.CreateTopicsRequest;
 import dev.odradek.wire.message.CreateTopicsResponse;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -50,12 +55,36 @@ public final class EmbeddedNode {
             RandomGenerator random,
             Consumer<Throwable> onStorageLost)
             throws IOException, BindFailedException {
+        return open(
+                config,
+                clock,
+                tasks,
+                disk,
+                network,
+                random,
+                NodeEnvironment.allFeatures(config),
+                onStorageLost);
+    }
+
+    /// Opens a node that supports only the given feature levels, as an older release would.
+    public static EmbeddedNode open(
+            BrokerConfig config,
+            Clock clock,
+            Tasks tasks,
+            Disk disk,
+            NodeNetwork.Opener network,
+            RandomGenerator random,
+            Map<String, VersionRange> features,
+            Consumer<Throwable> onStorageLost)
+            throws IOException, BindFailedException {
         var environment =
                 new NodeEnvironment(
                         clock,
                         tasks,
                         new HandleCache(DirectoryStalls.watched(disk, config), MAX_OPEN_FILES),
-                        random);
+                        random,
+                        new Timer(clock),
+                        _ -> features);
         NodeDirectories directories = NodeDirectories.open(disk, config, "format");
         var server =
                 Server.open(
@@ -116,6 +145,12 @@ public final class EmbeddedNode {
     /// Returns the node's client of the share coordinators, or null if the node is not a broker.
     public @Nullable ShareStates shareStates() {
         return server.shareStates();
+    }
+
+    /// Returns the APIs of the requests that were not sent because another node could not take
+    /// them.
+    public Set<ApiKey> unsupportedApis() {
+        return server.unsupportedApis();
     }
 
     /// See [Server#close].

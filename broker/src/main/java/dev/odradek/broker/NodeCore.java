@@ -104,6 +104,7 @@ final class NodeCore {
                                 config,
                                 connections.listeners()::advertised,
                                 network,
+                                environment.features().apply(config),
                                 clusterId,
                                 environment.randomId()),
                         onStorageLost);

@@ -36,12 +36,14 @@ import dev.odradek.broker.storage.NodeDirectories;
 import dev.odradek.groups.sharestate.ShareStates;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ZkMigration;
+import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.message.CreateTopicsRequest;
 import dev.odradek.wire.message.CreateTopicsResponse;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
@@ -294,6 +296,13 @@ final class Server {
     /// The client of the share coordinators; null if the node is not a broker.
     @Nullable ShareStates shareStates() {
         return broker == null ? null : broker.shareStates();
+    }
+
+    /// See [EmbeddedNode#unsupportedApis].
+    Set<ApiKey> unsupportedApis() {
+        Set<ApiKey> apis = core.connections().controllers().unsupportedApis();
+        apis.addAll(core.connections().brokers().unsupportedApis());
+        return apis;
     }
 
     /// Returns the first advertised client listener as `host:port`, or the first controller

@@ -11,10 +11,17 @@ enum ClientKind {
     IN_GROUPS,
 
     /// Clients that consume in share groups. Some of them act as share-partition leaders.
-    SHARING;
+    SHARING,
+    /// Clients that use transactions or groups, while an operator replaces the nodes of an older
+    /// Kafka release and raises the feature levels.
+    UPGRADING;
 
-    /// Returns the kind selected by the system property `transactions`, `groups` or `shares`.
+    /// Returns the kind selected by the system property `transactions`, `groups`, `shares` or
+    /// `upgrades`.
     static ClientKind fromSystemProperties() {
+        if (Boolean.getBoolean("upgrades")) {
+            return UPGRADING;
+        }
         return Boolean.getBoolean("transactions")
                 ? TRANSACTIONAL
                 : Boolean.getBoolean("groups")
@@ -29,6 +36,7 @@ enum ClientKind {
             case TRANSACTIONAL -> "--transactions ";
             case IN_GROUPS -> "--groups ";
             case SHARING -> "--shares ";
+            case UPGRADING -> "--upgrades ";
         };
     }
 }

@@ -4,6 +4,8 @@ import dev.odradek.base.disk.Disk;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.EmbeddedNode;
 import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.NodeEnvironment;
+import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.groups.sharestate.ShareStates;
 import dev.odradek.log.checkpoint.MetaProperties;
@@ -11,10 +13,14 @@ import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.Feature;
 import dev.odradek.metadata.MetadataVersion;
+import dev.odradek.metadata.VersionRange;
 import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.raft.store.BootstrapFile;
 import dev.odradek.sim.SimMachine;
 import dev.odradek.sim.SimProcess;
+import dev.odradek.sim.release.ReleaseProfile;
+import dev.odradek.sim.release.ReleaseProfile.Kind;
+import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.metadata.ConfigRecord;
 import dev.odradek.wire.metadata.FeatureLevelRecord;
@@ -27,7 +33,9 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +57,9 @@ final class ClusterNode {
     private final boolean flushes;
     private final Map<Partition, ReplicationLedger.ReplicaObservation> seen = new HashMap<>();
     private @Nullable EmbeddedNode node;
+    private ReleaseProfile release = ReleaseProfile.REFERENCE;
+    private ReleaseProfile installed = ReleaseProfile.REFERENCE;
+    private @Nullable ReleaseChecks releaseChecks;
     private RequestMemory memory;
     private boolean serving;
     private boolean isShuttingDown;
@@ -83,7 +94,6 @@ final class ClusterNode {
     /// @param servesGroups whether `group.version` and `streams.version` are on
     /// @param servesShareGroups whether `share.version` is on
     void format(short transactionVersion, boolean servesGroups, boolean servesShareGroups) {
-        Disk disk = machine.disk().mount();
         List<VersionedRecord> features = new ArrayList<>();
         features.add(
                 feature(MetadataVersion.FEATURE_NAME, MetadataVersion.LATEST_PRODUCTION.level()));
@@ -106,6 +116,19 @@ final class ClusterNode {
                             Feature.SHARE_VERSION.latestProduction()));
             features.add(earliestOffsetReset(ShareGroupHistory.EARLIEST_GROUP));
         }
+        format(features);
+    }
+
+    /// Formats the directories with exactly these feature levels.
+    void format(Map<String, Short> levels) {
+        format(
+                levels.entrySet().stream()
+                        .map(each -> feature(each.getKey(), each.getValue()))
+                        .toList());
+    }
+
+    private void format(List<VersionedRecord> features) {
+        Disk disk = machine.disk().mount();
         try {
             var directories = new LinkedHashSet<>(config.logDirs());
             directories.add(config.metadataLogDir());
@@ -135,7 +158,43 @@ final class ClusterNode {
         return VersionedRecord.of(new FeatureLevelRecord().name(name).featureLevel(level), 0);
     }
 
+    /// From its next start, the node offers only the API versions and feature levels of `next`.
+    void install(ReleaseProfile next, ReleaseChecks checks) {
+        installed = next;
+        releaseChecks = checks;
+    }
+
+    /// Returns the release of the node's latest process.
+    ReleaseProfile release() {
+        return release;
+    }
+
+    private Map<String, VersionRange> supportedFeatures() {
+        Map<String, VersionRange> features = new TreeMap<>();
+        release.ranges(Kind.FEATURE)
+                .forEach((name, range) ->
+                        features.put(name, new VersionRange(range.lowest(), range.highest())));
+        return release.equals(ReleaseProfile.REFERENCE)
+                ? NodeEnvironment.allFeatures(config)
+                : features;
+    }
+
+    private FrameFilter newFilter(ListenerRole role) {
+        return releaseChecks == null
+                ? FrameFilter.NONE
+                : new ReleaseFilter(
+                        release,
+                        role == ListenerRole.BROKER ? Kind.BROKER : Kind.CONTROLLER,
+                        releaseChecks);
+    }
+
+    /// See [EmbeddedNode#unsupportedApis].
+    Set<ApiKey> unsupportedApis() {
+        return node == null ? Set.of() : node.unsupportedApis();
+    }
+
     void start() {
+        release = installed;
         node = null;
         seen.clear();
         memory = new RequestMemory(machine.clock());
@@ -154,8 +213,9 @@ final class ClusterNode {
                             machine.clock(),
                             process,
                             machine.disk().mount(),
-                            SimNodeNetwork.on(machine, memory),
+                            SimNodeNetwork.on(machine, memory, this::newFilter),
                             random.split(),
+                            supportedFeatures(),
                             failure -> onFatalError(process, failure));
             node = opened;
             var _ =

@@ -4,6 +4,7 @@ import dev.odradek.base.net.PeerAddress;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.partition.Leadership.Leading;
 import dev.odradek.broker.peer.VersionCap;
+import dev.odradek.metadata.Feature;
 import dev.odradek.sim.FaultKind;
 import dev.odradek.sim.FaultSwarm;
 import dev.odradek.sim.MetadataOrder;
@@ -59,6 +60,7 @@ final class ClusterWorld implements SimulatedRun {
     private final short transactionVersion;
     private final TransactionalWork transactions;
     private final @Nullable GroupWork groups;
+    private final @Nullable RollingUpgrade upgrade;
     private final List<SharePartitionWork> shares = new ArrayList<>();
     private final List<ShareGroupHistory> shareGroups = new ArrayList<>();
     private @Nullable RecordDeletions deletions;
@@ -92,7 +94,7 @@ final class ClusterWorld implements SimulatedRun {
                         tasks,
                         network,
                         nodes.stream().map(node -> node.machine).toList(),
-                        survivableFaults(),
+                        survivableFaults(kind),
                         new Operations(),
                         root.split());
         List<PeerAddress> bootstrap = plan.bootstrap();
@@ -108,8 +110,23 @@ final class ClusterWorld implements SimulatedRun {
         this.ledger = new ReplicationLedger(nodes);
         List<SimMachine> bystanders = new ArrayList<>(List.of(clients));
         List<ClusterClient> transactionClients = new ArrayList<>();
-        if (kind == ClientKind.TRANSACTIONAL) {
-            this.transactionVersion = (short) Math.min(root.nextInt(6), 2);
+        ClientKind clientKind = kind;
+        if (kind == ClientKind.UPGRADING) {
+            SimMachine machine = machine("upgrade", root, order);
+            bystanders.add(machine);
+            var operatorClient =
+                    new ClusterClient(machine, bootstrap, root.split(), VersionCap.STABLE);
+            this.upgrade =
+                    new RollingUpgrade(cluster, plan, operatorClient, root.split(), this::failed);
+            clientKind = root.nextBoolean() ? ClientKind.TRANSACTIONAL : ClientKind.IN_GROUPS;
+        } else {
+            this.upgrade = null;
+        }
+        if (clientKind == ClientKind.TRANSACTIONAL) {
+            this.transactionVersion =
+                    upgrade == null
+                            ? (short) Math.min(root.nextInt(6), 2)
+                            : upgrade.initialLevel(Feature.TRANSACTION_VERSION.featureName());
             for (VersionCap cap :
                     transactionVersion < 2
                             ? List.of(OLDER_CLIENT)
@@ -124,7 +141,7 @@ final class ClusterWorld implements SimulatedRun {
         this.transactions =
                 new TransactionalWork(transactionClients, client, history, root.split());
         boolean isSharing = kind == ClientKind.SHARING;
-        if (kind == ClientKind.IN_GROUPS || isSharing) {
+        if (clientKind == ClientKind.IN_GROUPS || isSharing) {
             List<ClusterClient> groupClients = new ArrayList<>();
             for (int i = 0; i < GroupWork.CLIENTS; i++) {
                 SimMachine machine = machine("groups" + i, root, order);
@@ -140,6 +157,7 @@ final class ClusterWorld implements SimulatedRun {
                             root.split(),
                             () -> clients.clock().nanoTime() / NANOS_PER_MS,
                             isSharing ? this::newShareGroup : null);
+            groups.useClassicUntil(this::isUpgraded);
         } else {
             this.groups = null;
         }
@@ -209,7 +227,7 @@ final class ClusterWorld implements SimulatedRun {
     }
 
     /// Returns the kinds of fault that the cluster's configuration guarantees to survive.
-    private Set<FaultKind> survivableFaults() {
+    private Set<FaultKind> survivableFaults(ClientKind kind) {
         Set<FaultKind> kinds = EnumSet.allOf(FaultKind.class);
         if (plan.flushes()) {
             kinds.remove(FaultKind.LONE_POWER_CUT);
@@ -217,6 +235,10 @@ final class ClusterWorld implements SimulatedRun {
             kinds.remove(FaultKind.POWER_CUT_OF_ALL);
             kinds.remove(FaultKind.POWER_CUT);
             kinds.remove(FaultKind.DISK_ERROR);
+        }
+        if (kind == ClientKind.UPGRADING) {
+            // Without ELR, a replica that has lost unflushed records may be elected.
+            kinds.remove(FaultKind.LONE_POWER_CUT);
         }
         return kinds;
     }
@@ -226,6 +248,9 @@ final class ClusterWorld implements SimulatedRun {
         lines.accept(plan.toString());
         faults.notes(line -> lines.accept("---- " + line));
         admin.notes(line -> lines.accept("---- " + line));
+        if (upgrade != null) {
+            upgrade.notes(line -> lines.accept("---- " + line));
+        }
         if (Boolean.getBoolean("frames")) {
             network.trace(lines);
         }
@@ -281,7 +306,13 @@ final class ClusterWorld implements SimulatedRun {
     }
 
     private void runWithFaultsAndHeal() {
-        nodes.forEach(node -> node.format(transactionVersion, groups != null, !shares.isEmpty()));
+        if (upgrade == null) {
+            nodes.forEach(
+                    node -> node.format(transactionVersion, groups != null, !shares.isEmpty()));
+        } else {
+            upgrade.install();
+            upgrade.begin();
+        }
         nodes.forEach(ClusterNode::start);
         int topics = 1 + workload.nextInt(TOPICS_MAX);
         for (int topic = 0; topic < topics; topic++) {
@@ -330,6 +361,7 @@ final class ClusterWorld implements SimulatedRun {
                 runUntil(
                         () ->
                                 cluster.isServing()
+                                        && isUpgraded()
                                         && producers.stream().allMatch(IdempotentProducer::isDone)
                                         && history.isAllRead()
                                         && transactions.isDone()
@@ -362,6 +394,10 @@ final class ClusterWorld implements SimulatedRun {
             return GroupHistory.GROUPS_SETTLE;
         }
         return isRecreatedGroupServed() ? PROGRESS : ShareGroupLifecycle.RECREATED_GROUPS_SERVED;
+    }
+
+    private boolean isUpgraded() {
+        return upgrade == null || upgrade.isDone();
     }
 
     private boolean isRecreatedGroupServed() {
@@ -432,7 +468,7 @@ final class ClusterWorld implements SimulatedRun {
     @Override
     public String toString() {
         return ("not serving %s, to be written %s, all read %s, not in sync %s, transactions %s,"
-                        + " groups %s, share partitions %s, recreated share group %s")
+                        + " groups %s, share partitions %s, recreated share group %s, upgrade %s")
                 .formatted(
                         nodes.stream().filter(node -> !node.isServing()).toList(),
                         producers.stream().filter(producer -> !producer.isDone()).toList(),
@@ -441,7 +477,8 @@ final class ClusterWorld implements SimulatedRun {
                         transactions,
                         groups,
                         shares.stream().filter(share -> !share.isDone()).toList(),
-                        recreated);
+                        recreated,
+                        upgrade);
     }
 
     /// Returns the number of acknowledged records.

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,7 @@ final class GroupWork {
     private final @Nullable Function<String, ShareGroupHistory> shares;
     private final List<TopicPartition> partitions = new ArrayList<>();
     private final List<Group> groups = new ArrayList<>();
+    private BooleanSupplier hasNewProtocols = () -> true;
     private int started;
     private boolean ending;
 
@@ -61,6 +63,11 @@ final class GroupWork {
         this.random = random;
         this.nowMs = nowMs;
         this.shares = shares;
+    }
+
+    /// Starts only classic consumers until `isUpgraded` holds. Must be called before [#begin].
+    void useClassicUntil(BooleanSupplier isUpgraded) {
+        hasNewProtocols = isUpgraded;
     }
 
     /// Creates groups with members, and changes their membership at random intervals.
@@ -130,7 +137,7 @@ final class GroupWork {
             shared = shares == null ? null : shares.apply(groupId);
             free = new ArrayDeque<>(clients);
             this.read = read;
-            isStreams = shares == null && random.nextInt(3) == 0;
+            isStreams = shares == null && hasNewProtocols.getAsBoolean() && random.nextInt(3) == 0;
             if (isStreams && random.nextBoolean()) {
                 switchProtocol();
             }
@@ -160,7 +167,8 @@ final class GroupWork {
 
         void join() {
             ClusterClient client = free.remove();
-            boolean classic = isStreams || random.nextInt(3) == 0;
+            boolean classic =
+                    isStreams || !hasNewProtocols.getAsBoolean() || random.nextInt(3) == 0;
             boolean upgraded = shared != null || random.nextInt(4) != 0;
             var id = new Uuid(random.nextLong(), random.nextLong());
             StreamsApplication streams = application;

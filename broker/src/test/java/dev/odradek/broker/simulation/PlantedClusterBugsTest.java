@@ -17,6 +17,7 @@ class PlantedClusterBugsTest extends PlantedBugSuite {
                 cluster(ClientKind.TRANSACTIONAL, PlantedTransactionBugs.ALL),
                 cluster(ClientKind.IN_GROUPS, PlantedGroupBugs.ALL),
                 cluster(ClientKind.SHARING, PlantedShareBugs.ALL),
+                cluster(ClientKind.UPGRADING, PlantedUpgradeBugs.ALL),
                 new Simulation(seed -> new SlowWorld(seed).run(), MAX_SEEDS, PlantedSlowBugs.ALL));
     }
 

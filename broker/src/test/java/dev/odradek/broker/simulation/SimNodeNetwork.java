@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 
 /// A node's listeners on a simulated machine. Requests go to the node's real dispatcher.
 final class SimNodeNetwork implements NodeNetwork {
@@ -24,6 +25,7 @@ final class SimNodeNetwork implements NodeNetwork {
 
     private final SimMachine machine;
     private final RequestMemory memory;
+    private final Function<ListenerRole, FrameFilter> filters;
     private final List<ListenerBinding> listeners;
     private final RequestDispatcher dispatcher;
     private final Clock clock;
@@ -37,11 +39,13 @@ final class SimNodeNetwork implements NodeNetwork {
     private SimNodeNetwork(
             SimMachine machine,
             RequestMemory memory,
+            Function<ListenerRole, FrameFilter> filters,
             List<ListenerBinding> listeners,
             RequestDispatcher dispatcher,
             Clock clock) {
         this.machine = machine;
         this.memory = memory;
+        this.filters = filters;
         this.listeners = listeners;
         this.dispatcher = dispatcher;
         this.clock = clock;
@@ -56,9 +60,12 @@ final class SimNodeNetwork implements NodeNetwork {
     }
 
     /// Binds the listeners of the process that runs on `machine`.
-    static Opener on(SimMachine machine, RequestMemory memory) {
+    ///
+    /// @param filters creates the filter of each connection
+    static Opener on(
+            SimMachine machine, RequestMemory memory, Function<ListenerRole, FrameFilter> filters) {
         return (_, _, listeners, dispatcher, _, clock) ->
-                new SimNodeNetwork(machine, memory, listeners, dispatcher, clock);
+                new SimNodeNetwork(machine, memory, filters, listeners, dispatcher, clock);
     }
 
     private final class Acceptor implements SimAcceptor {
@@ -81,6 +88,7 @@ final class SimNodeNetwork implements NodeNetwork {
                             machine.process(),
                             memory,
                             connection,
+                            filters.apply(listener.role()),
                             listener,
                             machine + "-" + number,
                             loops.stream().filter(TaskQueue::isOwner).findFirst().orElseThrow(),

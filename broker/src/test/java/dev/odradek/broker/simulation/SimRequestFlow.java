@@ -17,6 +17,7 @@ import dev.odradek.sim.SimHost;
 import dev.odradek.sim.SimProcess;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.codec.Message;
+import dev.odradek.wire.codec.UnsupportedVersionException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.IOException;
@@ -35,6 +36,7 @@ final class SimRequestFlow implements PeerEvents {
     private final SimProcess process;
     private final RequestMemory memory;
     private final PeerConnection connection;
+    private final FrameFilter filter;
     private final TaskQueue loop;
     private final RequestDispatcher dispatcher;
     private final Clock clock;
@@ -50,6 +52,7 @@ final class SimRequestFlow implements PeerEvents {
             SimProcess process,
             RequestMemory memory,
             PeerConnection connection,
+            FrameFilter filter,
             ListenerBinding listener,
             String id,
             TaskQueue loop,
@@ -58,6 +61,7 @@ final class SimRequestFlow implements PeerEvents {
         this.process = process;
         this.memory = memory;
         this.connection = connection;
+        this.filter = filter;
         this.loop = loop;
         this.dispatcher = dispatcher;
         this.clock = clock;
@@ -95,6 +99,7 @@ final class SimRequestFlow implements PeerEvents {
 
     @Override
     public void onFrame(ByteBuf frame) {
+        filter.onRequest(frame);
         if (early != null) {
             early.add(frame);
         } else {
@@ -178,7 +183,9 @@ final class SimRequestFlow implements PeerEvents {
     /// response may already have been sent.
     private void send(OutgoingResponse response) {
         try {
-            connection.send(InMemoryResponse.read(response));
+            connection.send(filter.onResponse(InMemoryResponse.read(response)));
+        } catch (UnsupportedVersionException e) {
+            throw ViolationException.causedBy(ReleaseChecks.NOTHING_UNENCODABLE, e);
         } catch (IOException _) {
             end();
         }

@@ -4,13 +4,11 @@ import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.Listener;
 import dev.odradek.broker.config.table.NodeSettings;
 import dev.odradek.broker.dispatch.ListenerControl;
-import dev.odradek.metadata.Feature;
 import dev.odradek.metadata.VersionRange;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.BrokerRegistrationRequest;
 import dev.odradek.wire.message.ControllerRegistrationRequest;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -19,8 +17,6 @@ import java.util.function.Supplier;
 public final class NodeRegistrations {
     /// The name of the feature whose level the metadata quorum tracks.
     public static final String KRAFT_VERSION = "kraft.version";
-
-    private static final short KRAFT_VERSION_MAX = 1;
 
     private final BrokerConfig config;
     private final Supplier<List<Listener>> advertised;
@@ -36,16 +32,13 @@ public final class NodeRegistrations {
             BrokerConfig config,
             Supplier<List<Listener>> advertised,
             ListenerControl listeners,
+            Map<String, VersionRange> features,
             String clusterId,
             Uuid incarnation) {
         this.config = config;
         this.advertised = advertised;
         this.listeners = listeners;
-        this.features =
-                new LinkedHashMap<>(
-                        Feature.supported(
-                                config.get(NodeSettings.UNSTABLE_FEATURE_VERSIONS_ENABLE)));
-        features.putIfAbsent(KRAFT_VERSION, new VersionRange((short) 0, KRAFT_VERSION_MAX));
+        this.features = features;
         this.clusterId = clusterId;
         this.incarnation = incarnation;
     }

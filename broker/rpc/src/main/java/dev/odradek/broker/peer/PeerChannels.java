@@ -4,13 +4,16 @@ import dev.odradek.base.net.PeerAddress;
 import dev.odradek.base.net.Peers;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
+import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.BuildVersions;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -101,6 +104,13 @@ public final class PeerChannels implements AutoCloseable {
     /// Returns the traffic meters of the channels with this purpose.
     public PeerMeters meters(String purpose) {
         return meters.computeIfAbsent(purpose, _ -> PeerMeters.of(clock));
+    }
+
+    /// Returns the APIs of all requests so far that had the outcome [PeerOutcome.Unsupported].
+    public Set<ApiKey> unsupportedApis() {
+        Set<ApiKey> apis = EnumSet.noneOf(ApiKey.class);
+        meters.values().forEach(each -> apis.addAll(each.unsupported()));
+        return apis;
     }
 
     /// Closes the connections of the shared channels to an address. Pending requests fail; later

@@ -190,6 +190,7 @@ final class PipelinedChannel implements PeerChannel {
     private void failUnsupported(PendingRequest<?, ?> pending, String reason) {
         unsupported.warn(
                 "%s request to %s was not sent: %s".formatted(pending.api(), address, reason));
+        meters.unsupported().add(pending.api().key());
         deliverLater(pending::unsupported);
     }
 
