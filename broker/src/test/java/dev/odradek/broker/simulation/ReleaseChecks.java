@@ -44,9 +44,10 @@ final class ReleaseChecks {
     static final String UPGRADE_WAITS = "UpgradeWaitsForAllNodes";
 
     /// The requests whose senders do without them for an older node, and the version that they
-    /// need: a pre-vote, and the verification of a transaction.
+    /// need: a pre-vote, a static voter's report of its `kraft.version` range, and the verification
+    /// of a transaction.
     private static final Map<ApiKey, Integer> OPTIONAL_REQUESTS =
-            Map.of(ApiKey.VOTE, 2, ApiKey.ADD_PARTITIONS_TO_TXN, 4);
+            Map.of(ApiKey.VOTE, 2, ApiKey.UPDATE_RAFT_VOTER, 0, ApiKey.ADD_PARTITIONS_TO_TXN, 4);
 
     private static final Map<String, RecordCodec> CODECS =
             Map.of(
@@ -102,7 +103,7 @@ final class ReleaseChecks {
 
     private boolean isOptional(ApiKey api) {
         Integer needed = OPTIONAL_REQUESTS.get(api);
-        Kind role = api == ApiKey.VOTE ? Kind.CONTROLLER : Kind.BROKER;
+        Kind role = api == ApiKey.ADD_PARTITIONS_TO_TXN ? Kind.BROKER : Kind.CONTROLLER;
         return needed != null && !oldest.supports(role, api.name(), needed);
     }
 
