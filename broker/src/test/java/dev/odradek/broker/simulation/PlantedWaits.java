@@ -7,6 +7,7 @@ import dev.odradek.base.task.WorkerPool;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The faulty replacement methods that [PlantedSlowBugs] plant.
@@ -21,7 +22,7 @@ public final class PlantedWaits {
         call.complete();
     }
 
-    public static WorkerPool sharedBackgroundPool(Tasks tasks, String name, int threads) {
+    public static WorkerPool sharedBackgroundPool(Tasks tasks, String name, IntSupplier threads) {
         if (name.equals("log-worker-1") && firstBackgroundPool != null) {
             return firstBackgroundPool;
         }
