@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The main class of the [CheckProcess], which has the JVM options and the class path of the node.
@@ -67,6 +68,11 @@ public final class NodeCheck {
         parent.accept(CheckProcess.STARTED);
         try {
             PluginGuard.enable();
+            findings.hideSecrets(
+                    System.getProperties().stringPropertyNames().stream()
+                            .collect(
+                                    Collectors.toMap(
+                                            name -> name, name -> System.getProperty(name, ""))));
             Clock clock = Clock.system();
             // A failed task matters only if it keeps the node from starting, which is reported.
             Tasks tasks = new ThreadTasks(clock, (_, _) -> {});
@@ -116,8 +122,8 @@ public final class NodeCheck {
                 start.check();
             }
             storage.checkLocks();
-            checkMetadata(config, storage);
-            checkCluster(config, clusterId);
+            checkMetadata(config, storage, host);
+            checkCluster(config, clusterId, host);
         }
         List<String> ignored = config.ignoredSettingWarnings();
         for (String warning : config.startupWarnings()) {
@@ -145,7 +151,7 @@ public final class NodeCheck {
         }
     }
 
-    private void checkMetadata(BrokerConfig config, StorageCheck storage) {
+    private void checkMetadata(BrokerConfig config, StorageCheck storage, HostProcesses host) {
         if (findings.hasProblem(Area.STORAGE)) {
             findings.unchecked(
                     Area.STORAGE,
@@ -154,8 +160,10 @@ public final class NodeCheck {
         }
         ClusterImage image = storage.checkMetadata(rehearsal);
         if (image != null) {
+            ControllerReachability.check(config, image, findings);
             checkStoredSettings(
                     config,
+                    host,
                     new ClusterClient.StoredSettings(
                             image.configs().of(ConfigResource.ALL_BROKERS),
                             image.configs().of(ConfigResource.broker(config.nodeId()))));
@@ -163,7 +171,8 @@ public final class NodeCheck {
     }
 
     /// Stored settings never prevent a start. The node ignores those that it cannot apply.
-    private void checkStoredSettings(BrokerConfig config, ClusterClient.StoredSettings stored) {
+    private void checkStoredSettings(
+            BrokerConfig config, HostProcesses host, ClusterClient.StoredSettings stored) {
         findings.hideSecrets(stored.forAll());
         findings.hideSecrets(stored.forNode());
         BrokerConfig dynamic =
@@ -171,6 +180,9 @@ public final class NodeCheck {
                         .withDynamic(stored.forAll(), stored.forNode());
         for (String warning : dynamic.dynamicWarnings()) {
             findings.add(Kind.NO_EFFECT, Area.CLUSTER, "Stored in the cluster: " + warning);
+        }
+        if (!dynamic.servedListeners().equals(config.servedListeners())) {
+            new PortCheck(host, findings).checkStored(dynamic);
         }
         try {
             plugins.check(dynamic);
@@ -182,7 +194,7 @@ public final class NodeCheck {
         }
     }
 
-    private void checkCluster(BrokerConfig config, @Nullable String clusterId) {
+    private void checkCluster(BrokerConfig config, @Nullable String clusterId, HostProcesses host) {
         if (!command.hasCluster()) {
             findings.unchecked(
                     Area.CLUSTER,
@@ -193,7 +205,7 @@ public final class NodeCheck {
         try (ClusterClient client = plugins.clusterClient(clientSettings())) {
             boolean viaController = command.bootstrap().containsKey(CheckCommand.CONTROLLERS);
             new ClusterCheck(config, client, viaController, findings)
-                    .run(clusterId, stored -> checkStoredSettings(config, stored));
+                    .run(clusterId, stored -> checkStoredSettings(config, host, stored));
         } catch (InvalidSettingException | ClusterClient.RequestFailedException e) {
             findings.problem(Area.CLUSTER, "Cannot connect to the cluster: " + e.getMessage());
         }

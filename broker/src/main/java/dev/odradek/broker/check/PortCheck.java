@@ -57,11 +57,7 @@ final class PortCheck {
             try {
                 claim("listener " + listener.name(), listener.host(), listener.port());
             } catch (IOException e) {
-                String reason = BindAdvice.of(listener, e);
-                String holder =
-                        e instanceof InUseException inUse ? " (held by " + inUse.holder + ")" : "";
-                findings.problem(
-                        Area.NETWORK, new BindFailedException(listener, reason + holder, e));
+                findings.problem(Area.NETWORK, failure(listener, e));
             }
         }
         int httpPort = config.get(OwnSettings.HTTP_PORT);
@@ -79,6 +75,27 @@ final class PortCheck {
                                     OwnSettings.HTTP_HOST,
                                     OwnSettings.HTTP_PORT));
         }
+    }
+
+    /// Checks the listeners that are stored in the cluster. If one cannot be bound, the node keeps
+    /// those of its file.
+    void checkStored(BrokerConfig dynamic) {
+        for (ListenerBinding listener : NodeListeners.bindings(dynamic)) {
+            try {
+                claim("listener " + listener.name(), listener.host(), listener.port());
+            } catch (IOException e) {
+                findings.warning(
+                        Area.NETWORK,
+                        "The stored value of listeners will not be applied: "
+                                + failure(listener, e).getMessage());
+            }
+        }
+    }
+
+    private static BindFailedException failure(ListenerBinding listener, IOException cause) {
+        String holder =
+                cause instanceof InUseException inUse ? " (held by " + inUse.holder + ")" : "";
+        return new BindFailedException(listener, BindAdvice.of(listener, cause) + holder, cause);
     }
 
     private static final class InUseException extends BindException {

@@ -56,9 +56,10 @@ final class Rehearsal {
     /// Receives the logged warnings while a node is being opened.
     private volatile @Nullable List<String> logged;
 
-    /// @param failure null if the node started, or was opened and needs other nodes to start
+    /// @param failure null if there was none
+    /// @param started false if the node failed, or was only opened because it needs other nodes
     /// @param warnings those that the node logged while it was opened
-    record Result(@Nullable Throwable failure, List<String> warnings) {}
+    record Result(@Nullable Throwable failure, boolean started, List<String> warnings) {}
 
     Rehearsal(Clock clock, Tasks tasks, RandomGenerator random) {
         this.clock = clock;
@@ -160,16 +161,16 @@ final class Rehearsal {
                 CompletableFuture.anyOf(node.start(), outcome)
                         .get(START_TIMEOUT_SECONDS, TimeUnit.SECONDS);
             }
-            return new Result(null, warnings);
+            return new Result(null, node.isSoleVoter(), warnings);
         } catch (ExecutionException e) {
-            return new Result(e.getCause(), warnings);
+            return new Result(e.getCause(), false, warnings);
         } catch (TimeoutException _) {
             String message =
                     "The node did not start within %d s; look for a plug-in that blocks"
                             .formatted(START_TIMEOUT_SECONDS);
-            return new Result(new StartFailedException(message), warnings);
+            return new Result(new StartFailedException(message), false, warnings);
         } catch (Exception | Error e) {
-            return new Result(e, warnings);
+            return new Result(e, false, warnings);
         } finally {
             logged = null;
         }

@@ -36,7 +36,18 @@ final class StartCheck {
 
     void check() {
         Rehearsal.Result first = rehearsal.run(settings.values());
+        // A skipped plug-in is no reason to take the rest of the configuration apart.
+        while (first.failure() instanceof PluginGuard.SkippedException skipped
+                && settings.without(message(skipped)) instanceof CheckedSettings rest) {
+            var _ = report(first);
+            settings = rest;
+            first = rehearsal.run(settings.values());
+        }
         if (report(first)) {
+            if (!first.started()) {
+                findings.unchecked(
+                        Area.CLUSTER, "Authenticating to the controllers, and joining the cluster");
+            }
             return;
         }
         Map<String, String> working = workingSettings();

@@ -215,8 +215,7 @@ final class ListeningSockets {
                     : new InetSocketAddress(
                             InetAddress.getByName(listener.host()), listener.port());
         } catch (UnknownHostException e) {
-            throw new BindFailedException(
-                    listener, "the host name could not be resolved; correct `listeners`", e);
+            throw new BindFailedException(listener, BindAdvice.of(listener, e), e);
         }
     }
 
