@@ -2,7 +2,9 @@ package dev.odradek.broker.check;
 
 import dev.odradek.log.node.LockFile;
 import dev.odradek.raft.store.PartitionMetadataLog;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -213,11 +215,14 @@ final class HostProcesses {
     /// Returns the lines of a file below `/proc`, or none if it cannot be read. Processes exit at
     /// any time, and those of other users are protected.
     static List<String> lines(String file) {
-        try {
-            return new String(Files.readAllBytes(PROC.resolve(file)), StandardCharsets.UTF_8)
-                    .lines()
-                    .toList();
-        } catch (IOException _) {
+        // Files.readAllBytes begins with a read of one byte, after which files in /proc/sys end.
+        try (var reader =
+                new BufferedReader(
+                        new InputStreamReader(
+                                Files.newInputStream(PROC.resolve(file)),
+                                StandardCharsets.UTF_8))) {
+            return reader.lines().toList();
+        } catch (IOException | UncheckedIOException _) {
             return List.of();
         }
     }

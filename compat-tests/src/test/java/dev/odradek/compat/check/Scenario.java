@@ -511,7 +511,7 @@ record Scenario(String name, @Nullable String cause, Change change) {
                 broken(
                         "unsupported feature level",
                         "metadata.version=",
-                        s -> s.reformat("--release-version", "4.5-IV0")),
+                        s -> s.reformat("4.5-IV0")),
                 broken(
                         "records only in remote storage",
                         "only in remote storage",

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.compat.harness.Child;
 import dev.odradek.compat.harness.Folders;
 import dev.odradek.compat.harness.Home;
+import dev.odradek.compat.harness.KafkaRelease;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Requirement;
 import java.io.IOException;
@@ -135,7 +136,12 @@ final class Setup implements AutoCloseable {
     }
 
     /// Replaces the data directory with a newly formatted one.
-    Setup reformat(String... options) throws IOException {
+    Setup reformat() throws IOException {
+        return reformat(KafkaRelease.REFERENCE.minorVersion());
+    }
+
+    /// @param release a metadata version, which may be unstable
+    Setup reformat(String release) throws IOException {
         Folders.deleteTree(data);
         Path properties =
                 write(
@@ -146,7 +152,7 @@ final class Setup implements AutoCloseable {
                 new ArrayList<>(
                         List.of(CheckResult.script("kafka-storage.sh"), "format", "--standalone"));
         command.addAll(List.of("-t", Node.CLUSTER_ID, "-c", properties.toString()));
-        command.addAll(List.of(options));
+        command.addAll(List.of("--release-version", release));
         Child.Ended ended = Child.run(file(""), Map.of(), command);
         assertThat(ended.status()).as(ended.toString()).isZero();
         return this;

@@ -3,14 +3,16 @@ package dev.odradek.broker.plugin;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.classfile.ClassFile;
-import java.lang.classfile.constantpool.ClassEntry;
+import java.lang.classfile.ClassModel;
 import java.lang.classfile.constantpool.MemberRefEntry;
 import java.lang.classfile.constantpool.PoolEntry;
 import java.net.URL;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -92,13 +94,16 @@ public final class PluginGuard {
                 return "is too large to be searched for side effects";
             }
             try (InputStream in = file.openStream()) {
-                for (PoolEntry entry : ClassFile.of().parse(in.readAllBytes()).constantPool()) {
-                    String used = reference(entry);
-                    if (used != null && SIDE_EFFECT.matcher(used).matches()) {
-                        return "uses " + used.replace('/', '.').replace('#', '.');
+                ClassModel model = ClassFile.of().parse(in.readAllBytes());
+                for (String used : references(model)) {
+                    String owner = used.split("#", 2)[0];
+                    if (SIDE_EFFECT.matcher(owner).matches()
+                            || SIDE_EFFECT.matcher(used).matches()) {
+                        return "uses "
+                                + used.replace("#<init>", "").replace('/', '.').replace('#', '.');
                     }
-                    if (used != null && entry instanceof ClassEntry && seen.add(used)) {
-                        pending.add(used);
+                    if (seen.add(owner)) {
+                        pending.add(owner);
                     }
                 }
             } catch (IOException | IllegalArgumentException e) {
@@ -108,13 +113,17 @@ public final class PluginGuard {
         return null;
     }
 
-    private static @Nullable String reference(PoolEntry entry) {
-        return switch (entry) {
-            case ClassEntry type -> type.asInternalName();
-            case MemberRefEntry member ->
-                    member.owner().asInternalName() + "#" + member.name().stringValue();
-            default -> null;
-        };
+    /// Returns the interfaces of a class and the members that it uses. Other classes in its
+    /// constant pool, such as the one that it is nested in, do not run because of it.
+    private static List<String> references(ClassModel model) {
+        List<String> references = new ArrayList<>();
+        model.interfaces().forEach(each -> references.add(each.asInternalName()));
+        for (PoolEntry entry : model.constantPool()) {
+            if (entry instanceof MemberRefEntry member) {
+                references.add(member.owner().asInternalName() + "#" + member.name().stringValue());
+            }
+        }
+        return references;
     }
 
     /// Whether a class comes with the JDK, Odradek or Kafka. [#SIDE_EFFECT] lists the APIs of these
