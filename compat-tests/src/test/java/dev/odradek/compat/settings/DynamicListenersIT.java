@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Ports;
+import java.io.DataInputStream;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HexFormat;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -51,6 +54,7 @@ class DynamicListenersIT {
                 awaitUpdates(node, 1);
                 try (var client = new Socket("127.0.0.1", port)) {
                     client.setSoTimeout((int) TIMEOUT.toMillis());
+                    callApiVersions(client);
                     alter(admin, OpType.DELETE, settings);
                     awaitUpdates(node, 2);
                     assertThat(client.getInputStream().read()).isEqualTo(-1);
@@ -62,6 +66,13 @@ class DynamicListenersIT {
             node.stop();
             assertThat(node.process().out()).doesNotContain("has no effect", "ERROR");
         }
+    }
+
+    /// Sends a request and reads its response. A node accepts a connection only once it has data.
+    private static void callApiVersions(Socket client) throws IOException {
+        client.getOutputStream().write(HexFormat.of().parseHex("0000000a0012000000000001ffff"));
+        var in = new DataInputStream(client.getInputStream());
+        in.skipNBytes(in.readInt());
     }
 
     private static void awaitUpdates(Node node, int count) {
