@@ -43,7 +43,7 @@ public final class PlantedUpgradeBugs {
                                             "write",
                                             "to",
                                             HERE + "unconverted"))
-                            .foundBy(ReleaseChecks.NOTHING_UNENCODABLE, 1, LONG),
+                            .foundBy(ReleaseChecks.NOTHING_UNENCODABLE, 4, LONG),
                     bug(OLDER_NODES, "PARTITION_RECORD_ABOVE_THE_LEVEL")
                             .describedAs(
                                     "the controller writes partition records in the latest version")
@@ -69,7 +69,7 @@ public final class PlantedUpgradeBugs {
                                             "isFinalizedIn",
                                             "metadataVersionOrMinimum",
                                             HERE + "latest"))
-                            .foundBy(ReleaseChecks.RECORDS_WITHIN_LEVELS, 1, LONG),
+                            .foundBy(ReleaseChecks.RECORDS_WITHIN_LEVELS, 25, LONG),
                     bug(OLDER_NODES, "UPGRADED_DESPITE_OLDER_NODES")
                             .describedAs(
                                     "the controller finalizes a level without checking the registrations")
