@@ -7,13 +7,12 @@ import dev.odradek.groups.shard.ShardExecutor;
 import dev.odradek.groups.streams.TopologyDescriptionStore.Outcome;
 import dev.odradek.wire.ErrorCode;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -100,13 +99,17 @@ final class DescriptionCalls {
             then.accept(Map.of(), result);
             return;
         }
-        Consumer<Map<String, Outcome>> resume =
-                outcomes ->
+        var outcomes = new HashMap<String, Outcome>();
+        BiConsumer<String, Outcome> onOutcome =
+                (groupId, outcome) ->
                         executor.submit(
                                 waiting,
                                 next -> {
-                                    onEnd.run();
-                                    then.accept(outcomes, next);
+                                    outcomes.put(groupId, outcome);
+                                    if (outcomes.size() == groupIds.size()) {
+                                        onEnd.run();
+                                        then.accept(outcomes, next);
+                                    }
                                 });
         // Unlike a commit callback, a response also fails on a timeout and when the shard is
         // unloaded.
@@ -114,7 +117,12 @@ final class DescriptionCalls {
                 new ResponseFuture<Call>() {
                     @Override
                     public void complete(Call committed) {
-                        startAll(groupIds, committed, resume);
+                        for (String groupId : groupIds) {
+                            committed.start(
+                                    Objects.requireNonNull(descriptions),
+                                    groupId,
+                                    outcome -> onOutcome.accept(groupId, outcome));
+                        }
                     }
 
                     @Override
@@ -124,22 +132,5 @@ final class DescriptionCalls {
                     }
                 },
                 call);
-    }
-
-    private void startAll(
-            Collection<String> groupIds, Call call, Consumer<Map<String, Outcome>> then) {
-        var outcomes = new ConcurrentHashMap<String, Outcome>();
-        var remaining = new AtomicInteger(groupIds.size());
-        for (String groupId : groupIds) {
-            call.start(
-                    Objects.requireNonNull(descriptions),
-                    groupId,
-                    outcome -> {
-                        outcomes.put(groupId, outcome);
-                        if (remaining.decrementAndGet() == 0) {
-                            then.accept(outcomes);
-                        }
-                    });
-        }
     }
 }
