@@ -275,7 +275,7 @@ public final class HouseSecurity {
 
         @Override
         @SuppressWarnings("removal")
-public boolean updateClusterMetadata(Cluster cluster) {
+        public boolean updateClusterMetadata(Cluster cluster) {
             return false;
         }
 

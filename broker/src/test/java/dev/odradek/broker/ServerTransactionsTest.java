@@ -1,13 +1,10 @@
 package dev.odradek.broker;
 
-import dev.odradek.wire.codec.Uuid;
-import dev.odradek.wire.message.TxnOffsetCommitResponse;
-import java.util.stream.Stream;
-import org.assertj.core.groups.Tuple;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.AddOffsetsToTxnRequest;
 import dev.odradek.wire.message.AddPartitionsToTxnRequest;
 import dev.odradek.wire.message.Apis;
@@ -24,10 +21,13 @@ import dev.odradek.wire.message.OffsetFetchResponse.OffsetFetchResponseGroup;
 import dev.odradek.wire.message.TxnOffsetCommitRequest;
 import dev.odradek.wire.message.TxnOffsetCommitRequest.TxnOffsetCommitRequestPartition;
 import dev.odradek.wire.message.TxnOffsetCommitRequest.TxnOffsetCommitRequestTopic;
+import dev.odradek.wire.message.TxnOffsetCommitResponse;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.assertj.core.groups.Tuple;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

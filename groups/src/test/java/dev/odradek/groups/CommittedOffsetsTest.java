@@ -1,6 +1,5 @@
 package dev.odradek.groups;
 
-import dev.odradek.groups.assignor.ShareAssignor;
 import static dev.odradek.groups.GroupScenario.INITIAL_DELAY_MS;
 import static dev.odradek.groups.GroupScenario.RETENTION_MS;
 import static dev.odradek.groups.GroupScenario.bytes;
@@ -9,6 +8,7 @@ import static dev.odradek.groups.GroupScenario.joinRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
+import dev.odradek.groups.assignor.ShareAssignor;
 import dev.odradek.groups.classic.ClassicGroupSettings;
 import dev.odradek.groups.consumer.ConsumerGroups;
 import dev.odradek.groups.consumer.MigrationPolicy;

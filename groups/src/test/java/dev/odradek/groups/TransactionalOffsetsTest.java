@@ -1,12 +1,12 @@
 package dev.odradek.groups;
 
-import dev.odradek.wire.codec.Uuid;
 import static dev.odradek.groups.GroupScenario.INITIAL_DELAY_MS;
 import static dev.odradek.groups.GroupScenario.RETENTION_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.groups.GroupScenario.CapturedResponse;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.TxnOffsetCommitRequest;
 import dev.odradek.wire.message.TxnOffsetCommitRequest.TxnOffsetCommitRequestPartition;

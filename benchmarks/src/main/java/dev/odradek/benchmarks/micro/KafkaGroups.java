@@ -17,9 +17,9 @@ import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
-import org.apache.kafka.common.utils.internals.LogContext;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.common.utils.internals.LogContext;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorExecutor;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorMetadataImage;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
@@ -56,7 +56,7 @@ final class KafkaGroups implements AutoCloseable {
         var shareConfig = new ShareGroupConfig(defaults);
         var log = new LogContext();
         var snapshots = new SnapshotRegistry(log);
-        var groupConfigs = new GroupConfigManager( config, shareConfig);
+        var groupConfigs = new GroupConfigManager(config, shareConfig);
         var builder = new GroupCoordinatorShard.Builder(config, groupConfigs);
         builder.withAuthorizerPlugin(Optional.empty());
         shard =

@@ -34,6 +34,7 @@ class SettingReadersTest {
     /// Classes that only validate values. A setting that no other class reads has no effect.
     private static final Set<String> VALIDATORS =
             Set.of(
+                    "ClusterCheck",
                     "CrossChecks",
                     "GroupChecks",
                     "StreamsGroupChecks",

@@ -1,5 +1,7 @@
 package dev.odradek.compat.frameworks;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.StockTool;
 import dev.odradek.compat.traffic.Topics;
@@ -19,7 +21,6 @@ import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.kstream.Consumed;
 import org.apache.kafka.streams.kstream.Materialized;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /// Runs a Kafka Streams application as a static member, on a node with a custom task assignor and a
 /// topology description plug-in. Kafka's jars contain a class of each kind.

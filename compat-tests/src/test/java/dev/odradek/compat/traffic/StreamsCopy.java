@@ -26,7 +26,7 @@ public final class StreamsCopy {
 
     /// Runs until the process is terminated.
     @SuppressWarnings("removal") // The only abstract method of StreamPartitioner is deprecated.
-public static void main(String[] arguments) {
+    public static void main(String[] arguments) {
         int partitions = Integer.parseInt(arguments[3]);
         var settings = new Properties();
         settings.putAll(

@@ -1,6 +1,5 @@
 package dev.odradek.groups.consumer;
 
-import dev.odradek.wire.message.TxnOffsetCommitRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.groups.GroupScenario;
@@ -21,6 +20,7 @@ import dev.odradek.wire.message.DescribeGroupsResponse.DescribedGroupMember;
 import dev.odradek.wire.message.JoinGroupRequest;
 import dev.odradek.wire.message.OffsetCommitRequest;
 import dev.odradek.wire.message.OffsetCommitResponse;
+import dev.odradek.wire.message.TxnOffsetCommitRequest;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;

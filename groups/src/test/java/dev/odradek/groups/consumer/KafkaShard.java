@@ -41,9 +41,9 @@ import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
-import org.apache.kafka.common.utils.internals.LogContext;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.common.utils.internals.LogContext;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorExecutor;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorMetadataDelta;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorMetadataImage;
@@ -110,7 +110,7 @@ public final class KafkaShard implements AutoCloseable {
         var parsed = new AbstractConfig(definitions, settings, false);
         var config = new GroupCoordinatorConfig(parsed);
         var logContext = new LogContext();
-        groupConfigs = new GroupConfigManager( config, new ShareGroupConfig(parsed));
+        groupConfigs = new GroupConfigManager(config, new ShareGroupConfig(parsed));
         var builder = new GroupCoordinatorShard.Builder(config, groupConfigs);
         builder.withAuthorizerPlugin(Optional.empty());
         shard =

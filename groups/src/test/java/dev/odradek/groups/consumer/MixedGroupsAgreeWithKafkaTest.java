@@ -338,7 +338,9 @@ class MixedGroupsAgreeWithKafkaTest {
                                                     JOIN_VERSION,
                                                     r ->
                                                             new JoinGroupRequestData(
-                                                                    r, (short) JOIN_VERSION)), expected, true));
+                                                                    r, (short) JOIN_VERSION)),
+                                            expected,
+                                            true));
             var pending = scenario.join(request, JOIN_VERSION);
             if (!wasConsumer) {
                 return;

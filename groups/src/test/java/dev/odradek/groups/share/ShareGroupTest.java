@@ -1,18 +1,14 @@
 package dev.odradek.groups.share;
 
-import dev.odradek.groups.assignor.GroupSpec;
-import dev.odradek.groups.assignor.ShareAssignor;
-import dev.odradek.wire.codec.Uuid;
-import dev.odradek.wire.message.ShareGroupDescribeRequest;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.groups.GroupScenario;
 import dev.odradek.groups.ScenarioTopics;
+import dev.odradek.groups.assignor.GroupSpec;
+import dev.odradek.groups.assignor.ShareAssignor;
 import dev.odradek.groups.directory.GroupEvent;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.AlterShareGroupOffsetsRequest;
 import dev.odradek.wire.message.AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestPartition;
 import dev.odradek.wire.message.AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestTopic;
@@ -25,10 +21,14 @@ import dev.odradek.wire.message.DeleteShareGroupOffsetsRequest.DeleteShareGroupO
 import dev.odradek.wire.message.DeleteShareGroupOffsetsResponse;
 import dev.odradek.wire.message.DescribeShareGroupOffsetsRequest;
 import dev.odradek.wire.message.DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestGroup;
+import dev.odradek.wire.message.ShareGroupDescribeRequest;
 import dev.odradek.wire.message.ShareGroupHeartbeatRequest;
 import dev.odradek.wire.message.ShareGroupHeartbeatResponse;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 

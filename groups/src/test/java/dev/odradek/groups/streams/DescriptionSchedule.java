@@ -1,5 +1,11 @@
 package dev.odradek.groups.streams;
 
+import static dev.odradek.groups.streams.StreamsRequests.counting;
+import static dev.odradek.groups.streams.StreamsRequests.describeRequest;
+import static dev.odradek.groups.streams.StreamsRequests.descriptionUpdate;
+import static dev.odradek.groups.streams.StreamsRequests.heartbeat;
+import static dev.odradek.groups.streams.StreamsRequests.joinRequest;
+
 import dev.odradek.groups.GroupScenario;
 import dev.odradek.groups.GroupScenario.CapturedResponse;
 import dev.odradek.groups.shard.CoordinatorRecord;
@@ -14,11 +20,6 @@ import dev.odradek.wire.message.DeleteGroupsRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import static dev.odradek.groups.streams.StreamsRequests.counting;
-import static dev.odradek.groups.streams.StreamsRequests.describeRequest;
-import static dev.odradek.groups.streams.StreamsRequests.descriptionUpdate;
-import static dev.odradek.groups.streams.StreamsRequests.heartbeat;
-import static dev.odradek.groups.streams.StreamsRequests.joinRequest;
 
 /// Updates, reads and deletes the topology description of a group in random order, while plug-in
 /// calls fail or overtake each other and the log is slow, fails, or moves to another node.

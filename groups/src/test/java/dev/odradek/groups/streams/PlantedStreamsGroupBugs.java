@@ -1,12 +1,13 @@
 package dev.odradek.groups.streams;
 
+import static dev.odradek.sim.planted.CodeEdit.dropCall;
+import static dev.odradek.sim.planted.PlantedBug.Tier.BUILD;
+import static dev.odradek.sim.planted.PlantedBug.bug;
+
 import dev.odradek.groups.streams.DescriptionSchedule.DescriptionInvariant;
 import dev.odradek.groups.streams.StreamsGroupSchedule.GroupInvariant;
 import dev.odradek.sim.planted.PlantedBug;
 import java.util.List;
-import static dev.odradek.sim.planted.CodeEdit.dropCall;
-import static dev.odradek.sim.planted.PlantedBug.Tier.BUILD;
-import static dev.odradek.sim.planted.PlantedBug.bug;
 
 /// Planted bugs in the coordinator of streams groups.
 final class PlantedStreamsGroupBugs {

@@ -1,5 +1,7 @@
 package dev.odradek.groups.streams;
 
+import static dev.odradek.groups.streams.StreamsRequests.CHANGELOG;
+
 import dev.odradek.groups.GroupScenario;
 import dev.odradek.groups.GroupScenario.CapturedResponse;
 import dev.odradek.groups.shard.CoordinatorRecord;
@@ -19,7 +21,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import static dev.odradek.groups.streams.StreamsRequests.CHANGELOG;
 
 /// Runs stream threads that join, process, pause, crash and leave in random order, while the log is
 /// slow, fails, or moves to another node. Each thread acts on the last response it received,

@@ -1,9 +1,5 @@
 package dev.odradek.groups.streams;
 
-import dev.odradek.wire.message.StreamsGroupHeartbeatRequest.TaskOffset;
-import java.util.ArrayList;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import static dev.odradek.groups.GroupScenario.INITIAL_DELAY_MS;
 import static dev.odradek.groups.GroupScenario.commitRequest;
 import static dev.odradek.groups.streams.StreamsRequests.CHANGELOG;
@@ -23,10 +19,14 @@ import dev.odradek.wire.message.CreateTopicsRequest.CreatableTopic;
 import dev.odradek.wire.message.StreamsGroupHeartbeatRequest;
 import dev.odradek.wire.message.StreamsGroupHeartbeatRequest.CopartitionGroup;
 import dev.odradek.wire.message.StreamsGroupHeartbeatRequest.Subtopology;
+import dev.odradek.wire.message.StreamsGroupHeartbeatRequest.TaskOffset;
 import dev.odradek.wire.message.StreamsGroupHeartbeatRequest.Topology;
 import dev.odradek.wire.message.StreamsGroupHeartbeatResponse;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /// Tests streams groups from the members' point of view. [StreamsGroupsAgreeWithKafkaTest] compares

@@ -1,12 +1,5 @@
 package dev.odradek.groups.streams;
 
-import dev.odradek.wire.codec.Message;
-import dev.odradek.wire.codec.MessageReader;
-import dev.odradek.wire.codec.MessageWriter;
-import dev.odradek.wire.message.StreamsGroupHeartbeatRequest.TaskOffset;
-import io.netty.buffer.Unpooled;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.groups.GroupScenario;
@@ -15,6 +8,9 @@ import dev.odradek.groups.consumer.MemberIds;
 import dev.odradek.groups.shard.CoordinatorRecord;
 import dev.odradek.sim.Seeds;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.codec.Message;
+import dev.odradek.wire.codec.MessageReader;
+import dev.odradek.wire.codec.MessageWriter;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.CreateTopicsRequest.CreatableTopic;
@@ -26,19 +22,23 @@ import dev.odradek.wire.message.StreamsGroupHeartbeatRequest.CopartitionGroup;
 import dev.odradek.wire.message.StreamsGroupHeartbeatRequest.KeyValue;
 import dev.odradek.wire.message.StreamsGroupHeartbeatRequest.Subtopology;
 import dev.odradek.wire.message.StreamsGroupHeartbeatRequest.TaskIds;
+import dev.odradek.wire.message.StreamsGroupHeartbeatRequest.TaskOffset;
 import dev.odradek.wire.message.StreamsGroupHeartbeatRequest.TopicInfo;
 import dev.odradek.wire.message.StreamsGroupHeartbeatRequest.Topology;
 import dev.odradek.wire.message.StreamsGroupHeartbeatResponse;
+import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /// Sends valid and invalid streams group requests to both Odradek's and Kafka's coordinator, and

@@ -1,5 +1,7 @@
 package dev.odradek.groups.streams;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.odradek.groups.consumer.KafkaShard;
 import dev.odradek.groups.shard.UndoLog;
 import dev.odradek.sim.Seeds;
@@ -18,7 +20,6 @@ import org.apache.kafka.coordinator.group.streams.StreamsGroupMember;
 import org.apache.kafka.coordinator.group.streams.TasksTuple;
 import org.apache.kafka.timeline.SnapshotRegistry;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /// Compares one reconciliation step with Kafka's for random owners and targets. Unlike the built-in
 /// assignor, these include warm-up tasks. [Seeds] describes the options.

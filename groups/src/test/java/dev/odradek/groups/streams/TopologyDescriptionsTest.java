@@ -1,5 +1,12 @@
 package dev.odradek.groups.streams;
 
+import static dev.odradek.groups.streams.StreamsRequests.counting;
+import static dev.odradek.groups.streams.StreamsRequests.describeRequest;
+import static dev.odradek.groups.streams.StreamsRequests.descriptionUpdate;
+import static dev.odradek.groups.streams.StreamsRequests.heartbeat;
+import static dev.odradek.groups.streams.StreamsRequests.joinRequest;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.odradek.groups.GroupScenario;
 import dev.odradek.groups.GroupScenario.CapturedResponse;
 import dev.odradek.groups.directory.GroupEvent;
@@ -15,12 +22,6 @@ import dev.odradek.wire.message.StreamsGroupTopologyDescriptionUpdateRequest.Top
 import dev.odradek.wire.message.StreamsGroupTopologyDescriptionUpdateResponse;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import static dev.odradek.groups.streams.StreamsRequests.counting;
-import static dev.odradek.groups.streams.StreamsRequests.describeRequest;
-import static dev.odradek.groups.streams.StreamsRequests.descriptionUpdate;
-import static dev.odradek.groups.streams.StreamsRequests.heartbeat;
-import static dev.odradek.groups.streams.StreamsRequests.joinRequest;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /// Tests how the coordinator requests, stores, returns and deletes topology descriptions.
 class TopologyDescriptionsTest {

@@ -1,12 +1,12 @@
 package dev.odradek.controller.security;
 
-import dev.odradek.metadata.MetadataVersion;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.controller.TestCluster;
 import dev.odradek.metadata.AclEntry.PatternType;
 import dev.odradek.metadata.AclEntry.PermissionType;
 import dev.odradek.metadata.AclOperation;
+import dev.odradek.metadata.MetadataVersion;
 import dev.odradek.metadata.ResourceType;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.Apis;

@@ -1,5 +1,8 @@
 package dev.odradek.broker.config;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.odradek.broker.config.admin.ClusterConfigRules;
 import dev.odradek.metadata.ConfigResource;
 import java.util.List;
@@ -7,8 +10,6 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /// Tests the settings of streams groups for assignors, task offsets and client tags.
 class StreamsGroupConfigTest {

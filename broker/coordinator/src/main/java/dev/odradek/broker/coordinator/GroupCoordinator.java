@@ -1,6 +1,5 @@
 package dev.odradek.broker.coordinator;
 
-import dev.odradek.groups.assignor.ShareAssignor;
 import dev.odradek.base.task.Tasks;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
@@ -16,7 +15,7 @@ import dev.odradek.groups.GroupOperations;
 import dev.odradek.groups.GroupRecordCodec;
 import dev.odradek.groups.assignor.Assignor;
 import dev.odradek.groups.assignor.RangeAssignor;
-import dev.odradek.groups.assignor.SimpleAssignor;
+import dev.odradek.groups.assignor.ShareAssignor;
 import dev.odradek.groups.assignor.UniformAssignor;
 import dev.odradek.groups.classic.ClassicGroupSettings;
 import dev.odradek.groups.consumer.ConsumerGroupSettings;
@@ -77,7 +76,7 @@ public final class GroupCoordinator {
             RandomGenerator random,
             Cluster cluster,
             List<Assignor> assignors,
-ShareAssignor shareAssignor,
+            ShareAssignor shareAssignor,
             WorkerPool regexWorkers,
             GroupMeters meters) {
         GroupCoordinatorSettings settings = settings(config, cluster, assignors, shareAssignor);
@@ -112,7 +111,10 @@ ShareAssignor shareAssignor,
     }
 
     private static GroupCoordinatorSettings settings(
-            BrokerConfig config, Cluster cluster, List<Assignor> assignors, ShareAssignor shareAssignor) {
+            BrokerConfig config,
+            Cluster cluster,
+            List<Assignor> assignors,
+            ShareAssignor shareAssignor) {
         return new GroupCoordinatorSettings(
                 new ClassicGroupSettings(
                         config.get(GroupSettings.GROUP_INITIAL_REBALANCE_DELAY_MS),
@@ -135,10 +137,12 @@ ShareAssignor shareAssignor,
                         config.get(OffsetSettings.OFFSETS_RETENTION_CHECK_INTERVAL_MS)));
     }
 
-private static ShareSettings shareSettings(BrokerConfig config, Cluster cluster, ShareAssignor assignor) {
-return new ShareSettings(
+    private static ShareSettings shareSettings(
+            BrokerConfig config, Cluster cluster, ShareAssignor assignor) {
+        return new ShareSettings(
                 config.get(ShareGroupSettings.GROUP_SHARE_MAX_SIZE),
-                config.get(ShareGroupSettings.GROUP_SHARE_INITIALIZE_RETRY_INTERVAL_MS), assignor,
+                config.get(ShareGroupSettings.GROUP_SHARE_INITIALIZE_RETRY_INTERVAL_MS),
+                assignor,
                 groupId -> times(cluster.shareConfigOf().apply(groupId)));
     }
 

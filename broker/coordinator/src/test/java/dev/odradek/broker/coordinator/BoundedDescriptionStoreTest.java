@@ -1,5 +1,7 @@
 package dev.odradek.broker.coordinator;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.odradek.groups.directory.GroupEvent;
 import dev.odradek.groups.streams.TopologyDescriptionStore;
 import dev.odradek.groups.streams.TopologyDescriptionStore.Failure;
@@ -13,7 +15,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class BoundedDescriptionStoreTest {
     private final SimClock clock = new SimClock();

@@ -151,7 +151,7 @@ class BadFramesTest {
 
     @Test
     void respondsToUnknownApiVersionsVersionLikeKafka() throws IOException {
-        for (short version : new short[] {99, 5, -1}) {
+        for (short version : new short[] {99, 6, -1}) {
             RawClient client = node.client();
             byte[] frame = RawClient.frame(Apis.API_VERSIONS, 3, 77, software("a", "1"));
             ByteBuffer.wrap(frame).putShort(6, version);

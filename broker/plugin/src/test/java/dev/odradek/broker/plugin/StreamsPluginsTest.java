@@ -1,5 +1,8 @@
 package dev.odradek.broker.plugin;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.groups.streams.AssignmentSpec;
 import dev.odradek.groups.streams.SubtopologyTasks;
@@ -23,8 +26,6 @@ import java.util.Set;
 import org.example.UserStreamsPlugins;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /// Tests custom task assignors and topology description plug-ins.
 class StreamsPluginsTest {

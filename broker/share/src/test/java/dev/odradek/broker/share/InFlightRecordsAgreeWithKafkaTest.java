@@ -1,25 +1,25 @@
 package dev.odradek.broker.share;
 
-import dev.odradek.broker.share.deadletter.DeadLetterRange;
-import java.util.Map;
-import java.util.TreeMap;
-import kafka.server.share.KafkaSharePartition.DeadLetters;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.config.ShareFetchConfig;
 import dev.odradek.broker.share.ScriptedLog.Batch;
 import dev.odradek.broker.share.Settlement.Accepted;
 import dev.odradek.broker.share.Settlement.Rejected;
+import dev.odradek.broker.share.deadletter.DeadLetterRange;
 import dev.odradek.sim.Seeds;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.ReadShareGroupStateResponse;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import kafka.server.share.KafkaSharePartition;
+import kafka.server.share.KafkaSharePartition.DeadLetters;
 import kafka.server.share.KafkaSharePartition.Write;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.server.share.acknowledge.ShareAcknowledgementBatch;

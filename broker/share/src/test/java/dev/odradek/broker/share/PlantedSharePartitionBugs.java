@@ -1,9 +1,5 @@
 package dev.odradek.broker.share;
 
-import dev.odradek.broker.config.ShareFetchConfig;
-import dev.odradek.broker.share.deadletter.DeadLetterRoute.Destination;
-import dev.odradek.broker.share.deadletter.DeadLetterTopics;
-import io.netty.buffer.ByteBuf;
 import static dev.odradek.sim.planted.CodeEdit.dropCall;
 import static dev.odradek.sim.planted.CodeEdit.dropLoad;
 import static dev.odradek.sim.planted.CodeEdit.dropStore;
@@ -11,13 +7,17 @@ import static dev.odradek.sim.planted.CodeEdit.replaceCall;
 import static dev.odradek.sim.planted.PlantedBug.Tier.BUILD;
 import static dev.odradek.sim.planted.PlantedBug.bug;
 
+import dev.odradek.broker.config.ShareFetchConfig;
 import dev.odradek.broker.share.ShareHistory.ShareInvariant;
+import dev.odradek.broker.share.deadletter.DeadLetterRoute.Destination;
+import dev.odradek.broker.share.deadletter.DeadLetterTopics;
 import dev.odradek.groups.sharestate.ShareStates;
 import dev.odradek.sim.planted.PlantedBug;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.WriteShareGroupStateRequest;
 import dev.odradek.wire.message.WriteShareGroupStateResponse;
+import io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.function.Consumer;
 

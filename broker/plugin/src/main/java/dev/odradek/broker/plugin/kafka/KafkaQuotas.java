@@ -78,7 +78,7 @@ final class KafkaQuotas implements QuotaCallbackPlugin {
 
     @Override
     @SuppressWarnings("removal") // Callbacks still rely on updateClusterMetadata.
- public void onImage(ImageDelta delta, ClusterImage image) {
+    public void onImage(ImageDelta delta, ClusterImage image) {
         try {
             var _ =
                     plugin.call(callback -> {

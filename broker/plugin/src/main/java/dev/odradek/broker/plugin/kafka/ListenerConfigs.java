@@ -1,5 +1,8 @@
 package dev.odradek.broker.plugin.kafka;
 
+import static dev.odradek.broker.config.table.SaslSettings.SASL_OAUTHBEARER_ALLOW_UNVERIFIED_ISSUER;
+import static dev.odradek.broker.config.table.SaslSettings.SASL_OAUTHBEARER_JWKS_ENDPOINT_URL;
+
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.setting.InvalidSettingException;
 import java.util.HashMap;
@@ -8,8 +11,6 @@ import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.server.config.AbstractKafkaConfig;
-import static dev.odradek.broker.config.table.SaslSettings.SASL_OAUTHBEARER_ALLOW_UNVERIFIED_ISSUER;
-import static dev.odradek.broker.config.table.SaslSettings.SASL_OAUTHBEARER_JWKS_ENDPOINT_URL;
 
 /// Builds the configs that Kafka passes to the plug-ins of one listener: parsed values, with
 /// listener-prefixed settings overriding global ones, plus the settings unknown to Kafka as

@@ -89,7 +89,7 @@ class ShareStateHandlersTest {
                         call(
                                 ShareStateApis.WRITE,
                                 "g",
-                                List.of(write(0, 3), write(0, 5).stateEpoch(-2), write(0, 7))))
+                                List.of(write(0, 3), write(0, 5).stateEpoch(99), write(0, 7))))
                 .containsExactly(ErrorCode.FENCED_STATE_EPOCH);
         assertThat(shares.meters().writes().count()).isEqualTo(6);
     }

@@ -1,6 +1,5 @@
 package dev.odradek.broker.security.acl;
 
-import dev.odradek.wire.message.StreamsGroupTopologyDescriptionUpdateRequest;
 import static dev.odradek.broker.security.acl.Rule.authorizedOperations;
 import static dev.odradek.broker.security.acl.Rule.each;
 import static dev.odradek.broker.security.acl.Rule.elsewhere;
@@ -23,6 +22,7 @@ import dev.odradek.wire.message.StreamsGroupDescribeResponse.Subtopology;
 import dev.odradek.wire.message.StreamsGroupDescribeResponse.TopicInfo;
 import dev.odradek.wire.message.StreamsGroupHeartbeatRequest;
 import dev.odradek.wire.message.StreamsGroupHeartbeatResponse;
+import dev.odradek.wire.message.StreamsGroupTopologyDescriptionUpdateRequest;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -1,10 +1,9 @@
 package dev.odradek.broker.security.acl;
 
-import dev.odradek.base.net.Subnet;
-import org.apache.kafka.server.authorizer.internals.CidrUtils;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchIllegalArgumentException;
 
+import dev.odradek.base.net.Subnet;
 import dev.odradek.broker.config.AuthorizerSettings;
 import dev.odradek.broker.security.acl.Action.Purpose;
 import dev.odradek.metadata.AclEntry;
@@ -36,6 +35,7 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.metadata.authorizer.StandardAcl;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.apache.kafka.server.authorizer.AuthorizationResult;
+import org.apache.kafka.server.authorizer.internals.CidrUtils;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 

@@ -1,7 +1,5 @@
 package dev.odradek.broker.share.deadletter;
 
-import java.util.logging.Level;
-import org.apache.kafka.server.share.dlq.ShareGroupDLQManager;
 import static dev.odradek.broker.share.deadletter.FakeDeadLetterTopics.destination;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -30,7 +28,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.logging.Level;
 import java.util.stream.LongStream;
+import org.apache.kafka.server.share.dlq.ShareGroupDLQManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
