@@ -115,10 +115,11 @@ final class DeadLetterJob {
                     TOPIC_AUTHORIZATION_FAILED,
                     INVALID_CONFIG,
                     INVALID_PARTITIONS,
-                    INVALID_REPLICATION_FACTOR,
                     INVALID_TOPIC_EXCEPTION,
                     POLICY_VIOLATION ->
                     giveUp(Long.MAX_VALUE, problem);
+            // Includes INVALID_REPLICATION_FACTOR, which the controller also returns while too few
+            // brokers are available.
             default -> retry(problem);
         }
     }

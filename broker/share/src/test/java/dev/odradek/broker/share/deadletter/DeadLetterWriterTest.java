@@ -322,10 +322,11 @@ class DeadLetterWriterTest {
         assertThat(completions).isEqualTo(1);
     }
 
-    @Test
-    void createsMissingTopicOnceControllerIsAvailable() {
+    @ParameterizedTest
+    @EnumSource(names = {"REQUEST_TIMED_OUT", "INVALID_REPLICATION_FACTOR"})
+    void createsMissingTopicOnceControllerAndBrokersAreAvailable(ErrorCode error) {
         topics.route = new DeadLetterRoute.Missing("dlq.orders");
-        topics.controller = (_, callback) -> callback.onResult(ErrorCode.REQUEST_TIMED_OUT, null);
+        topics.controller = (_, callback) -> callback.onResult(error, null);
         write(rejected(0, 0));
         tasks.runForMs(60_000);
 
