@@ -94,6 +94,15 @@ final class ClusterNode {
     /// @param servesGroups whether `group.version` and `streams.version` are on
     /// @param servesShareGroups whether `share.version` is on
     void format(short transactionVersion, boolean servesGroups, boolean servesShareGroups) {
+        format(transactionVersion, servesGroups, servesShareGroups, Map.of());
+    }
+
+    /// @param groupConfigs the overrides of every group in [GroupWork#GROUP_IDS]
+    void format(
+            short transactionVersion,
+            boolean servesGroups,
+            boolean servesShareGroups,
+            Map<String, String> groupConfigs) {
         List<VersionedRecord> features = new ArrayList<>();
         features.add(
                 feature(MetadataVersion.FEATURE_NAME, MetadataVersion.LATEST_PRODUCTION.level()));
@@ -114,7 +123,15 @@ final class ClusterNode {
                     feature(
                             Feature.SHARE_VERSION.featureName(),
                             Feature.SHARE_VERSION.latestProduction()));
-            features.add(earliestOffsetReset(ShareGroupHistory.EARLIEST_GROUP));
+            features.add(
+                    groupConfig(
+                            ShareGroupHistory.EARLIEST_GROUP,
+                            "share.auto.offset.reset",
+                            "earliest"));
+        }
+        for (String groupId : GroupWork.GROUP_IDS) {
+            new TreeMap<>(groupConfigs)
+                    .forEach((name, value) -> features.add(groupConfig(groupId, name, value)));
         }
         format(features);
     }
@@ -144,13 +161,13 @@ final class ClusterNode {
         }
     }
 
-    private static VersionedRecord earliestOffsetReset(String groupId) {
+    private static VersionedRecord groupConfig(String groupId, String name, String value) {
         return VersionedRecord.of(
                 new ConfigRecord()
                         .resourceType(ConfigResource.Type.GROUP.code())
                         .resourceName(groupId)
-                        .name("share.auto.offset.reset")
-                        .value("earliest"),
+                        .name(name)
+                        .value(value),
                 0);
     }
 

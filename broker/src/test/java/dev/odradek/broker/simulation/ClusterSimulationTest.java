@@ -20,6 +20,12 @@ class ClusterSimulationTest {
         Seeds.forEach(2, seed -> run(seed, kind));
     }
 
+    /// The default seeds of the test above have no dead-letter topic.
+    @Test
+    void archivedRecordsReachDeadLetterTopic() {
+        assertThat(run(3, ClientKind.SHARING).deadLetters()).isPositive();
+    }
+
     /// Identity hash codes and the iteration order of immutable sets differ between JVMs.
     @Test
     void sameSeedHasSameTraceInAnotherJvm() throws Exception {
@@ -40,12 +46,12 @@ class ClusterSimulationTest {
                                 Integer.toString(MAX_BROKERS))
                         .redirectError(ProcessBuilder.Redirect.DISCARD)
                         .start();
-        long hash = run(seed, ClientKind.TRANSACTIONAL);
+        long hash = run(seed, ClientKind.TRANSACTIONAL).traceHash();
 
         assertThat(other.inputReader().readLine()).isEqualTo(Long.toString(hash));
     }
 
-    private static long run(long seed, ClientKind kind) {
+    private static ClusterWorld run(long seed, ClientKind kind) {
         var world = new ClusterWorld(seed, MAX_BROKERS, kind);
         if (Boolean.getBoolean("trace")) {
             world.trace(System.out::println);
@@ -59,12 +65,13 @@ class ClusterSimulationTest {
                     e);
         }
         System.out.printf(
-                "seed %d: %d acks, %d transactions, %d share states, %d ms%n",
+                "seed %d: %d acks, %d transactions, %d share states, %d dead letters, %d ms%n",
                 seed,
                 world.acknowledged(),
                 world.committed(),
                 world.shareStateWrites(),
+                world.deadLetters(),
                 (System.nanoTime() - startNanos) / 1_000_000);
-        return world.traceHash();
+        return world;
     }
 }

@@ -4,6 +4,7 @@ import dev.odradek.base.net.PeerAddress;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.partition.Leadership.Leading;
 import dev.odradek.broker.peer.VersionCap;
+import dev.odradek.broker.share.DeadLetterHistory;
 import dev.odradek.metadata.Feature;
 import dev.odradek.sim.FaultKind;
 import dev.odradek.sim.FaultSwarm;
@@ -19,6 +20,7 @@ import dev.odradek.wire.codec.Uuid;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -65,6 +67,7 @@ final class ClusterWorld implements SimulatedRun {
     private final List<ShareGroupHistory> shareGroups = new ArrayList<>();
     private @Nullable RecordDeletions deletions;
     private @Nullable ShareGroupLifecycle recreated;
+    private @Nullable DeadLetterWork deadLetters;
     private @Nullable Throwable failure;
 
     /// @param maxBrokers the maximum number of brokers, at least 1
@@ -78,12 +81,14 @@ final class ClusterWorld implements SimulatedRun {
         this.plan = ClusterPlan.draw(shape, maxBrokers);
         MetadataOrder order = shape.nextInt(4) == 0 ? MetadataOrder.ANY : MetadataOrder.JOURNALLED;
         TaskQueue operator = tasks.queue("operator", Integer.MAX_VALUE);
+        boolean hasDeadLetters = kind == ClientKind.SHARING && DeadLetterWork.isEnabledFor(seed);
         for (int id = 1; id <= plan.nodes(); id++) {
             nodes.add(
                     new ClusterNode(
                             id,
                             machine(ClusterPlan.host(id), root, order),
-                            plan.config(id),
+                            plan.config(
+                                    id, hasDeadLetters ? DeadLetterWork.BROKER_CONFIGS : Map.of()),
                             root.split(),
                             operator,
                             plan.flushes(),
@@ -180,6 +185,14 @@ final class ClusterWorld implements SimulatedRun {
                             nodes,
                             TOPIC + 0,
                             root.split());
+        }
+        if (hasDeadLetters) {
+            SimMachine machine = machine("dead-letters", root, order);
+            bystanders.add(machine);
+            this.deadLetters =
+                    new DeadLetterWork(
+                            new ClusterClient(machine, bootstrap, root.split(), VersionCap.STABLE),
+                            shareGroups);
         }
         faults.clientMachines(bystanders);
     }
@@ -307,8 +320,11 @@ final class ClusterWorld implements SimulatedRun {
 
     private void runWithFaultsAndHeal() {
         if (upgrade == null) {
-            nodes.forEach(
-                    node -> node.format(transactionVersion, groups != null, !shares.isEmpty()));
+            Map<String, String> groupConfigs =
+                    deadLetters == null ? Map.of() : DeadLetterWork.GROUP_CONFIGS;
+            nodes.forEach(node ->
+                    node.format(
+                            transactionVersion, groups != null, !shares.isEmpty(), groupConfigs));
         } else {
             upgrade.install();
             upgrade.begin();
@@ -336,6 +352,9 @@ final class ClusterWorld implements SimulatedRun {
         if (deletions != null && recreated != null) {
             deletions.begin();
             recreated.begin();
+        }
+        if (deadLetters != null) {
+            deadLetters.begin();
         }
         admin.begin(workload.nextLong(500, 10_000));
         faults.begin();
@@ -368,6 +387,7 @@ final class ClusterWorld implements SimulatedRun {
                                         && areGroupsSettled()
                                         && shares.stream().allMatch(SharePartitionWork::isDone)
                                         && isRecreatedGroupServed()
+                                        && areDeadLettersComplete()
                                         && areTransactionsComplete()
                                         && cluster.isInSync(),
                         PROGRESS_TIMEOUT_MS);
@@ -392,8 +412,14 @@ final class ClusterWorld implements SimulatedRun {
             return TRANSACTIONS_END;
         } else if (!areGroupsSettled()) {
             return GroupHistory.GROUPS_SETTLE;
+        } else if (!areDeadLettersComplete()) {
+            return DeadLetterHistory.AT_LEAST_ONCE;
         }
         return isRecreatedGroupServed() ? PROGRESS : ShareGroupLifecycle.RECREATED_GROUPS_SERVED;
+    }
+
+    private boolean areDeadLettersComplete() {
+        return deadLetters == null || deadLetters.isComplete();
     }
 
     private boolean isUpgraded() {
@@ -468,7 +494,8 @@ final class ClusterWorld implements SimulatedRun {
     @Override
     public String toString() {
         return ("not serving %s, to be written %s, all read %s, not in sync %s, transactions %s,"
-                        + " groups %s, share partitions %s, recreated share group %s, upgrade %s")
+                        + " groups %s, share partitions %s, recreated share group %s,"
+                        + " missing dead-letter records %s, upgrade %s")
                 .formatted(
                         nodes.stream().filter(node -> !node.isServing()).toList(),
                         producers.stream().filter(producer -> !producer.isDone()).toList(),
@@ -478,6 +505,7 @@ final class ClusterWorld implements SimulatedRun {
                         groups,
                         shares.stream().filter(share -> !share.isDone()).toList(),
                         recreated,
+                        deadLetters,
                         upgrade);
     }
 
@@ -494,6 +522,11 @@ final class ClusterWorld implements SimulatedRun {
     /// Returns the number of acknowledged writes of share-partition state.
     long shareStateWrites() {
         return shares.stream().mapToLong(SharePartitionWork::acknowledged).sum();
+    }
+
+    /// Returns the number of records that were read from the dead-letter topic, without duplicates.
+    long deadLetters() {
+        return deadLetters == null ? 0 : deadLetters.count();
     }
 
     @Override

@@ -29,23 +29,37 @@ final class PartitionReader {
 
     private final TopicPartition partition;
     private final ClusterClient client;
-    private final Sink sink;
+    private final RecordSink sink;
     private final boolean committedOnly;
     private final RecordCursor cursor = new RecordCursor(BYTES_MAX);
     private long position;
     private int lastEpoch = -1;
 
     /// Receives the records that were read.
-    interface Sink {
-        void read(TopicPartition partition, long value, long offset);
+    interface RecordSink {
+        /// @param record valid only during the call
+        void read(TopicPartition partition, RecordCursor record);
 
         /// Reports that everything before `offset` has been read.
         void readTo(TopicPartition partition, long offset);
     }
 
+    /// Receives records whose value is one number.
+    interface Sink extends RecordSink {
+        void read(TopicPartition partition, long value, long offset);
+
+        @Override
+        default void read(TopicPartition partition, RecordCursor record) {
+            read(partition, record.buffer().getLong(record.valueAt()), record.offset());
+        }
+    }
+
     /// @param committedOnly whether to use the `read_committed` isolation level
     PartitionReader(
-            TopicPartition partition, ClusterClient client, Sink sink, boolean committedOnly) {
+            TopicPartition partition,
+            ClusterClient client,
+            RecordSink sink,
+            boolean committedOnly) {
         this.partition = partition;
         this.client = client;
         this.sink = sink;
@@ -152,7 +166,7 @@ final class PartitionReader {
         cursor.open(batch);
         while (cursor.next()) {
             if (cursor.offset() >= position) {
-                sink.read(partition, cursor.buffer().getLong(cursor.valueAt()), cursor.offset());
+                sink.read(partition, cursor);
             }
         }
     }

@@ -6,6 +6,7 @@ import static dev.odradek.sim.planted.CodeEdit.dropStore;
 import static dev.odradek.sim.planted.PlantedBug.Tier.LONG;
 import static dev.odradek.sim.planted.PlantedBug.bug;
 
+import dev.odradek.broker.share.DeadLetterHistory;
 import dev.odradek.broker.share.ShareHistory.ShareInvariant;
 import dev.odradek.sim.planted.PlantedBug;
 import java.util.List;
@@ -47,6 +48,15 @@ final class PlantedShareBugs {
                             .plantedBy(
                                     dropStore("broker.share.Acquisition", "lock", "deliveryCount"))
                             .foundBy(ShareInvariant.DELIVERY_LIMIT.toString(), 1, LONG),
+                    bug(SHARE_GROUPS, "ARCHIVED_WITHOUT_DEAD_LETTER")
+                            .describedAs(
+                                    "a rejected record is archived without a dead-letter record")
+                            .plantedBy(
+                                    dropCall(
+                                            "broker.share.Settlement",
+                                            "giveUp",
+                                            "usesDeadLetterTopic"))
+                            .foundBy(DeadLetterHistory.AT_LEAST_ONCE, 3, LONG),
                     bug(LOST_POSITIONS, "ADDED_PARTITION_STARTS_AT_THE_END")
                             .describedAs(
                                     "KAFKA-20742: a group skips the records that an added partition gets before the first fetch")

@@ -75,7 +75,7 @@ final class RecordDeletions {
             client.refresh();
             return;
         }
-        groups.forEach(group -> group.of(partition).deletedBefore(offset));
+        groups.forEach(group -> group.deletedBefore(partition, offset));
         var topic = new DeleteRecordsTopic().name(partition.topic());
         topic.partitions()
                 .add(

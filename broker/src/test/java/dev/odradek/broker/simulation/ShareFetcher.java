@@ -167,12 +167,19 @@ final class ShareFetcher {
                 note(partition);
                 for (Acknowledgment each : all) {
                     if (each.type != RENEW) {
-                        history.of(partition)
-                                .acknowledgementSent(
-                                        session, each.records.first, each.records.last);
+                        onSent(each.records, each.type);
                     }
                 }
             });
+        }
+
+        private void onSent(AcquiredRange records, byte type) {
+            history.of(records.partition).acknowledgementSent(session, records.first, records.last);
+            if (type == ACCEPT) {
+                history.outcomes(records.partition).acceptSent(records.first, records.last);
+            } else if (type == REJECT) {
+                history.outcomes(records.partition).rejectSent(records.first, records.last);
+            }
         }
 
         private void note(TopicPartition partition) {
@@ -304,6 +311,7 @@ final class ShareFetcher {
                             offset);
                 }
                 shared.delivered(by, first, last, each.deliveryCount());
+                history.outcomes(partition).delivered(first, last);
                 // Splits the range, so that its parts can be acknowledged differently.
                 long middle = random.nextLong(first, last + 1);
                 held.add(new AcquiredRange(partition, first, middle, each.deliveryCount()));
@@ -397,7 +405,7 @@ final class ShareFetcher {
                 for (Acknowledgment each : all) {
                     switch (errors.getOrDefault(partition, ErrorCode.UNKNOWN_SERVER_ERROR)) {
                         case NONE -> onApplied(shared, exchange(partition), each);
-                        case INVALID_RECORD_STATE, INVALID_REQUEST -> {}
+                        case INVALID_RECORD_STATE, INVALID_REQUEST -> onNotApplied(each);
                         default -> onUnknown(shared, each);
                     }
                 }
@@ -407,6 +415,13 @@ final class ShareFetcher {
                 later(ClusterClient.BACKOFF_MS);
             } else {
                 later(history.isCalm() ? 1 : random.nextLong(1, WORK_MS_MAX));
+            }
+        }
+
+        private void onNotApplied(Acknowledgment each) {
+            AcquiredRange records = each.records;
+            if (each.type == ACCEPT) {
+                history.outcomes(records.partition).acceptFailed(records.first, records.last);
             }
         }
 

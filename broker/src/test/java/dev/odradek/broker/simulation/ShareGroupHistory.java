@@ -7,6 +7,7 @@ import dev.odradek.wire.codec.Uuid;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// Tracks the deliveries and acknowledgments of a share group in all partitions.
 final class ShareGroupHistory {
@@ -20,6 +21,7 @@ final class ShareGroupHistory {
     private final History written;
     private final Leaders leaders;
     private final Map<TopicPartition, ShareHistory> partitions = new TreeMap<>();
+    private final Map<TopicPartition, ShareOutcomes> outcomes = new TreeMap<>();
     private final Bounds bounds;
 
     /// By topic, the first partition that was added after the group started to read the topic.
@@ -55,6 +57,21 @@ final class ShareGroupHistory {
         return partitions.computeIfAbsent(
                 partition,
                 _ -> new ShareHistory(groupId + ":" + partition, LOCK_MS, MAX_DELIVERIES));
+    }
+
+    ShareOutcomes outcomes(TopicPartition partition) {
+        return outcomes.computeIfAbsent(
+                partition, _ -> new ShareOutcomes(groupId + ":" + partition));
+    }
+
+    Stream<ShareOutcomes> outcomes() {
+        return outcomes.values().stream();
+    }
+
+    /// Records that offsets before `offset` may have been deleted from the log.
+    void deletedBefore(TopicPartition partition, long offset) {
+        of(partition).deletedBefore(offset);
+        outcomes(partition).deletedBefore(offset);
     }
 
     /// Records that a member was assigned partitions of a topic.

@@ -8,14 +8,14 @@ import java.util.TreeSet;
 
 /// Records what the members, the share coordinator and the dead-letter topic observed of one
 /// share-partition, and checks the invariants of dead-letter topics.
-final class DeadLetterHistory {
+public final class DeadLetterHistory {
     /// A record that is archived by rejection or by the delivery limit is in the dead-letter topic.
     /// Records that were deleted from the log first are exempt.
-    static final String AT_LEAST_ONCE = "DeadLetterAtLeastOnce";
+    public static final String AT_LEAST_ONCE = "DeadLetterAtLeastOnce";
 
     /// The dead-letter topic has no record that was accepted, and only records that a member
     /// rejected or that reached the delivery limit.
-    static final String NOT_ACCEPTED = "AcceptedNeverDeadLettered";
+    public static final String NOT_ACCEPTED = "AcceptedNeverDeadLettered";
 
     /// A record reaches the dead-letter topic only after ARCHIVING was stored for it.
     static final String STORED_FIRST = "ArchivingStoredFirst";
