@@ -49,8 +49,9 @@ public final class DynamicUpdateChecks {
                         after.getForListener(listener, setting));
             }
         }
+        // A controller listener's own thread count is never read, so the file may have any text.
         Setting<Integer> network = NetworkSettings.NUM_NETWORK_THREADS;
-        for (String listener : names(before.listeners().bound())) {
+        for (String listener : names(before.listeners().boundForBroker())) {
             threads(
                     network,
                     before.getForListener(listener, network),

@@ -47,6 +47,16 @@ class ConfigChangesTest {
     }
 
     @Test
+    void unusedThreadCountOfControllerListenerDoesNotBlockUpdates() {
+        var properties = new HashMap<>(StartTest.minimal());
+        properties.put("listener.name.controller.num.network.threads", "0");
+        var node = new ConfigChanges(BrokerConfig.of(properties));
+
+        assertThat(node.replace(Scope.BROKER, "", Map.of(), Map.of("log.retention.ms", "60000")))
+                .isInstanceOf(Accepted.class);
+    }
+
+    @Test
     void remoteCopyLagOfTieredTopicMustNotExceedLocalRetention() {
         var lag = new ConfigChange("remote.copy.lag.ms", Operation.SET, "1001");
         assertRejected(
