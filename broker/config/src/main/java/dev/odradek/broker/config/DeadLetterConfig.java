@@ -20,8 +20,8 @@ public record DeadLetterConfig(
         return new DeadLetterConfig(
                 isDisabled
                         ? ""
-                        : ShareFetchConfig.value(overrides, GroupOverrideSettings.DLQ_TOPIC_NAME),
-                ShareFetchConfig.value(overrides, GroupOverrideSettings.DLQ_COPY_RECORD_ENABLE),
+                        : StoredValue.override(overrides, GroupOverrideSettings.DLQ_TOPIC_NAME),
+                StoredValue.override(overrides, GroupOverrideSettings.DLQ_COPY_RECORD_ENABLE),
                 broker.get(ShareGroupSettings.DLQ_TOPIC_NAME_PREFIX),
                 broker.get(ShareGroupSettings.DLQ_AUTO_CREATE_TOPICS_ENABLE));
     }

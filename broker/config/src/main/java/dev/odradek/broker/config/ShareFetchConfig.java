@@ -1,6 +1,5 @@
 package dev.odradek.broker.config;
 
-import dev.odradek.broker.config.setting.Setting;
 import dev.odradek.broker.config.table.GroupOverrideSettings;
 import dev.odradek.broker.config.table.ShareGroupSettings;
 import java.util.Map;
@@ -51,18 +50,12 @@ public record ShareFetchConfig(
                         broker.get(ShareGroupSettings.GROUP_SHARE_PARTITION_MAX_RECORD_LOCKS),
                         broker.get(ShareGroupSettings.GROUP_SHARE_MIN_PARTITION_MAX_RECORD_LOCKS),
                         broker.get(ShareGroupSettings.GROUP_SHARE_MAX_PARTITION_MAX_RECORD_LOCKS)),
-                value(overrides, GroupOverrideSettings.SHARE_AUTO_OFFSET_RESET),
-                value(overrides, GroupOverrideSettings.SHARE_ISOLATION_LEVEL)
+                StoredValue.override(overrides, GroupOverrideSettings.SHARE_AUTO_OFFSET_RESET),
+                StoredValue.override(overrides, GroupOverrideSettings.SHARE_ISOLATION_LEVEL)
                         .equals("read_committed"),
-                value(overrides, GroupOverrideSettings.SHARE_RENEW_ACKNOWLEDGE_ENABLE),
+                StoredValue.override(
+                        overrides, GroupOverrideSettings.SHARE_RENEW_ACKNOWLEDGE_ENABLE),
                 shareVersion >= DEAD_LETTER_SHARE_VERSION
                         && DeadLetterConfig.of(broker, overrides).hasTopic());
-    }
-
-    @SuppressWarnings("unchecked") // same cast as in Setting.parse
-    static <T> T value(Map<String, String> overrides, Setting<T> setting) {
-        String text = overrides.get(setting.name());
-        Object stored = text == null ? null : StoredValue.of(setting, text).value();
-        return stored == null ? setting.defaultValue() : (T) stored;
     }
 }

@@ -2,6 +2,7 @@ package dev.odradek.broker.config;
 
 import dev.odradek.broker.config.setting.Setting;
 import dev.odradek.broker.config.setting.SettingType;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The interpretation of a setting's value as stored in the cluster metadata. Another release may
@@ -27,6 +28,22 @@ public record StoredValue(@Nullable Object value, @Nullable String problem) {
                         ? "; it is ignored until it is changed"
                         : "; using " + shown(fallback) + " until it is changed";
         return new StoredValue(fallback, setting.invalidValueMessage(stored) + instead);
+    }
+
+    /// Returns the value to use for one of a resource's overrides, or `inherited` if it has none
+    /// that is usable.
+    @SuppressWarnings("unchecked") // same cast as in Setting.parse
+    static <T extends @Nullable Object> T override(
+            Map<String, String> overrides, Setting<T> setting, T inherited) {
+        String text = overrides.get(setting.name());
+        Object value = text == null ? null : of(setting, text).value();
+        return value == null ? inherited : (T) value;
+    }
+
+    /// Like [#override(Map, Setting, Object)], for a setting that inherits nothing from the broker.
+    static <T extends @Nullable Object> T override(
+            Map<String, String> overrides, Setting<T> setting) {
+        return override(overrides, setting, setting.defaultValue());
     }
 
     private static String shown(Object value) {

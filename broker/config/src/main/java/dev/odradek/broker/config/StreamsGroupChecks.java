@@ -84,8 +84,10 @@ public final class StreamsGroupChecks {
     /// none.
     private static @Nullable Object value(
             BrokerConfig broker, Map<String, String> values, Setting<Integer> setting) {
-        return setting.scope() == Scope.BROKER
-                ? broker.get(setting)
-                : StreamsGroupConfig.override(values, setting);
+        if (setting.scope() == Scope.BROKER) {
+            return broker.get(setting);
+        }
+        String text = values.get(setting.name());
+        return text == null ? null : StoredValue.of(setting, text).value();
     }
 }

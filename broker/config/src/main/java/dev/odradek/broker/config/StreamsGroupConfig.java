@@ -1,6 +1,5 @@
 package dev.odradek.broker.config;
 
-import dev.odradek.broker.config.setting.Setting;
 import dev.odradek.broker.config.table.GroupOverrideSettings;
 import dev.odradek.broker.config.table.StreamsGroupSettings;
 import java.util.List;
@@ -54,29 +53,20 @@ public record StreamsGroupConfig(
                         broker.get(StreamsGroupSettings.GROUP_STREAMS_NUM_STANDBY_REPLICAS),
                         0,
                         broker.get(StreamsGroupSettings.GROUP_STREAMS_MAX_STANDBY_REPLICAS)),
-                override(overrides, GroupOverrideSettings.STREAMS_ASSIGNOR_NAME)
-                                instanceof String name
-                        ? name
-                        : null,
-                override(overrides, GroupOverrideSettings.STREAMS_RACK_AWARE_ASSIGNMENT_TAGS)
-                                instanceof List<?> tags
-                        ? tags.stream().map(String::valueOf).toList()
-                        : broker.get(StreamsGroupSettings.GROUP_STREAMS_RACK_AWARE_ASSIGNMENT_TAGS),
+                StoredValue.override(overrides, GroupOverrideSettings.STREAMS_ASSIGNOR_NAME),
+                StoredValue.override(
+                        overrides,
+                        GroupOverrideSettings.STREAMS_RACK_AWARE_ASSIGNMENT_TAGS,
+                        broker.get(StreamsGroupSettings.GROUP_STREAMS_RACK_AWARE_ASSIGNMENT_TAGS)),
                 ConsumerGroupConfig.value(
                         overrides,
                         GroupOverrideSettings.STREAMS_TASK_OFFSET_INTERVAL_MS,
                         broker.get(StreamsGroupSettings.GROUP_STREAMS_TASK_OFFSET_INTERVAL_MS),
                         broker.get(StreamsGroupSettings.GROUP_STREAMS_MIN_TASK_OFFSET_INTERVAL_MS),
                         Integer.MAX_VALUE),
-                override(overrides, GroupOverrideSettings.STREAMS_ACCEPTABLE_RECOVERY_LAG)
-                                instanceof Long lag
-                        ? lag
-                        : broker.get(StreamsGroupSettings.GROUP_STREAMS_ACCEPTABLE_RECOVERY_LAG));
-    }
-
-    /// Returns the group's value, or null if it has no valid one.
-    static @Nullable Object override(Map<String, String> overrides, Setting<?> setting) {
-        String text = overrides.get(setting.name());
-        return text == null ? null : StoredValue.of(setting, text).value();
+                StoredValue.override(
+                        overrides,
+                        GroupOverrideSettings.STREAMS_ACCEPTABLE_RECOVERY_LAG,
+                        broker.get(StreamsGroupSettings.GROUP_STREAMS_ACCEPTABLE_RECOVERY_LAG)));
     }
 }

@@ -75,7 +75,6 @@ public final class ConfigEntries {
 
     private static @Nullable Object groupDefault(
             BrokerConfig broker, Setting<?> setting, String defaultTaskAssignor) {
-
         if (setting.equals(GroupOverrideSettings.STREAMS_ASSIGNOR_NAME)) {
             return defaultTaskAssignor;
         }
