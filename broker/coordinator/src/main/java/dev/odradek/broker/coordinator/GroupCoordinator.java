@@ -181,9 +181,17 @@ public final class GroupCoordinator {
                         name,
                         GroupSettings.GROUP_CONSUMER_ASSIGNORS,
                         assignor.name());
-            } else {
-                assignors.add(assignor);
+                continue;
             }
+            if (!builtIn.contains(assignor)
+                    && builtIn.stream().anyMatch(each -> each.name().equals(assignor.name()))) {
+                log.warn(
+                        "Using {} in {} instead of the built-in assignor {}, whose name it has. Kafka 4.4 would refuse to start: rename it",
+                        name,
+                        GroupSettings.GROUP_CONSUMER_ASSIGNORS,
+                        assignor.name());
+            }
+            assignors.add(assignor);
         }
         return assignors;
     }
