@@ -216,7 +216,6 @@ public final class CoordinatorMetrics {
                 values,
                 description + "cleanup-eligible",
                 meters.of(GroupEvent.DESCRIPTION_CLEANUP_ELIGIBLE));
-
         return values;
     }
 
