@@ -74,7 +74,6 @@ final class HeartbeatProcessor {
             InitialDelays delays) {
         this.request = request;
         this.group = group;
-
         this.settings = settings;
         this.topics = topics;
         this.delays = delays;

@@ -122,7 +122,7 @@ final class TaskReconciliation {
     }
 
     private Set<TaskId> retainAvailable(Set<TaskId> tasks, Predicate<TaskId> isAvailable) {
-        isComplete &= !tasks.retainAll(tasks.stream().filter(isAvailable).toList());
+        isComplete &= !tasks.removeIf(isAvailable.negate());
         return tasks;
     }
 
