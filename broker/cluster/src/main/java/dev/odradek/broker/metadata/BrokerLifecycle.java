@@ -14,6 +14,7 @@ import dev.odradek.wire.message.BrokerHeartbeatRequest;
 import dev.odradek.wire.message.BrokerHeartbeatResponse;
 import dev.odradek.wire.message.BrokerRegistrationRequest;
 import dev.odradek.wire.message.BrokerRegistrationResponse;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -95,6 +96,7 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
     private final RateLimitedLog warnOnce = RateLimitedLog.once(log);
     private long heartbeats;
     private ErrorCode lastHeartbeatError = ErrorCode.NONE;
+    private List<Uuid> registeredDirectories = List.of();
     private final Set<Uuid> offlineDirectories = new LinkedHashSet<>();
     private final Set<Uuid> acknowledgedOffline = new HashSet<>();
     private List<Uuid> cordonedDirectories = List.of();
@@ -257,6 +259,7 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
         switch (error) {
             case NONE -> {
                 brokerEpoch = response.brokerEpoch();
+                registeredDirectories = List.copyOf(request.logDirs());
                 registrationBackoff.onSuccess();
                 state = State.RECOVERY;
                 registered.complete(brokerEpoch);
@@ -306,12 +309,14 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
                 level.isDirectoryAssignmentSupported()
                         ? List.copyOf(offlineDirectories)
                         : List.of();
+        // Unfencing a starting broker earlier could send clients to an address that it has left.
+        boolean awaitsListeners = state == State.RECOVERY && (hasNewListeners || isAmending);
         var request =
                 new BrokerHeartbeatRequest()
                         .brokerId(brokerId)
                         .brokerEpoch(brokerEpoch)
                         .currentMetadataOffset(metadata.appliedOffset())
-                        .wantFence(!ready || wantsFence)
+                        .wantFence(!ready || wantsFence || awaitsListeners)
                         .wantShutDown(state == State.CONTROLLED_SHUTDOWN)
                         .offlineLogDirs(offline);
         // The list of cordoned directories is complete only once the dynamic settings have been
@@ -395,8 +400,7 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
             return;
         }
         amendedEpoch = own.epoch();
-        controller.register(
-                registration.get(), response -> queue.execute(() -> onAmended(response)));
+        amend(this::onAmended);
     }
 
     /// Registers again with the current listeners. Controllers before `metadata.version` 3.7-IV2
@@ -411,25 +415,40 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
         }
         hasNewListeners = false;
         isAmending = true;
+        amend(response -> {
+            isAmending = false;
+            hasNewListeners |= response.errorCode() != ErrorCode.NONE.code();
+            onAmended(response);
+        });
+    }
+
+    /// Sends the registration again. A failed log directory stays in it until the controller has
+    /// acknowledged the failure, because the controller moves leaderships only off directories that
+    /// are registered.
+    private void amend(Consumer<BrokerRegistrationResponse> onResponse) {
+        var directories = new ArrayList<>(registeredDirectories);
+        directories.removeAll(acknowledgedOffline);
         controller.register(
-                registration.get(),
-                response ->
-                        queue.execute(() -> {
-                            isAmending = false;
-                            hasNewListeners |= response.errorCode() != ErrorCode.NONE.code();
-                            onAmended(response);
-                        }));
+                registration.get().logDirs(directories),
+                response -> queue.execute(() -> onResponse.accept(response)));
     }
 
     private void onAmended(BrokerRegistrationResponse response) {
-        if (response.errorCode() != ErrorCode.NONE.code()) {
-            // Retried after the next heartbeat.
+        ErrorCode error = ErrorCode.of(response.errorCode());
+        if (error != ErrorCode.NONE) {
+            warnOnce.warn(
+                    "Failed to update the registration of broker "
+                            + brokerId
+                            + ": "
+                            + error
+                            + ". Retrying after each heartbeat");
             amendedEpoch = -1;
-        } else if (response.brokerEpoch() > brokerEpoch) {
-            // A controller of Kafka 3.7.0 assigns a new epoch instead of amending.
-            brokerEpoch = response.brokerEpoch();
-            sendHeartbeat();
+            return;
         }
+        // Controllers up to Kafka 3.7.0 assign a new epoch instead of amending.
+        brokerEpoch = Math.max(brokerEpoch, response.brokerEpoch());
+        // The new registration lacks what only heartbeats report, such as cordoned directories.
+        sendHeartbeat();
     }
 
     /// Logs an error unless it repeats the previous one. An unavailable controller is reported by

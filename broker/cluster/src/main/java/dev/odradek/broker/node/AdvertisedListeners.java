@@ -13,6 +13,12 @@ import org.slf4j.LoggerFactory;
 public final class AdvertisedListeners {
     private static final Logger log = LoggerFactory.getLogger("dev.odradek.broker.NodeListeners");
 
+    /// This machine's name. It is looked up once, so that a DNS failure can neither change the
+    /// address of a running broker nor delay its heartbeats when it registers again.
+    private static final class LocalHost {
+        static final String NAME = lookUpLocalHost();
+    }
+
     private AdvertisedListeners() {}
 
     /// Replaces port 0 with the bound port, and a missing host with this machine's name.
@@ -20,23 +26,19 @@ public final class AdvertisedListeners {
         List<Listener> resolved = new ArrayList<>();
         for (Listener listener : advertised) {
             int port = listener.port() == 0 ? bound.port(listener.name()) : listener.port();
-            resolved.add(
-                    new Listener(listener.name(), listener.protocol(), hostOf(listener), port));
+            String host = listener.host() == null ? LocalHost.NAME : listener.host();
+            resolved.add(new Listener(listener.name(), listener.protocol(), host, port));
         }
         return resolved;
     }
 
-    private static String hostOf(Listener listener) {
-        if (listener.host() != null) {
-            return listener.host();
-        }
+    private static String lookUpLocalHost() {
         try {
             return InetAddress.getLocalHost().getCanonicalHostName();
         } catch (UnknownHostException e) {
             log.warn(
-                    "Could not resolve the local host name; advertising localhost for listener"
-                            + " {}",
-                    listener.name());
+                    "Could not resolve the local host name; advertising localhost for listeners"
+                            + " without a host");
             return "localhost";
         }
     }

@@ -37,6 +37,8 @@ class BrokerLifecycleTest {
     private final TaskQueue queue = tasks.queue("broker-lifecycle", 100);
     private final ArrayDeque<Consumer<BrokerRegistrationResponse>> registrations =
             new ArrayDeque<>();
+    private final List<BrokerRegistrationRequest> registrationRequests = new ArrayList<>();
+    private final List<Uuid> onlineDirectories = new ArrayList<>();
     private final List<BrokerHeartbeatRequest> heartbeatRequests = new ArrayList<>();
     private final ArrayDeque<Consumer<BrokerHeartbeatResponse>> heartbeatCallbacks =
             new ArrayDeque<>();
@@ -52,6 +54,7 @@ class BrokerLifecycleTest {
                         public void register(
                                 BrokerRegistrationRequest request,
                                 Consumer<BrokerRegistrationResponse> callback) {
+                            registrationRequests.add(request);
                             registrations.add(callback);
                         }
 
@@ -63,7 +66,7 @@ class BrokerLifecycleTest {
                             heartbeatCallbacks.add(callback);
                         }
                     },
-                    BrokerLifecycleTest::request,
+                    () -> request().logDirs(new ArrayList<>(onlineDirectories)),
                     metadata);
 
     private void respondToRegistration(ErrorCode error, long epoch) {
@@ -199,6 +202,63 @@ class BrokerLifecycleTest {
 
         assertThat(registrations).isEmpty();
         assertThat(lifecycle.brokerEpoch()).isEqualTo(40);
+    }
+
+    @Test
+    void staysFencedUntilListenersThatChangedDuringStartupAreRegistered() {
+        var _ = lifecycle.register();
+        tasks.runDue();
+        respondToRegistration(ErrorCode.NONE, 40);
+        respondToHeartbeat(ErrorCode.NONE, true, false);
+        lifecycle.listenersChanged();
+        var _ = lifecycle.becomeReady();
+        tasks.runDue();
+
+        respondToRegistration(ErrorCode.REQUEST_TIMED_OUT, -1);
+        respondToHeartbeat(ErrorCode.NONE, true, false);
+        assertThat(heartbeatRequests).allMatch(BrokerHeartbeatRequest::wantFence);
+
+        respondToRegistration(ErrorCode.NONE, 41);
+        assertThat(heartbeatRequests.getLast().wantFence()).isFalse();
+        assertThat(heartbeatRequests.getLast().brokerEpoch()).isEqualTo(41);
+    }
+
+    @Test
+    void failedDirectoryStaysRegisteredUntilTheControllerAcknowledgesTheFailure() {
+        var healthy = new Uuid(5, 5);
+        var failed = new Uuid(6, 6);
+        onlineDirectories.addAll(List.of(healthy, failed));
+        metadata.subscribe(lifecycle);
+        commit(0, feature(MetadataVersion.FEATURE_NAME, 30), broker(2));
+        run();
+
+        onlineDirectories.remove(failed);
+        lifecycle.listenersChanged();
+        lifecycle.directoryOffline(failed, HEARTBEAT_MS, () -> {});
+        tasks.runDue();
+        assertThat(registrationRequests.getLast().logDirs()).containsExactly(healthy, failed);
+
+        respondToRegistration(ErrorCode.NONE, 40);
+        respondToHeartbeat(ErrorCode.NONE, false, false);
+        lifecycle.listenersChanged();
+        tasks.runDue();
+        assertThat(registrationRequests.getLast().logDirs()).containsExactly(healthy);
+    }
+
+    @Test
+    void reportsCordonedDirectoriesAgainAfterRegisteringChangedListeners() {
+        var directory = new Uuid(5, 5);
+        metadata.subscribe(lifecycle);
+        commit(0, feature(MetadataVersion.FEATURE_NAME, 30), broker(2));
+        run();
+        lifecycle.directoriesCordoned(List.of(directory));
+        lifecycle.listenersChanged();
+        tasks.runDue();
+        heartbeatRequests.clear();
+
+        respondToRegistration(ErrorCode.NONE, 40);
+
+        assertThat(heartbeatRequests.getLast().cordonedLogDirs()).containsExactly(directory);
     }
 
     @Test
