@@ -308,9 +308,10 @@ final class Server {
     /// Returns the first advertised client listener as `host:port`, or the first controller
     /// listener if the node is not a broker.
     String clientAddress() {
-        var listeners = node.config().listeners();
         List<Listener> advertised =
-                broker == null ? listeners.advertisedController() : listeners.advertisedBroker();
+                broker == null
+                        ? node.config().listeners().advertisedController()
+                        : core.connections().listeners().advertised();
         Listener first = AdvertisedListeners.resolve(advertised, node.listeners()).getFirst();
         String host = String.valueOf(first.host());
         return (host.contains(":") ? "[" + host + "]" : host) + ":" + first.port();

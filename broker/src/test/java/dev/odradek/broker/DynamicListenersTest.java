@@ -99,8 +99,11 @@ class DynamicListenersTest {
             set(Map.of("num.io.threads", "4"));
         }
 
-        set(Map.of("num.io.threads", "5"));
-        awaitAdvertised(true);
+        try (var log = new CapturedLog(DynamicListeners.class.getName(), Level.WARNING)) {
+            set(Map.of("num.io.threads", "5"));
+            awaitAdvertised(true);
+            assertThat(log.lines()).anyMatch(line -> line.contains("without authentication"));
+        }
     }
 
     @Test
@@ -109,7 +112,10 @@ class DynamicListenersTest {
         node.start();
         set(Map.of("listeners", "PLAINTEXT://127.0.0.1:" + port + ",CONTROLLER://127.0.0.1:0"));
 
-        node.restart();
+        try (var log = new CapturedLog(DynamicListeners.class.getName(), Level.WARNING)) {
+            node.restart();
+            assertThat(log.lines()).anyMatch(line -> line.contains("overrides the properties"));
+        }
 
         assertThat(node.port("PLAINTEXT")).isEqualTo(port);
         assertThat(node.call(Apis.METADATA, 12, new MetadataRequest()).brokers())

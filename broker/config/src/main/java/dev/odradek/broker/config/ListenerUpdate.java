@@ -1,5 +1,6 @@
 package dev.odradek.broker.config;
 
+import dev.odradek.broker.config.table.SslSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -72,6 +73,40 @@ public record ListenerUpdate(Set<String> removed, List<Listener> added, List<Str
         return isStarting
                 ? null
                 : "because clients are using it; " + next + " takes effect at the next restart";
+    }
+
+    /// Returns the warnings for an update to the value that was stored before the node started.
+    /// That value may be old, and the operator does not see it in the properties file.
+    ///
+    /// @param running the broker listeners after this update
+    public List<String> startupWarnings(BrokerConfig config, List<Listener> running) {
+        List<Listener> inFile = config.fileListeners().boundForBroker();
+        List<String> lines = new ArrayList<>();
+        lines.add(
+                "The stored value of listeners overrides the properties file:"
+                        + " serving "
+                        + running
+                        + " instead of "
+                        + inFile
+                        + ". To undo this, run kafka-configs.sh --alter --broker "
+                        + config.nodeId()
+                        + " --delete-config listeners");
+        for (Listener listener : added) {
+            if (!requiresAuthentication(config, listener)) {
+                lines.add(
+                        "Listener "
+                                + listener
+                                + " in the stored value of listeners accepts clients without"
+                                + " authentication");
+            }
+        }
+        return lines;
+    }
+
+    private static boolean requiresAuthentication(BrokerConfig config, Listener listener) {
+        String clientAuth = config.getForListener(listener.name(), SslSettings.SSL_CLIENT_AUTH);
+        return listener.protocol().isSasl()
+                || (listener.protocol().isTls() && "required".equalsIgnoreCase(clientAuth));
     }
 
     public boolean isEmpty() {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ListenerUpdateTest {
     private static final String CLIENTS = "PLAINTEXT://localhost:9092";
@@ -95,6 +97,27 @@ class ListenerUpdateTest {
 
         assertThatThrownBy(() -> DynamicUpdateChecks.check(before, after))
                 .hasMessageContaining("double the current value 3");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "PLAINTEXT, required, true",
+        "SSL, requested, true",
+        "SSL, required, false",
+        "SASL_PLAINTEXT, none, false"
+    })
+    void warnsAtStartupOfAStoredListenerWithoutAuthentication(
+            String protocol, String clientAuth, boolean isOpen) {
+        file.put(PROTOCOLS, "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,EXTRA:" + protocol);
+        file.put("listener.name.extra.ssl.client.auth", clientAuth);
+
+        BrokerConfig config = stored(CLIENTS, CONTROLLER, EXTRA);
+        var warnings =
+                update(true, CLIENTS, CONTROLLER, EXTRA)
+                        .startupWarnings(config, config.listeners().boundForBroker());
+
+        assertThat(warnings).first().asString().contains(EXTRA, "--delete-config listeners");
+        assertThat(warnings.getLast().contains("without authentication")).isEqualTo(isOpen);
     }
 
     private BrokerConfig stored(String... listeners) {

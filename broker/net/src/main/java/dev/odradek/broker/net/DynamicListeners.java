@@ -43,6 +43,8 @@ public final class DynamicListeners {
     private final RateLimitedLog warnOnce = RateLimitedLog.once(log);
     private final Map<String, ListenerSecurity> security = new ConcurrentHashMap<>();
     private volatile List<Listener> running;
+    private volatile List<Listener> advertised;
+    private volatile List<Listener> storedAtStartup = List.of();
     private volatile BrokerConfig latest;
     private volatile CompletableFuture<Void> applied = CompletableFuture.completedFuture(null);
     private volatile Runnable onAdvertisedChange = () -> {};
@@ -57,15 +59,14 @@ public final class DynamicListeners {
         this.setup = setup;
         this.worker = setup.environment().tasks().pool("listener-update", 1);
         this.running = file.listeners().boundForBroker();
+        this.advertised = file.listeners().advertisedBroker();
         this.latest = file;
     }
 
     /// Returns the listeners to register with the controller: `advertised.listeners`, or the
     /// running broker listeners if that is not set.
     public List<Listener> advertised() {
-        return file.get(NetworkSettings.ADVERTISED_LISTENERS) == null
-                ? running
-                : file.listeners().advertisedBroker();
+        return advertised;
     }
 
     /// Sets the callback that runs on the worker when [#advertised] has changed.
@@ -119,7 +120,9 @@ public final class DynamicListeners {
     /// metadata queue.
     void settings(BrokerConfig changed) {
         latest = changed;
-
+        if (isStarting) {
+            storedAtStartup = changed.listeners().bound();
+        }
         boolean isUnchanged =
                 applied.isDone()
                         && changed.listeners().bound().equals(file.listeners().bound())
@@ -148,7 +151,6 @@ public final class DynamicListeners {
         if (update.isEmpty() || isStopped) {
             return;
         }
-        List<Listener> advertised = advertised();
         Map<String, ListenerSecurity> opened = new HashMap<>();
         try {
             for (Listener listener : update.added()) {
@@ -172,10 +174,27 @@ public final class DynamicListeners {
         }
         running = update.applyTo(running);
         log.info("Updated the broker listeners to {}", config.redact(running.toString()));
-        if (!advertised.equals(advertised())) {
+        // A value that could not be applied at startup may take effect much later.
+        if (config.listeners().bound().equals(storedAtStartup)) {
+            storedAtStartup = List.of();
+            update.startupWarnings(config, running)
+                    .forEach(line -> log.warn("{}", config.redact(line)));
+        }
+        if (file.get(NetworkSettings.ADVERTISED_LISTENERS) == null) {
+            advertised = running.stream().map(this::withBoundPort).toList();
             onAdvertisedChange.run();
         }
         replaceSecurity(opened);
+    }
+
+    /// Port 0 is resolved now, because the next update may close the socket while the broker
+    /// registers.
+    private Listener withBoundPort(Listener listener) {
+        return new Listener(
+                listener.name(),
+                listener.protocol(),
+                listener.host(),
+                network.port(listener.name()));
     }
 
     private static String reason(Throwable failure) {
