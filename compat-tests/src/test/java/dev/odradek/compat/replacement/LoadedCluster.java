@@ -99,6 +99,7 @@ final class LoadedCluster implements AutoCloseable {
         Set<String> knownTopics = topics.names();
         var _ = access.addUser(cluster, "user-of-process-" + member.pid());
         member.stop();
+        checkLog(member);
         // If the node is a broker, one of the three replicas is assigned to it in its absence.
         topics.create("without-process-" + member.pid(), 1, Map.of());
         awaitProgress("while " + member + " is stopped");
@@ -108,6 +109,14 @@ final class LoadedCluster implements AutoCloseable {
         topics.electPreferredLeaders();
         awaitProgress("after " + member + " took over");
         access.check(cluster);
+    }
+
+    /// Fails if a node had a request that it could not encode for its peer.
+    private static void checkLog(Member member) {
+        assertThat(member.node().process().out().lines())
+                .as("the log of %s", member)
+                .filteredOn(line -> line.contains(" WARN ") && line.contains(" was not sent"))
+                .isEmpty();
     }
 
     private void awaitProgress(String when) {
