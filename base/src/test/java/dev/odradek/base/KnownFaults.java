@@ -300,7 +300,8 @@ final class KnownFaults {
                                     46,
                                     "KAFKA-18494, KAFKA-18084, KAFKA-17796, KAFKA-19972: records skipped"
                                             + " by a new leader, handed out before their release is kept, held"
-                                            + " forever, or delivered forever; leaders that are not fenced",
+                                            + " forever, or delivered forever; leaders that are not fenced;"
+                                            + " dead-letter records that are lost, or written for accepted records",
                                     "InFlightRecordsAgreeWithKafkaTest.matchesKafkaForRandomEventSequences",
                                     "ShareGroupScheduleTest.invariantsHoldForRandomSchedules"),
                             tested(
@@ -322,7 +323,17 @@ final class KnownFaults {
                                             + " slow follower, blocks event loops, workers, metadata or request"
                                             + " memory that others need; a stalled directory keeps its partitions,"
                                             + " or takes the last replica offline",
-                                    "SlowSimulationTest.servesHealthyRequestsDespiteSlowComponents")));
+                                    "SlowSimulationTest.servesHealthyRequestsDespiteSlowComponents")),
+                    section(
+                            "Older nodes",
+                            tested(
+                                    49,
+                                    "earlier releases of Odradek: a request or record that a node of an"
+                                            + " older Kafka release cannot take; a level finalized while such a"
+                                            + " node runs",
+                                    "OlderPeerFieldsTest.everyFieldThatSomeReleaseLacksIsDeclared",
+                                    "MetadataRecordLevelsTest.everyReleaseReadsTheRecordsOfItsLevels",
+                                    "LevelCheckingCodecTest.everyReleaseReadsTheRecordsOfItsLevels")));
 
     private KnownFaults() {}
 
