@@ -74,7 +74,11 @@ public final class RateLimitedLog {
     }
 
     public void info(Supplier<String> message) {
-        log(Level.INFO, NO_KEY, message, null);
+        info(NO_KEY, message);
+    }
+
+    public void info(Object key, Supplier<String> message) {
+        log(Level.INFO, key, message, null);
     }
 
     /// Logs a warning, with the message text as the rate-limit key.

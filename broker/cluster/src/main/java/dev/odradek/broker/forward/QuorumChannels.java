@@ -15,6 +15,8 @@ import dev.odradek.wire.codec.RecordBytes;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.FetchResponse;
 import dev.odradek.wire.message.FetchSnapshotResponse;
+import dev.odradek.wire.message.UpdateRaftVoterRequest;
+import dev.odradek.wire.message.VoteRequest;
 import io.netty.buffer.Unpooled;
 import java.util.List;
 import java.util.function.Consumer;
@@ -67,7 +69,7 @@ public final class QuorumChannels implements QuorumPeers {
             PeerChannel channel, Api<Q, R> api, Message request, Consumer<Outcome> onDone) {
         channel.send(
                 api,
-                _ -> (Q) request,
+                PeerChannel.RequestBuilder.of((Q) request, isOptional(request)),
                 timeoutMs,
                 outcome ->
                         onDone.accept(
@@ -78,6 +80,19 @@ public final class QuorumChannels implements QuorumPeers {
                                     case PeerOutcome.Failed<R> failed ->
                                             new Outcome.Failed(failed.refused());
                                 }));
+    }
+
+    /// Whether the quorum works without the request. An election proceeds without a pre-vote, and a
+    /// leader that lacks UpdateRaftVoter has no dynamic voter set to update.
+    static boolean isOptional(Message request) {
+        return switch (request) {
+            case VoteRequest vote ->
+                    vote.topics().stream()
+                            .flatMap(topic -> topic.partitions().stream())
+                            .allMatch(VoteRequest.PartitionData::preVote);
+            case UpdateRaftVoterRequest _ -> true;
+            default -> false;
+        };
     }
 
     /// Replaces the records in the response with copies, because the quorum reads them later on its

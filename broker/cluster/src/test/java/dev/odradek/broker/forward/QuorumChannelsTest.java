@@ -12,9 +12,11 @@ import dev.odradek.raft.driver.QuorumPeers.Outcome;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import dev.odradek.wire.codec.BufferedRecords;
+import dev.odradek.wire.message.AddRaftVoterRequest;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.FetchRequest;
 import dev.odradek.wire.message.FetchResponse;
+import dev.odradek.wire.message.UpdateRaftVoterRequest;
 import dev.odradek.wire.message.VoteRequest;
 import dev.odradek.wire.message.VoteResponse;
 import io.netty.buffer.ByteBufUtil;
@@ -116,5 +118,19 @@ class QuorumChannelsTest {
                         ByteBufUtil.hexDump(
                                 ((BufferedRecords) Objects.requireNonNull(records)).buffer()))
                 .isEqualTo("000000000000002a");
+    }
+
+    @Test
+    void onlyPreVotesAndVoterUpdatesAreOptional() {
+        assertThat(QuorumChannels.isOptional(vote(true))).isTrue();
+        assertThat(QuorumChannels.isOptional(new UpdateRaftVoterRequest())).isTrue();
+        assertThat(QuorumChannels.isOptional(vote(false))).isFalse();
+        assertThat(QuorumChannels.isOptional(new AddRaftVoterRequest())).isFalse();
+    }
+
+    private static VoteRequest vote(boolean isPreVote) {
+        var partition = new VoteRequest.PartitionData().preVote(isPreVote);
+        return new VoteRequest()
+                .topics(List.of(new VoteRequest.TopicData().partitions(List.of(partition))));
     }
 }

@@ -178,9 +178,12 @@ public final class AddPartitionsToTxnSender {
             List<PendingRequest> sent = List.copyOf(queued.values());
             queued.clear();
             AddPartitionsToTxnRequest request = request(sent);
+            boolean onlyVerifies =
+                    request.transactions().stream()
+                            .allMatch(AddPartitionsToTxnTransaction::verifyOnly);
             channel.send(
                     Apis.ADD_PARTITIONS_TO_TXN,
-                    _ -> request,
+                    PeerChannel.RequestBuilder.of(request, onlyVerifies),
                     timeoutMs,
                     outcome -> onOutcome(sent, outcome));
         }

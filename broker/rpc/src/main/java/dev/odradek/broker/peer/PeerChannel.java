@@ -41,5 +41,28 @@ public interface PeerChannel extends AutoCloseable {
         default Q build(short version, NodeApiVersions peer) {
             return build(version);
         }
+
+        /// Whether the sender works correctly without this request. If an older peer cannot take
+        /// it, the channel logs that at INFO instead of WARN.
+        default boolean isOptional() {
+            return false;
+        }
+
+        /// Returns a builder that uses `request` for every version.
+        ///
+        /// @param isOptional see [#isOptional]
+        static <Q extends Message> RequestBuilder<Q> of(Q request, boolean isOptional) {
+            return new RequestBuilder<>() {
+                @Override
+                public Q build(short version) {
+                    return request;
+                }
+
+                @Override
+                public boolean isOptional() {
+                    return isOptional;
+                }
+            };
+        }
     }
 }

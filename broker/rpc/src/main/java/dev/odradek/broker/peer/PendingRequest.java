@@ -36,6 +36,10 @@ final class PendingRequest<Q extends Message, R extends Message> {
         return api;
     }
 
+    boolean isOptional() {
+        return request.isOptional();
+    }
+
     int timeoutMs() {
         return timeoutMs;
     }

@@ -61,6 +61,7 @@ final class PipelinedChannel implements PeerChannel {
     private final ArrayDeque<PendingRequest<?, ?>> inFlight = new ArrayDeque<>();
     private final ReconnectSchedule reconnects = new ReconnectSchedule();
     private final RateLimitedLog unsupported = RateLimitedLog.forFailures(log);
+    private final RateLimitedLog skipped = RateLimitedLog.once(log);
     private @Nullable Link link;
     private @Nullable NodeApiVersions versions;
     private @Nullable ScheduledTask reconnect;
@@ -188,8 +189,16 @@ final class PipelinedChannel implements PeerChannel {
     }
 
     private void failUnsupported(PendingRequest<?, ?> pending, String reason) {
-        unsupported.warn(
-                "%s request to %s was not sent: %s".formatted(pending.api(), address, reason));
+        if (pending.isOptional()) {
+            skipped.info(
+                    pending.api().key(),
+                    () ->
+                            "Skipping an optional %s request to %s, which runs an older release: %s"
+                                    .formatted(pending.api(), address, reason));
+        } else {
+            unsupported.warn(
+                    "%s request to %s was not sent: %s".formatted(pending.api(), address, reason));
+        }
         meters.unsupported().add(pending.api().key());
         deliverLater(pending::unsupported);
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.base.net.PeerEvents.DisconnectCause;
 import dev.odradek.base.task.TaskQueue;
+import dev.odradek.broker.fixture.CapturedLog;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import dev.odradek.wire.BuildVersions;
@@ -21,6 +22,7 @@ import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.logging.Level;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -349,6 +351,41 @@ class PipelinedChannelTest {
 
         assertThat(outcomes).endsWith("Unsupported");
         assertThat(peers.last().pendingRequests()).isZero();
+    }
+
+    @Test
+    void warnsOnlyAboutUnsupportedRequestsThatAreRequired() {
+        try (var log = new CapturedLog(PipelinedChannel.class.getName(), Level.WARNING)) {
+            sendOptional();
+            peers.last().negotiateVersions(1, Apis.VOTE);
+            tasks.runDue();
+            assertThat(outcomes).containsExactly("unsupported");
+            assertThat(log.lines()).isEmpty();
+
+            send(1);
+            assertThat(log.lines()).singleElement().asString().contains("was not sent");
+        }
+    }
+
+    @Test
+    void logsSkippedOptionalRequestOnce() {
+        try (var log = new CapturedLog(PipelinedChannel.class.getName(), Level.INFO)) {
+            sendOptional();
+            sendOptional();
+            peers.last().negotiateVersions(1, Apis.VOTE);
+            tasks.runDue();
+
+            assertThat(log.lines()).singleElement().asString().startsWith("Skipping an optional");
+        }
+    }
+
+    private void sendOptional() {
+        channel.send(
+                Apis.BROKER_HEARTBEAT,
+                PeerChannel.RequestBuilder.of(new BrokerHeartbeatRequest(), true),
+                TIMEOUT_MS,
+                outcome -> outcomes.add(text(outcome)));
+        tasks.runDue();
     }
 
     @Test
