@@ -29,7 +29,7 @@ final class ListenerConfigs {
         // The config provider variables have already been resolved.
         texts.keySet().removeIf(name -> name.startsWith(PROVIDERS));
         // Kafka's token validator started without an expected issuer before 4.4. The opt-out for
-        // the audience is not added, because it would admit tokens that were rejected before.
+        // the audience would admit tokens that were rejected before; see NoAudienceHandler.
         if (texts.keySet().stream()
                 .anyMatch(name -> name.endsWith(SASL_OAUTHBEARER_JWKS_ENDPOINT_URL.name()))) {
             texts.putIfAbsent(SASL_OAUTHBEARER_ALLOW_UNVERIFIED_ISSUER.name(), "true");

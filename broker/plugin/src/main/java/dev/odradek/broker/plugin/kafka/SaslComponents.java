@@ -75,11 +75,22 @@ record SaslComponents(
                                 case OAUTHBEARER -> OAuthBearerRefreshingLogin.class;
                                 default -> DefaultLogin.class;
                             },
-                            configs);
+                            loginConfigs(configs, mechanism));
             step = "creating its callback handler";
             AuthenticateCallbackHandler handler = handler(configs, mechanism, role == Role.SERVER);
             step = handler.getClass().getName() + ".configure()";
-            handler.configure(configs, mechanism, jaas.configurationEntries());
+            try {
+                handler.configure(configs, mechanism, jaas.configurationEntries());
+            } catch (RuntimeException e) {
+                if (!NoAudienceHandler.isNeededAfter(e)) {
+                    throw e;
+                }
+                closeUnconfigured(handler);
+                handler =
+                        new NoAudienceHandler(
+                                handler(configs, mechanism, role == Role.SERVER), listener);
+                handler.configure(configs, mechanism, jaas.configurationEntries());
+            }
             return new SaslComponents(mechanism, configs, login, handler);
         } catch (InvalidSettingException e) {
             throw e;
@@ -99,6 +110,23 @@ record SaslComponents(
                             + step
                             + " failed; check its sasl.* settings and CLASSPATH: "
                             + Plugin.describe(e));
+        }
+    }
+
+    /// Kafka's login handler also runs the token validator, which must start without an expected
+    /// audience as it did before 4.4. There it sees only this node's own token, and admits no
+    /// client.
+    private static Map<String, Object> loginConfigs(Map<String, Object> configs, String mechanism) {
+        return mechanism.equals(OAUTHBEARER)
+                ? NoAudienceHandler.allowingAnyAudience(configs, mechanism)
+                : configs;
+    }
+
+    private static void closeUnconfigured(AuthenticateCallbackHandler handler) {
+        try {
+            handler.close();
+        } catch (RuntimeException _) {
+            // A plug-in need not expect close() after its configure() has failed.
         }
     }
 

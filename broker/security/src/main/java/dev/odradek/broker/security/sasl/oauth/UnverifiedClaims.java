@@ -42,6 +42,15 @@ public record UnverifiedClaims(BrokerConfig config, String listener) {
         return warnings;
     }
 
+    /// Whether the text is a JWT that has no `aud` claim. The signature is not verified.
+    public static boolean isJwtWithoutAudience(String token) {
+        try {
+            return Jwt.parse(token).claims().get("aud") == null;
+        } catch (IllegalArgumentException _) {
+            return false;
+        }
+    }
+
     private String warning(String accepted, Setting<?> expected, Setting<Boolean> optOut) {
         return "Listener %s accepts %s, and Kafka 4.4 would refuse to start: set %s, or %s=true"
                 .formatted(listener, accepted, expected, optOut);
