@@ -22,6 +22,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Source: Kafka 4.4.0 StandardAuthorizerData.
 public final class StandardAuthorizer implements Authorizer {
+    private static final Logger log = LoggerFactory.getLogger(StandardAuthorizer.class);
     private static final Logger decisions = LoggerFactory.getLogger(LogNames.AUTHORIZER);
 
     private static final Decision SUPER_USER = new Decision(true, "SuperUser");
@@ -54,9 +55,32 @@ public final class StandardAuthorizer implements Authorizer {
                 });
         if (!added.isEmpty() || !removed.isEmpty()) {
             acls.update(added, removed);
+            warnAboutEarlierNetworks(added, image);
             changes = image.provenance().offset();
         }
         isReady = true;
+    }
+
+    /// Below the level that introduced networks, such an ACL can only come from a release that
+    /// stored it without applying it. Applying it, as Kafka 4.4 does, changes which clients have
+    /// access, so the operator must learn of it.
+    private static void warnAboutEarlierNetworks(List<AclEntry> added, ClusterImage image) {
+        if (image.features().metadataVersionOrMinimum().isNetworkAclSupported()) {
+            return;
+        }
+        List<AclEntry> networks = added.stream().filter(AclEntry::hasNetworkHost).toList();
+        if (!networks.isEmpty()) {
+            AclEntry first = networks.getFirst();
+            log.warn(
+                    "{}",
+                    LogText.line(
+                            "%d ACLs have a network as their host, such as %s for %s on %s. This node applies them, as Kafka 4.4 does, but earlier releases ignore them. Review them with kafka-acls.sh --list"
+                                    .formatted(
+                                            networks.size(),
+                                            first.host(),
+                                            first.principal(),
+                                            first.resourceName())));
+        }
     }
 
     @Override
