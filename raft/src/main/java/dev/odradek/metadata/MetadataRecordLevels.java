@@ -44,8 +44,8 @@ import java.util.List;
 
 /// The `metadata.version` from which each record may be written. A node that cannot read a
 /// committed record stops, and so does every restart of it, so the controller checks each batch
-/// before it appends it. Snapshots need no check: they hold what the log held, in the record
-/// versions of the current level.
+/// before it appends it. Snapshots are not checked: they hold what the log held, in the record
+/// versions of the current level, and must keep a network ACL that an earlier release stored.
 public final class MetadataRecordLevels {
     private MetadataRecordLevels() {}
 

@@ -46,6 +46,27 @@ class MetadataRecordLevelsTest {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void snapshotFitsTheLevelIfTheLogDoes(MetadataVersion level) {
+        var source = new RandomMetadata(level.level());
+        var first = new ImageDelta(ClusterImage.EMPTY);
+        source.first(level).forEach(first::replay);
+        ClusterImage image = first.apply(Provenance.NONE);
+        for (int i = 0; i < 200; i++) {
+            VersionedRecord record = source.next(image);
+            if (level.isAtLeast(MetadataRecordLevels.requiredBy(record))) {
+                var delta = new ImageDelta(image);
+                delta.replay(record);
+                image = delta.apply(Provenance.NONE);
+            }
+        }
+        List<VersionedRecord> snapshot = image.records().toList();
+
+        assertThatCode(() -> MetadataRecordLevels.check(snapshot, level))
+                .doesNotThrowAnyException();
+    }
+
     @Test
     void rejectsRecordVersionAboveTheLevel() {
         var batch = List.of(VersionedRecord.of(new PartitionRecord(), 1));

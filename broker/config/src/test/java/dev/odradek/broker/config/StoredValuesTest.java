@@ -10,6 +10,7 @@ import dev.odradek.broker.config.admin.ClusterConfigRules;
 import dev.odradek.broker.config.admin.ConfigChange;
 import dev.odradek.broker.config.admin.ConfigChange.Operation;
 import dev.odradek.broker.config.admin.ConfigChanges;
+import dev.odradek.broker.config.admin.ConfigEntries;
 import dev.odradek.broker.config.file.QuickStart;
 import dev.odradek.broker.config.setting.Scope;
 import dev.odradek.broker.config.setting.Setting;
@@ -130,6 +131,19 @@ class StoredValuesTest {
                 .singleElement()
                 .asString()
                 .startsWith("cordoned.log.dirs is ignored: Invalid value /gone");
+    }
+
+    /// The config tool deletes only the configs that DescribeConfigs lists.
+    @Test
+    void removedTopicConfigIsListedAndCanBeDeleted() {
+        String name = "message.format.version";
+        var stored = Map.of(name, "0.10.2");
+        var deletion = List.of(new ConfigChange(name, Operation.DELETE, null));
+
+        assertThat(ConfigEntries.ofTopic(broker, stored))
+                .anyMatch(entry -> entry.name().equals(name) && entry.value() == null);
+        assertThat(new ConfigChanges(broker).incremental(Scope.TOPIC, "t", stored, deletion))
+                .isInstanceOf(Accepted.class);
     }
 
     @Test
