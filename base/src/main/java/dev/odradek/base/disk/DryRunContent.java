@@ -25,6 +25,7 @@ final class DryRunContent {
 
     private byte[] tail = NOTHING;
     private long sizeBytes;
+    private boolean isOutdated;
 
     private DryRunContent(@Nullable Path source, long sizeBytes) {
         this.source = source;
@@ -42,6 +43,11 @@ final class DryRunContent {
 
     synchronized long sizeBytes() {
         return sizeBytes;
+    }
+
+    /// Whether a read has failed because another process truncated the real file.
+    synchronized boolean isOutdated() {
+        return isOutdated;
     }
 
     /// Returns a handle that needs no closing. The real file is open only during each read.
@@ -100,6 +106,7 @@ final class DryRunContent {
                     FileChannel.open(Objects.requireNonNull(source), StandardOpenOption.READ)) {
                 while (part.hasRemaining()) {
                     if (channel.read(part, position + part.position()) < 0) {
+                        isOutdated = true;
                         throw new IOException(source + " was truncated while it was read");
                     }
                 }

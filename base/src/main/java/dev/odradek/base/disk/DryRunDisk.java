@@ -6,9 +6,11 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -38,10 +40,11 @@ public final class DryRunDisk implements Disk {
     private final Set<Path> createdDirectories = new HashSet<>();
     private final Set<Path> locks = new HashSet<>();
 
-    /// The hash code of the first listing of each real directory.
-    private final Map<Path, Integer> listings = new HashMap<>();
+    /// The sorted names in each real directory when it was first listed.
+    private final Map<Path, List<String>> listings = new HashMap<>();
 
-    /// @param isBlank selects the real files that appear empty, because reading them takes too long
+    /// @param isBlank selects the real files that appear empty, because reading them takes too
+    ///   long. Once listed, such a file remains visible even if another process deletes it
     /// @param isLocked selects the lock files that appear locked by another process
     public DryRunDisk(Predicate<Path> isBlank, Predicate<Path> isLocked) {
         this.isBlank = isBlank;
@@ -55,11 +58,15 @@ public final class DryRunDisk implements Disk {
     }
 
     /// Whether another process has since created, renamed or deleted a file in a directory that was
-    /// listed. A failure may then be an effect of that change.
+    /// listed, or has truncated a file that was read. A failure may then be an effect of that
+    /// change.
     public synchronized boolean isOutdated() {
-        for (Map.Entry<Path, Integer> listing : listings.entrySet()) {
+        if (files.values().stream().anyMatch(DryRunContent::isOutdated)) {
+            return true;
+        }
+        for (Map.Entry<Path, List<String>> listing : listings.entrySet()) {
             try {
-                if (real.list(listing.getKey()).hashCode() != listing.getValue()) {
+                if (!real.list(listing.getKey()).equals(listing.getValue())) {
                     return true;
                 }
             } catch (IOException _) {
@@ -91,8 +98,17 @@ public final class DryRunDisk implements Disk {
         return entries.getOrDefault(parent(path), Map.of()).get(String.valueOf(path.getFileName()));
     }
 
+    /// Whether a blank file was listed, and has since been deleted by another process. A large node
+    /// deletes segments so often that no attempt might see its directories unchanged.
+    private boolean hasVanished(Path path) {
+        List<String> listed = listings.getOrDefault(parent(path), List.of());
+        return Collections.binarySearch(listed, String.valueOf(path.getFileName())) >= 0
+                && isBlank.test(path)
+                && Files.notExists(path, LinkOption.NOFOLLOW_LINKS);
+    }
+
     private void requireWritable(Path path, Path reported) throws IOException {
-        if (isReal(path) && !Files.isWritable(path)) {
+        if (isReal(path) && !Files.isWritable(path) && !hasVanished(path)) {
             throw Files.exists(path)
                     ? new AccessDeniedException(reported.toString())
                     : new NoSuchFileException(reported.toString());
@@ -113,7 +129,7 @@ public final class DryRunDisk implements Disk {
     private DryRunContent content(Path path) throws IOException {
         DryRunContent content = files.get(path);
         if (content == null) {
-            if (!isReal(path) || !Files.exists(path)) {
+            if (!isReal(path) || !exists(path)) {
                 throw new NoSuchFileException(path.toString());
             }
             content = isBlank.test(path) ? DryRunContent.empty() : DryRunContent.of(path);
@@ -132,7 +148,7 @@ public final class DryRunDisk implements Disk {
             if (isDirectory(path)) {
                 throw new FileSystemException(path.toString(), null, "Is a directory");
             }
-            if (isReal(path) && !Files.isReadable(path)) {
+            if (isReal(path) && !Files.isReadable(path) && !hasVanished(path)) {
                 throw new AccessDeniedException(path.toString());
             }
             if (access != Access.READ) {
@@ -149,7 +165,9 @@ public final class DryRunDisk implements Disk {
     @Override
     public synchronized boolean exists(Path file) {
         Path path = key(file);
-        return isReal(path) ? real.exists(path) : Boolean.TRUE.equals(recorded(path));
+        return isReal(path)
+                ? real.exists(path) || hasVanished(path)
+                : Boolean.TRUE.equals(recorded(path));
     }
 
     @Override
@@ -169,7 +187,7 @@ public final class DryRunDisk implements Disk {
         var names = new TreeSet<String>();
         if (isReal(path)) {
             List<String> found = real.list(directory);
-            listings.putIfAbsent(path, found.hashCode());
+            listings.putIfAbsent(path, found);
             names.addAll(found);
         } else if (!isDirectory(path)) {
             throw new NoSuchFileException(path.toString());
@@ -263,7 +281,14 @@ public final class DryRunDisk implements Disk {
 
     @Override
     public synchronized long lastModifiedMs(Path path) throws IOException {
-        return isReal(key(path)) ? real.lastModifiedMs(path) : 0;
+        try {
+            return isReal(key(path)) ? real.lastModifiedMs(path) : 0;
+        } catch (NoSuchFileException e) {
+            if (hasVanished(key(path))) {
+                return 0;
+            }
+            throw e;
+        }
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.odradek.base.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -71,5 +72,30 @@ class DryRunDiskTest {
     @Test
     void showsSelectedFilesAsEmpty() throws IOException {
         assertThat(text(Files.writeString(root.resolve("blank"), "records"))).isEmpty();
+    }
+
+    @Test
+    void keepsListedBlankFileThatAnotherProcessDeletes() throws IOException {
+        Path blank = Files.writeString(root.resolve("blank"), "records");
+        assertThat(disk.list(root)).contains("blank");
+
+        Files.delete(blank);
+
+        assertThat(disk.lastModifiedMs(blank)).isZero();
+        try (DiskFile open = disk.open(blank, Disk.Access.UPDATE)) {
+            assertThat(open.sizeBytes()).isZero();
+        }
+        assertThat(disk.delete(blank)).isTrue();
+        assertThat(disk.exists(blank)).isFalse();
+    }
+
+    @Test
+    void noticesTruncationByAnotherProcess() throws IOException {
+        assertThat(disk.sizeBytes(file)).isEqualTo(10);
+
+        Files.writeString(file, "01");
+
+        assertThatThrownBy(() -> text(file)).hasMessageContaining("truncated");
+        assertThat(disk.isOutdated()).isTrue();
     }
 }
