@@ -13,6 +13,12 @@ case ${LC_ALL:-${LC_CTYPE:-${LANG:-C}}} in
   C | POSIX) { if [ -n "${LC_ALL:-}" ]; then export LC_ALL=C.UTF-8; else export LC_CTYPE=C.UTF-8; fi; } 2>/dev/null ;;
 esac
 
+# Runs the Java executable $1 only to query it. The options in the JVM's own variables are meant for a node, and could bind its
+# ports or rotate its GC log.
+odradek_query_java() {
+  (unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS; "$@" 2>&1)
+}
+
 # Sets `major` to the major version of the JDK in $1. Prefers the release file, which avoids starting a process.
 odradek_java_major() {
   local home=$1 line
@@ -24,7 +30,7 @@ odradek_java_major() {
     done <"$home/release"
   fi
   if [ -z "$major" ]; then
-    major=$("$home/bin/java" -version 2>&1 | sed -n 's/.* version "\([0-9]*\).*/\1/p' | head -n 1)
+    major=$(odradek_query_java "$home/bin/java" -version | sed -n 's/.* version "\([0-9]*\).*/\1/p' | head -n 1)
   fi
   major=${major%%[!0-9]*}
   [ -n "$major" ]
@@ -74,7 +80,7 @@ odradek_find_jdk() {
   done
   # The java on PATH may be the shim of a version manager. Only running it reveals the JDK's location.
   if [ -n "$on_path" ]; then
-    home=$(java -XshowSettings:properties -version 2>&1 | sed -n 's/^ *java\.home = //p')
+    home=$(odradek_query_java java -XshowSettings:properties -version | sed -n 's/^ *java\.home = //p')
     if odradek_java_major "$home" && [ "$major" -ge 25 ]; then
       printf '%s\n' "$home"
       return 0

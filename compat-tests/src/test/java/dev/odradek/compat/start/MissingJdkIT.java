@@ -91,6 +91,31 @@ class MissingJdkIT {
         assertThat(ended.out()).matches("[A-Za-z0-9_-]{22}\n");
     }
 
+    /// A second JVM with these options would rotate the GC log of the running node.
+    @Test
+    void queriesJdkWithoutTheOptionsOfTheNode() throws IOException {
+        Path java = Files.createDirectories(directory.resolve("jdk/bin")).resolve("java");
+        Files.createSymbolicLink(java, Path.of(System.getProperty("java.home"), "bin/java"));
+        Path home = directory.resolve("jdk");
+        Path log = directory.resolve("gc.log");
+
+        Child.Ended ended =
+                Child.run(
+                        directory,
+                        Map.of(
+                                "JAVA_HOME",
+                                home.toString(),
+                                "JAVA_TOOL_OPTIONS",
+                                "-Xlog:gc:" + log),
+                        List.of(
+                                "bash",
+                                "-c",
+                                ". " + Home.checkout() + "/bin/odradek-jdk.sh; odradek_find_jdk"));
+
+        assertThat(ended.out()).isEqualTo(home + "\n");
+        assertThat(log).doesNotExist();
+    }
+
     @Tag("long")
     @Test
     void mavenReportsMissingJdkInOneLine() {
