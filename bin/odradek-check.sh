@@ -45,6 +45,9 @@ if [[ $arguments == *" --bootstrap-"* ]]; then
   odradek_fetch_tools "$base_dir" "$jdk" >&2 || fail "Apache Kafka's admin client is missing; see the message on standard error"
 fi
 
+# If memory runs out, Linux would otherwise kill the largest process, which is the running node. Child processes inherit this.
+{ echo 1000 >/proc/self/oom_score_adj; } 2>/dev/null
+
 class_path=
 for jar in "$broker_folder"/odradek-broker-*.jar "$broker_folder"/lib/*.jar; do class_path+=${class_path:+:}$jar; done
 

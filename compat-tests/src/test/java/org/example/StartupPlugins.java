@@ -14,6 +14,7 @@ import org.apache.kafka.common.metrics.MetricsReporter;
 import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 import org.apache.kafka.server.authorizer.AuthorizerServerInfo;
 import org.apache.kafka.server.policy.CreateTopicPolicy;
+import org.apache.logging.log4j.LogManager;
 
 /// Plug-ins that fail or have side effects while a node starts.
 public final class StartupPlugins {
@@ -43,6 +44,31 @@ public final class StartupPlugins {
             System.out.print("exiting with status 7");
             System.out.flush();
             Runtime.getRuntime().halt(7);
+        }
+    }
+
+    /// Calls log4j directly, as libraries that use Commons Logging do.
+    public static class LoggingPolicy extends DemandingPolicy {
+        @Override
+        public void configure(Map<String, ?> configs) {
+            LogManager.getLogger(LoggingPolicy.class).error("The policy is configured");
+        }
+    }
+
+    /// Fails while another instance is open in the process, as one that registers an MBean does.
+    public static class ExclusivePolicy extends DemandingPolicy {
+        private static final String REGISTRATION = "org.example.policy";
+
+        @Override
+        public void configure(Map<String, ?> configs) {
+            if (System.setProperty(REGISTRATION, "open") != null) {
+                throw new IllegalStateException("the policy is already registered");
+            }
+        }
+
+        @Override
+        public void close() {
+            System.clearProperty(REGISTRATION);
         }
     }
 

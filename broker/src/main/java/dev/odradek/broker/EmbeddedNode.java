@@ -86,13 +86,23 @@ public final class EmbeddedNode {
                         new Timer(clock),
                         _ -> features);
         NodeDirectories directories = NodeDirectories.open(disk, config, "format");
-        var server =
-                Server.open(
-                        config, environment, network, new Plugins(), directories, onStorageLost);
-        if (config.get(OwnSettings.HTTP_PORT) >= 0) {
-            var _ = server.metrics(); // The metrics are needed for /metrics.
+        var plugins = new Plugins();
+        Server server = null;
+        try {
+            server = Server.open(config, environment, network, plugins, directories, onStorageLost);
+            if (config.get(OwnSettings.HTTP_PORT) >= 0) {
+                var _ = server.metrics(); // The metrics are needed for /metrics.
+            }
+            return new EmbeddedNode(server);
+        } catch (IOException | BindFailedException | RuntimeException e) {
+            // The host process continues, and may open another node with the same plug-ins.
+            if (server == null) {
+                plugins.close();
+            } else {
+                server.close();
+            }
+            throw e;
         }
-        return new EmbeddedNode(server);
     }
 
     /// Starts the configured metrics reporters, as a node in its own process does. A node with an

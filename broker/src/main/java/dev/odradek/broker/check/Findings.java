@@ -64,8 +64,7 @@ final class Findings {
     }
 
     synchronized void add(Kind kind, Area area, String message, @Nullable String link) {
-        String line =
-                secrets.hide(message).replaceAll("\\s*\\R\\s*", " ").replaceAll("\\p{Cc}", "?");
+        String line = secrets.hide(message).replaceAll("\\p{Cc}", "?");
         List<String> settings = settingNames.stream().filter(Words.of(line)::contains).toList();
         var finding = new Finding(kind, area, line, settings, link);
         if (reported.add(finding)) {

@@ -28,20 +28,31 @@ final class JvmOptionCheck {
                     "-XX:[+-]?(StartFlightRecording|FlightRecorderOptions|ArchiveClassesAtExit"
                             + "|AutoCreateSharedArchive|DumpLoadedClassList|AOTCacheOutput"
                             + "|AOTConfiguration|AOTMode=(record|create)|AllocateHeapAt|LogFile"
-                            + "|LogVMOutput|LogCompilation|PerfDataSave|DumpPerfMapAtExit).*");
+                            + "|LogVMOutput|LogCompilation|PerfDataSave|DumpPerfMapAtExit"
+                            + "|HeapDump(Before|After)FullGC).*"
+                            + "|-Djava\\.util\\.logging\\.config\\.(file|class)=.*");
 
     /// Options that have no effect on whether the JVM starts.
     private static final Pattern IRRELEVANT = Pattern.compile("-XX:On(OutOfMemory)?Error=.*");
 
+    /// Matches `-Xlog:<tags>:<file>:<decorators>:<output options>`. The file may be quoted.
     private static final Pattern LOG_TO_FILE =
             Pattern.compile(
-                    "-Xlog:([^:]*):(?!(?:stdout|stderr|#\\d+)(?::|$))(?:file=)?"
-                            + "(?:\"([^\"]+)\"|([^:]+))(?::([^:]*))?.*");
+                    "-Xlog:(?!async:)([^:]*):(?!(?:stdout|stderr|#\\d+)(?::|$))(?:file=)?"
+                            + "(?:\"([^\"]+)\"|([^:]+))(?::([^:]*))?(?::(.+))?.*");
 
     private static final Pattern SIZE = Pattern.compile("(?i)(\\d{1,18})([kmgt]?)");
     private static final String[] INITIAL_HEAP = {
         "-Xms", "-XX:InitialHeapSize=", "-XX:MinHeapSize="
     };
+
+    /// A larger heap gets a small young generation. The JVM would otherwise fill gigabytes with
+    /// garbage before its first collection, while the running node still occupies the memory.
+    private static final long LARGE_HEAP_BYTES = 1L << 30;
+
+    private static final String SMALL_YOUNG_GENERATION = "-XX:MaxNewSize=64m";
+    private static final Pattern YOUNG_GENERATION =
+            Pattern.compile("(-Xmn|-XX:(Max)?NewSize=)" + SIZE.pattern());
 
     private static final List<String> OVERRIDES =
             List.of(
@@ -80,9 +91,10 @@ final class JvmOptionCheck {
             if (log.matches()) {
                 checkLogFile(option, Objects.requireNonNullElse(log.group(2), log.group(3)));
                 String decorators = Objects.requireNonNullElse(log.group(4), "");
+                String outputOptions = log.group(5) == null ? "" : log.group(5) + ",";
                 kept.add(
-                        "-Xlog:%s:file=/dev/null:%s:filecount=0"
-                                .formatted(log.group(1), decorators));
+                        "-Xlog:%s:file=/dev/null:%s:%sfilecount=0"
+                                .formatted(log.group(1), decorators, outputOptions));
             } else if (UNCHECKED.matcher(option).matches()) {
                 findings.unchecked(Area.JVM, "The JVM option " + option + ", which writes files");
             } else if (AgentCheck.isAgent(option)) {
@@ -92,9 +104,28 @@ final class JvmOptionCheck {
                 kept.add(option);
             }
         }
+        if (mayHaveLargeHeap()) {
+            kept.removeIf(YOUNG_GENERATION.asMatchPredicate());
+            kept.add(SMALL_YOUNG_GENERATION);
+        }
         kept.addAll(agents.replacements(original));
         kept.addAll(OVERRIDES);
         return new JvmOptions(kept);
+    }
+
+    /// Returns -1 if the options set no valid size.
+    private double maxHeapBytes() {
+        return bytes(original.last("-Xmx", "-XX:MaxHeapSize="));
+    }
+
+    /// Without a maximum size, the heap is a share of the machine's or the container's memory.
+    private boolean mayHaveLargeHeap() {
+        double max = maxHeapBytes();
+        return max >= 0
+                ? max > LARGE_HEAP_BYTES
+                : ManagementFactory.getOperatingSystemMXBean()
+                                instanceof OperatingSystemMXBean system
+                        && system.getTotalMemorySize() > 2 * LARGE_HEAP_BYTES;
     }
 
     private static boolean isInitialHeap(String option) {
@@ -112,7 +143,7 @@ final class JvmOptionCheck {
         if (initial < 0) {
             return false;
         }
-        double max = bytes(original.last("-Xmx", "-XX:MaxHeapSize="));
+        double max = maxHeapBytes();
         if (max >= 0 && initial > max) {
             return false;
         }

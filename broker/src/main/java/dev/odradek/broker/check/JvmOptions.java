@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +26,13 @@ import org.jspecify.annotations.Nullable;
 record JvmOptions(List<String> options) {
     static final String CLASS_PATH = "--class-path=";
 
-    private static final String OPTIONS_FILE = "-XX:VMOptionsFile=";
     private static final int NESTING_MAX = 3;
+
+    /// The options in a file of this kind omit the prefix `-XX:`.
+    private static final String FLAGS_FILE = "-XX:Flags=";
+
+    private static final Pattern FILE =
+            Pattern.compile("(?:@|-XX:VMOptionsFile=|" + FLAGS_FILE + ")(.*)");
 
     private static final Pattern WORD = Pattern.compile("(?:[^\\s\"']++|\"[^\"]*+\"|'[^']*+')++");
     private static final Pattern QUOTED = Pattern.compile("\"([^\"]*)\"|'([^']*)'");
@@ -75,19 +81,23 @@ record JvmOptions(List<String> options) {
     private static List<String> expand(List<String> words, int depth, Findings findings) {
         List<String> expanded = new ArrayList<>();
         for (String word : words) {
-            boolean isFile = word.startsWith("@") || word.startsWith(OPTIONS_FILE);
-            if (!isFile) {
+            Matcher reference = FILE.matcher(word);
+            if (!reference.matches()) {
                 expanded.add(word);
                 continue;
             }
-            String file = word.substring(word.startsWith("@") ? 1 : OPTIONS_FILE.length());
+            String file = reference.group(1);
+            String prefix = word.startsWith(FLAGS_FILE) ? "-XX:" : "";
             try {
                 if (depth == 0) {
                     throw new IOException("option files are nested too deeply");
                 }
                 String text = new String(Files.readAllBytes(Path.of(file)), StandardCharsets.UTF_8);
-                expanded.addAll(
-                        expand(split(text.replaceAll("(?m)(^|\\s)#.*$", "")), depth - 1, findings));
+                List<String> content =
+                        split(text.replaceAll("(?m)(^|\\s)#.*$", "")).stream()
+                                .map(prefix::concat)
+                                .toList();
+                expanded.addAll(expand(content, depth - 1, findings));
             } catch (IOException | InvalidPathException e) {
                 findings.problem(
                         Area.JVM,

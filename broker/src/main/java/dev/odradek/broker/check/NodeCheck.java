@@ -59,7 +59,7 @@ public final class NodeCheck {
         // A plug-in may have left a line unfinished.
         Consumer<String> parent = line -> out.print("\n" + line + "\n");
         var findings = new Findings(each -> parent.accept(CheckProcess.FINDING + each.encode()));
-        // Halting skips the shutdown hooks of plug-ins, and stops the rehearsed nodes.
+        // Halting skips the shutdown hooks of plug-ins, and stops the threads that they left.
         Runnable finish =
                 () -> {
                     parent.accept(CheckProcess.FINISHED);
@@ -149,6 +149,11 @@ public final class NodeCheck {
                             + ", because loading it would open its files. If it is invalid, the node"
                             + " starts with the default configuration");
         }
+        // A plug-in that calls log4j directly would load even the default configuration. With an
+        // empty file of unknown format, log4j writes to the console.
+        System.setProperty("log4j2.configurationFile", "/dev/null");
+        System.setProperty("log4j.configurationFile", "/dev/null");
+        System.clearProperty("log4j.configuration");
     }
 
     private void checkMetadata(BrokerConfig config, StorageCheck storage, HostProcesses host) {

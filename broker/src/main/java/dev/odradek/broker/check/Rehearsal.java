@@ -25,8 +25,10 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -38,13 +40,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Opens and starts a real node on a [DryRunDisk] and a [DryRunNetwork]. Whatever makes a start
 /// fail in that code therefore fails here too, with the same message.
-///
-/// Rehearsed nodes are never closed. They have no effects, and the process halts after the check.
 final class Rehearsal {
     private static final Path SCRATCH = Path.of("/odradek-check");
     private static final String SCRATCH_CLUSTER_ID = "b2RyYWRlay1jaGVjay0wMQ";
     private static final int OPEN_FILES_MAX = 200;
     private static final long START_TIMEOUT_SECONDS = 120;
+    private static final long CLOSE_TIMEOUT_SECONDS = 30;
 
     /// How often to read the directories, if the running node changes them during each attempt.
     private static final int ATTEMPTS_MAX = 5;
@@ -59,7 +60,16 @@ final class Rehearsal {
     /// @param failure null if there was none
     /// @param started false if the node failed, or was only opened because it needs other nodes
     /// @param warnings those that the node logged while it was opened
-    record Result(@Nullable Throwable failure, boolean started, List<String> warnings) {}
+    record Result(@Nullable Throwable failure, boolean started, List<String> warnings) {
+        /// Returns the warnings and the failure's message.
+        Set<String> messages() {
+            var messages = new HashSet<>(warnings);
+            if (failure != null) {
+                messages.add(Findings.describe(failure));
+            }
+            return messages;
+        }
+    }
 
     Rehearsal(Clock clock, Tasks tasks, RandomGenerator random) {
         this.clock = clock;
@@ -92,15 +102,18 @@ final class Rehearsal {
                 _ -> false);
     }
 
-    /// Rehearses a start on the node's own directories.
+    /// Rehearses a start on the node's own directories. The directories of a busy node always
+    /// change, so messages that two attempts have in common are not blamed on a change.
     Result run(Map<String, String> settings) {
+        Set<String> previous = Set.of();
         for (int attempt = 1; ; attempt++) {
             DryRunDisk disk = newDisk();
             Result result = run(() -> BrokerConfig.of(settings), disk);
-            boolean isClean = result.failure() == null && result.warnings().isEmpty();
-            if (isClean || attempt == ATTEMPTS_MAX || !disk.isOutdated()) {
+            Set<String> messages = result.messages();
+            if (previous.containsAll(messages) || attempt == ATTEMPTS_MAX || !disk.isOutdated()) {
                 return result;
             }
+            previous = messages;
         }
     }
 
@@ -139,9 +152,10 @@ final class Rehearsal {
         List<String> warnings = new CopyOnWriteArrayList<>();
         var outcome = new CompletableFuture<Void>();
         logged = warnings;
+        EmbeddedNode node = null;
         try {
             BrokerConfig config = prepare.call();
-            EmbeddedNode node =
+            node =
                     EmbeddedNode.open(
                             config,
                             clock,
@@ -173,7 +187,20 @@ final class Rehearsal {
             return new Result(e, false, warnings);
         } finally {
             logged = null;
+            if (node != null) {
+                close(node);
+            }
         }
+    }
+
+    /// Frees the node's memory, and whatever its plug-ins have registered, for the next rehearsal.
+    /// A plug-in that blocks or fails in `close()` does not prevent a start, so it is ignored.
+    private void close(EmbeddedNode node) {
+        var _ =
+                CompletableFuture.runAsync(node::close, tasks.pool("rehearsal-close", 1)::execute)
+                        .exceptionally(_ -> null)
+                        .completeOnTimeout(null, CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                        .join();
     }
 
     /// Returns the cluster metadata in the node's metadata directory.

@@ -69,12 +69,14 @@ final class Secrets {
 
     private void add(String secret, String replacement) {
         if (!secret.isBlank()) {
-            replacements.putIfAbsent(secret.strip(), replacement);
+            replacements.putIfAbsent(onOneLine(secret.strip()), replacement);
         }
     }
 
+    /// Returns the message on one line. Secrets are compared in that form too, because the lines of
+    /// a message that quotes a PEM key may already have been joined.
     String hide(String message) {
-        String hidden = message;
+        String hidden = onOneLine(message);
         for (Map.Entry<String, String> each : replacements.entrySet()) {
             if (hidden.contains(each.getKey())) {
                 // Only whole words are replaced. Otherwise a password such as "kafka" would garble
@@ -84,5 +86,9 @@ final class Secrets {
             }
         }
         return hidden;
+    }
+
+    private static String onOneLine(String text) {
+        return text.replaceAll("\\s*\\R\\s*", " ");
     }
 }

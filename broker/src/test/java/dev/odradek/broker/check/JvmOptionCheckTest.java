@@ -81,4 +81,37 @@ class JvmOptionCheckTest {
         assertThat(JvmOptions.of(List.of("@" + file), environment::get, findings).options())
                 .containsExactly("-Da=1", "-Db=two words", "-Dc=3");
     }
+
+    @Test
+    void limitsYoungGenerationOfLargeHeapOnly() {
+        assertThat(harmless("-Xmx31g", "-Xmn8g", "-XX:NewSize=8G", "-Xmn1Z"))
+                .contains("-Xmx31g", "-XX:MaxNewSize=64m", "-Xmn1Z")
+                .doesNotContain("-Xmn8g", "-XX:NewSize=8G");
+        assertThat(harmless("-Xmx64m", "-Xmn8m"))
+                .contains("-Xmn8m")
+                .doesNotContain("-XX:MaxNewSize=64m");
+    }
+
+    @Test
+    void removesSideEffectsOfFlagsFileAndJdkLogging() throws IOException {
+        Path flags =
+                Files.writeString(
+                        directory.resolve("flags"),
+                        "+UseG1GC\nOnError=restart-kafka\n+HeapDumpBeforeFullGC\n");
+
+        List<String> options =
+                harmless("-XX:Flags=" + flags, "-Djava.util.logging.config.file=jul.properties");
+
+        assertThat(String.join(" ", options))
+                .contains("-XX:+UseG1GC")
+                .doesNotContain("Flags", "restart-kafka", "BeforeFullGC", "jul.properties");
+    }
+
+    @Test
+    void leavesValidationOfLogOptionsToTheJvm() {
+        String log = "-Xlog:gc:" + directory.resolve("gc.log") + "::filesize=1Z";
+
+        assertThat(harmless(log, "-Xlog:async:stall"))
+                .contains("-Xlog:gc:file=/dev/null::filesize=1Z,filecount=0", "-Xlog:async:stall");
+    }
 }

@@ -35,4 +35,12 @@ class SecretsTest {
 
         assertThat(secrets.hide("Invalid value hush")).isEqualTo("Invalid value ${env:A}");
     }
+
+    @Test
+    void hidesKeyWhoseLinesWereJoined() {
+        secrets.addAll(Map.of("ssl.keystore.key", "BEGIN\n  MIIE\nEND\n"));
+
+        assertThat(secrets.hide("Bad key BEGIN MIIE END, or BEGIN\n  MIIE\nEND"))
+                .isEqualTo("Bad key [hidden], or [hidden]");
+    }
 }

@@ -101,6 +101,13 @@ record Scenario(String name, @Nullable String cause, Change change) {
                                         "KAFKA_GC_LOG_OPTS",
                                         "-Xlog:nonsense:file=" + s.file("gc.log"))),
                 broken(
+                        "malformed size of the GC log",
+                        "filesize",
+                        s ->
+                                s.export(
+                                        "KAFKA_GC_LOG_OPTS",
+                                        "-Xlog:gc:file=" + s.file("gc.log") + "::filesize=many")),
+                broken(
                         "missing Java agent",
                         "/missing/agent.jar",
                         s -> s.export("KAFKA_OPTS", "-javaagent:/missing/agent.jar")),
@@ -378,6 +385,20 @@ record Scenario(String name, @Nullable String cause, Change change) {
                                                 + "DemandingPolicy",
                                         "policy.token=valid")),
                 valid(
+                        "policy that calls log4j, with a large heap",
+                        s ->
+                                s.set("create.topic.policy.class.name=" + PLUGINS + "LoggingPolicy")
+                                        .export("KAFKA_HEAP_OPTS", "-Xmx2g -Xmn256m")),
+                valid(
+                        "policy that allows one instance, beside a skipped reporter",
+                        s ->
+                                s.set(
+                                        "create.topic.policy.class.name="
+                                                + PLUGINS
+                                                + "ExclusivePolicy",
+                                        "metric.reporters=" + PLUGINS + "ListeningReporter",
+                                        "reporter.port=" + Ports.free())),
+                valid(
                         "reporter that listens on a port",
                         s ->
                                 s.set(
@@ -512,6 +533,15 @@ record Scenario(String name, @Nullable String cause, Change change) {
                         "unsupported feature level",
                         "metadata.version=",
                         s -> s.reformat("4.5-IV0")),
+                broken(
+                        "unknown metadata record",
+                        "type 99",
+                        s -> s.reformat().writeMetadataLog("01 63 00 00")),
+                broken(
+                        "unfinished migration from ZooKeeper",
+                        "migration from ZooKeeper is still in progress",
+                        // A ZkMigrationStateRecord with the state MIGRATION.
+                        s -> s.reformat("3.9").writeMetadataLog("01 15 00 01 00")),
                 broken(
                         "records only in remote storage",
                         "only in remote storage",

@@ -20,12 +20,17 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
 import org.example.StartupPlugins;
 
 /// The files, settings and environment of one start of a single node. A scenario modifies them.
@@ -156,6 +161,16 @@ final class Setup implements AutoCloseable {
         Child.Ended ended = Child.run(file(""), Map.of(), command);
         assertThat(ended.status()).as(ended.toString()).isZero();
         return this;
+    }
+
+    /// Writes the metadata log of a newly formatted node.
+    ///
+    /// @param record the only record in hexadecimal: frame version, type, version and fields
+    void writeMetadataLog(String record) throws IOException {
+        var value = new SimpleRecord(HexFormat.ofDelimiter(" ").parseHex(record));
+        Files.write(
+                data.resolve("__cluster_metadata-0/00000000000000000000.log"),
+                Utils.toArray(MemoryRecords.withRecords(0, Compression.NONE, 1, value).buffer()));
     }
 
     /// Listens on a port in this process until the scenario ends.
