@@ -6,11 +6,13 @@ import dev.odradek.compat.harness.Child;
 import dev.odradek.compat.harness.ClientRelease;
 import dev.odradek.compat.harness.Folders;
 import dev.odradek.compat.harness.Home;
+import dev.odradek.compat.harness.KafkaRelease;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,10 +39,10 @@ class PathsIT {
             textBlock =
                     """
                     kafka-storage.sh      | random-uuid      | 0 | [A-Za-z0-9_-]{22}
-                    kafka-server-start.sh | --version        | 0 | 4\\.3\\.2
+                    kafka-server-start.sh | --version        | 0 | VERSION
                     kafka-server-stop.sh  | --help           | 1 | USAGE: .*
-                    kafka-run-class.sh    | kafka.Kafka --version | 0 | 4\\.3\\.2
-                    kafka-topics.sh       | --version        | 0 | 4\\.3\\.2
+                    kafka-run-class.sh    | kafka.Kafka --version | 0 | VERSION
+                    kafka-topics.sh       | --version        | 0 | VERSION
                     trogdor.sh            | ''                | 1 | USAGE: .*
                     odradek-cluster.sh    | status /not/there | 3 | No cluster found in /not/there
                     odradek-simulate.sh   | ''               | 2 | Runs .* simulated clusters .*
@@ -58,7 +60,7 @@ class PathsIT {
                         """
                                 .formatted(script, arguments));
 
-        assertThat(ended.lines()).first().asString().matches(line);
+        assertThat(ended.lines()).first().asString().matches(withVersion(line));
         assertThat(ended.status()).isEqualTo(status);
     }
 
@@ -70,8 +72,8 @@ class PathsIT {
             textBlock =
                     """
                     kafka-storage.sh      | random-uuid | [A-Za-z0-9_-]{22}
-                    kafka-server-start.sh | --version   | 4\\.3\\.2
-                    kafka-topics.sh       | --version   | 4\\.3\\.2
+                    kafka-server-start.sh | --version   | VERSION
+                    kafka-topics.sh       | --version   | VERSION
                     """)
     void binDirectoryMayBeSymbolicLink(String script, String arguments, String line) {
         Child.Ended ended =
@@ -83,8 +85,12 @@ class PathsIT {
                         """
                                 .formatted(script, arguments));
 
-        assertThat(ended.lines()).singleElement().asString().matches(line);
+        assertThat(ended.lines()).singleElement().asString().matches(withVersion(line));
         assertThat(directory.resolve("kafka")).isDirectoryNotContaining("glob:**/target");
+    }
+
+    private static String withVersion(String pattern) {
+        return pattern.replace("VERSION", Pattern.quote(KafkaRelease.REFERENCE.version()));
     }
 
     /// Services and cron jobs run with a minimal environment. Without a locale, Java cannot find a

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Child;
 import dev.odradek.compat.harness.Folders;
+import dev.odradek.compat.harness.KafkaRelease;
 import dev.odradek.compat.harness.Namespaces;
 import dev.odradek.compat.harness.Ports;
 import dev.odradek.compat.harness.RoundTrip;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -149,7 +151,9 @@ class QuickStartIT {
                 .matches(
                         "\\[.{23}] INFO Ready on 127\\.0\\.0\\.1:"
                                 + port
-                                + ": Odradek [0-9.]+ \\(Apache Kafka 4\\.3\\.2\\), started in"
+                                + ": Odradek [0-9.]+ \\(Apache Kafka "
+                                + Pattern.quote(KafkaRelease.REFERENCE.version())
+                                + "\\), started in"
                                 + " [0-9]+ ms; try: bin/kafka-topics\\.sh --bootstrap-server"
                                 + " 127\\.0\\.0\\.1:"
                                 + port

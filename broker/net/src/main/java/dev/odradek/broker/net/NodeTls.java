@@ -60,11 +60,12 @@ public final class NodeTls implements AutoCloseable {
             Map<String, TlsCredentials.Use> uses,
             @Nullable String httpListener) {
         this.httpListener = httpListener;
-        uses.forEach((name, use) -> open(config, setup, name, use));
         if (uses.isEmpty()) {
+            // A node without TLS loads none of its classes.
             certificates = null;
             return;
         }
+        uses.forEach((name, use) -> open(config, setup, name, use));
         certificates = setup.environment().tasks().queue("certificates", QUEUE_CAPACITY);
         schedulePoll(certificates);
     }
