@@ -210,6 +210,13 @@ public final class Node implements AutoCloseable {
         return this;
     }
 
+    /// As [#kafkaJvm], with a class data archive that shortens the starts after the first.
+    public Node kafkaJvmWithArchive(List<String> flags) {
+        return kafkaJvm(
+                Stream.concat(flags.stream(), archiveFlags("kafka-server-custom").stream())
+                        .toList());
+    }
+
     /// Selects how [Kind#KAFKA] and its storage tool run.
     ///
     /// @param java the `java` executable
@@ -377,10 +384,12 @@ public final class Node implements AutoCloseable {
     /// Archiving works only for jars, and its warnings are disabled because they would mix with a
     /// tool's output.
     private static List<String> quickJvm(String archiveName) {
+        var flags = Stream.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+        return Stream.concat(flags, archiveFlags(archiveName).stream()).toList();
+    }
+
+    private static List<String> archiveFlags(String archiveName) {
         return List.of(
-                "-Xmx512m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
                 "-XX:+AutoCreateSharedArchive",
                 "-XX:SharedArchiveFile=" + Home.work().resolveSibling(archiveName + ".jsa"),
                 "-Xlog:disable");

@@ -37,7 +37,7 @@ final class LoadedCluster implements AutoCloseable {
         this.access = access;
         this.topics = new Topics(cluster.bootstrap());
         var user = access.addUser(cluster, TRANSACTIONAL);
-        var plan = Traffic.Plan.usual("replaced").at(150);
+        var plan = Traffic.Plan.batched("replaced");
         // This waits for every broker to lead a new partition, so all of them know the user.
         this.traffic =
                 hasConsumerProtocol

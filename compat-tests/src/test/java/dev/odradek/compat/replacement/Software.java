@@ -6,14 +6,14 @@ import dev.odradek.compat.harness.Member;
 import dev.odradek.compat.harness.Node.Kind;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 
 /// A broker release that can run a node. Both kinds get the same JVM options.
 sealed interface Software {
     /// This build of Odradek.
     Software THIS_BUILD = new Odradek(Home.checkout());
 
-    /// From "Java Version" in Kafka's operations guide, with a smaller heap.
+    /// From "Java Version" in Kafka's operations guide, with a smaller heap. Compiling less saves
+    /// most of the processor time of a short-lived node.
     List<String> JVM_OPTIONS =
             List.of(
                     "-Xmx512m",
@@ -25,7 +25,8 @@ sealed interface Software {
                     "-XX:G1HeapRegionSize=16M",
                     "-XX:MinMetaspaceFreeRatio=50",
                     "-XX:MaxMetaspaceFreeRatio=80",
-                    "-XX:+ExplicitGCInvokesConcurrent");
+                    "-XX:+ExplicitGCInvokesConcurrent",
+                    "-XX:TieredStopAtLevel=1");
 
     /// Makes the member run this software from its next start on.
     void installOn(Member member);
@@ -33,9 +34,8 @@ sealed interface Software {
     record Kafka(KafkaRelease release) implements Software {
         @Override
         public void installOn(Member member) {
-            // Compiling less saves most of the processor time of a short-lived Kafka node.
-            var options = Stream.concat(JVM_OPTIONS.stream(), Stream.of("-XX:TieredStopAtLevel=1"));
-            release.installOn(member.become(Kind.KAFKA).node()).kafkaJvm(options.toList());
+
+            release.installOn(member.become(Kind.KAFKA).node()).kafkaJvmWithArchive(JVM_OPTIONS);
         }
     }
 

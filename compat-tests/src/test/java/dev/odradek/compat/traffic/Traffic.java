@@ -23,8 +23,7 @@ public final class Traffic implements AutoCloseable {
     private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(120);
     private static final int GROUP_MEMBERS = 2;
     // A paused broker does not respond, so requests must time out to be retried on another broker.
-    private static final Map<String, Object> SHORT_REQUEST_TIMEOUT =
-            Map.of("request.timeout.ms", 3_000);
+    private static final int REQUEST_TIMEOUT_MS = 3_000;
 
     private final Cluster cluster;
     private final Topics topics;
@@ -40,7 +39,19 @@ public final class Traffic implements AutoCloseable {
     /// @param topic the topic name
     /// @param partitions the topic's partition count
     /// @param writers the number of producers, each of which writes to all partitions
-    public record Plan(String topic, int partitions, int writers, Writer.Load load) {
+    /// @param lingerMs the producers' `linger.ms`
+    public record Plan(String topic, int partitions, int writers, Writer.Load load, int lingerMs) {
+        /// Returns a plan with the default `linger.ms`.
+        public Plan(String topic, int partitions, int writers, Writer.Load load) {
+            this(topic, partitions, writers, load, 5);
+        }
+
+        /// Returns a plan of about 600 records per second in few requests, which leaves most of the
+        /// processor time to nodes that start.
+        public static Plan batched(String topic) {
+            return new Plan(topic, 6, 2, new Writer.Load(300, 400), 150);
+        }
+
         /// Returns a plan of about 1,200 small records per second over six partitions.
         public static Plan usual(String topic) {
             return new Plan(topic, 6, 4, new Writer.Load(300, 400));
@@ -52,7 +63,8 @@ public final class Traffic implements AutoCloseable {
                     topic,
                     partitions,
                     writers,
-                    new Writer.Load(recordsPerSecond, load.valueBytesMax()));
+                    new Writer.Load(recordsPerSecond, load.valueBytesMax()),
+                    lingerMs);
         }
     }
 
@@ -73,7 +85,11 @@ public final class Traffic implements AutoCloseable {
                             partitions,
                             plan.load(),
                             seed,
-                            SHORT_REQUEST_TIMEOUT));
+                            Map.of(
+                                    "request.timeout.ms",
+                                    REQUEST_TIMEOUT_MS,
+                                    "linger.ms",
+                                    plan.lingerMs())));
         }
         this.concurrent = History.alongside(strands());
         this.reader = Reader.follow(cluster.bootstrap(), concurrent);
