@@ -31,6 +31,7 @@ final class LoadedCluster implements AutoCloseable {
     private final Transactor transactor;
     private final Traffic traffic;
     private final Changes changes;
+    private boolean createsTopicsDuringOutages = true;
 
     private LoadedCluster(Cluster cluster, AccessControl access, boolean hasConsumerProtocol) {
         this.cluster = cluster;
@@ -71,6 +72,11 @@ final class LoadedCluster implements AutoCloseable {
         return cluster.bootstrap();
     }
 
+    /// For a controller that assigns no replicas to a stopped broker.
+    void createNoTopicsDuringOutages() {
+        createsTopicsDuringOutages = false;
+    }
+
     /// Replaces every node. Brokers go first and the active controller last, so that the new
     /// brokers work under the old controller, and then in a mixed quorum.
     void replaceAll(Software successor) {
@@ -100,8 +106,10 @@ final class LoadedCluster implements AutoCloseable {
         var _ = access.addUser(cluster, "user-of-process-" + member.pid());
         member.stop();
         checkLog(member);
-        // If the node is a broker, one of the three replicas is assigned to it in its absence.
-        topics.create("without-process-" + member.pid(), 1, Map.of());
+        if (createsTopicsDuringOutages) {
+            // If the node is a broker, one of the three replicas is assigned to it in its absence.
+            topics.create("without-process-" + member.pid(), 1, Map.of());
+        }
         awaitProgress("while " + member + " is stopped");
         successor.installOn(member);
         member.start();

@@ -7,10 +7,8 @@ import dev.odradek.compat.harness.Node.Kind;
 import java.nio.file.Path;
 import java.util.List;
 
-/// A broker release that can run a node. Both kinds get the same JVM options.
+/// A broker release that can run a node.
 sealed interface Software {
-    /// This build of Odradek.
-    Software THIS_BUILD = new Odradek(Home.checkout());
 
     /// From "Java Version" in Kafka's operations guide, with a smaller heap. Compiling less saves
     /// most of the processor time of a short-lived node.
@@ -28,6 +26,9 @@ sealed interface Software {
                     "-XX:+ExplicitGCInvokesConcurrent",
                     "-XX:TieredStopAtLevel=1");
 
+    /// This build of Odradek, with the same JVM options as Kafka.
+    Software THIS_BUILD = new Odradek(Home.checkout(), JVM_OPTIONS);
+
     /// Makes the member run this software from its next start on.
     void installOn(Member member);
 
@@ -40,13 +41,13 @@ sealed interface Software {
     }
 
     /// @param home a checkout or an installation
-    record Odradek(Path home) implements Software {
+    record Odradek(Path home, List<String> jvmOptions) implements Software {
         @Override
         public void installOn(Member member) {
             member.become(Kind.ODRADEK)
                     .node()
                     .odradekHome(home)
-                    .environment("KAFKA_HEAP_OPTS", String.join(" ", JVM_OPTIONS));
+                    .environment("KAFKA_HEAP_OPTS", String.join(" ", jvmOptions));
         }
     }
 }

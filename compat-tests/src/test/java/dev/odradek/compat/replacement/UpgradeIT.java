@@ -40,10 +40,14 @@ class UpgradeIT {
     @Test
     @EnabledIfSystemProperty(named = "odradek.released", matches = ".+")
     void upgradesReleasedOdradek() throws InterruptedException {
-        var released = new Software.Odradek(Home.released("8c46a880"));
+        // That release cannot start with another garbage collector than its own.
+        var released =
+                new Software.Odradek(
+                        Home.released("8c46a880"), List.of("-Xmx384m", "-XX:TieredStopAtLevel=1"));
         var features = new KafkaRelease("4.3.1");
         try (var cluster =
                 LoadedCluster.start("upgrade-released", Shape.combined(3), released, features)) {
+            cluster.createNoTopicsDuringOutages();
             cluster.replaceAll(Software.THIS_BUILD);
             upgradeFeatures(cluster, features.minorVersion());
             System.out.println("upgrade from 8c46a880: " + cluster.finish());
