@@ -8,7 +8,7 @@ public interface Replicator {
     /// is fetched from its current leader, unless that is this broker or there is none.
     void follow(Partition partition);
 
-    /// Stops replicating a partition that is no longer hosted.
+    /// Stops replicating a partition.
     void remove(TopicPartition id);
 
     /// Applies the changes reported for one metadata image.

@@ -275,6 +275,17 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
         return offline.size();
     }
 
+    /// A replica that left the ISR in a controlled shutdown must not fetch again. Kafka before 3.6
+    /// would take it for a follower that is about to rejoin, and hold back the high watermark for
+    /// `replica.lag.time.max.ms` after this broker exits.
+    private boolean hasLeftIsrToShutDown(LocalReplica replica, ClusterImage image) {
+        BrokerRegistration self = image.broker(brokerId);
+        return self != null
+                && self.epoch() == brokerEpoch.getAsLong()
+                && self.inControlledShutdown()
+                && !replica.partition().isr().contains(brokerId);
+    }
+
     private void close(TopicPartition id) {
         cancelPendingCreation(id);
         offline.remove(id);
@@ -306,7 +317,11 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
             if (isCurrent) {
                 partition.apply(replica.partition());
             }
-            replicator.follow(partition);
+            if (hasLeftIsrToShutDown(replica, image)) {
+                replicator.remove(id);
+            } else {
+                replicator.follow(partition);
+            }
             pendingCreation.remove(id);
             offline.remove(id);
         } catch (LogFailureException e) {

@@ -39,6 +39,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -62,6 +63,7 @@ class ReplicaApplierTest {
     private final Partitions partitions = new Partitions();
     private LogConfig config = LogConfig.defaults();
     private String topicWithABug = "none";
+    private final Set<TopicPartition> followed = new HashSet<>();
     private ReplicaApplier applier;
     private ClusterImage image = ClusterImage.EMPTY;
     private final SimTasks tasks = new SimTasks(new SimClock(), new Random(1));
@@ -74,7 +76,20 @@ class ReplicaApplierTest {
         applier =
                 new ReplicaApplier(
                         ReplicaContext.standalone(BROKER, logs.clock()),
-                        Replicator.NONE,
+                        new Replicator() {
+                            @Override
+                            public void follow(Partition partition) {
+                                followed.add(partition.topicPartition());
+                            }
+
+                            @Override
+                            public void remove(TopicPartition id) {
+                                followed.remove(id);
+                            }
+
+                            @Override
+                            public void apply() {}
+                        },
                         logs.logs,
                         partitions,
                         (_, topic) -> {
@@ -106,6 +121,42 @@ class ReplicaApplierTest {
         }
         image = delta.apply(Provenance.NONE);
         applier.onImage(delta, image);
+    }
+
+    @Test
+    void stopsFetchingAfterLeavingIsrInControlledShutdown() {
+        apply(
+                shuttingDown(EPOCH),
+                topic("t", FIRST),
+                follower(0, List.of(2, BROKER)),
+                follower(1, List.of(2)));
+
+        assertThat(followed).containsExactly(new TopicPartition("t", 0));
+    }
+
+    @Test
+    void fetchesDespiteControlledShutdownOfPreviousProcess() {
+        apply(shuttingDown(EPOCH - 1), topic("t", FIRST), follower(0, List.of(2)));
+
+        assertThat(followed).containsExactly(new TopicPartition("t", 0));
+    }
+
+    private static Message shuttingDown(long epoch) {
+        return new RegisterBrokerRecord()
+                .brokerId(BROKER)
+                .brokerEpoch(epoch)
+                .inControlledShutdown(true);
+    }
+
+    private static Message follower(int index, List<Integer> isr) {
+        return new PartitionRecord()
+                .topicId(FIRST)
+                .partitionId(index)
+                .leader(2)
+                .leaderEpoch(1)
+                .partitionEpoch(1)
+                .replicas(List.of(2, BROKER))
+                .isr(isr);
     }
 
     private static Message topic(String name, Uuid id) {
