@@ -31,9 +31,11 @@ final class LoadedCluster implements AutoCloseable {
     private final Transactor transactor;
     private final Traffic traffic;
     private final Changes changes;
+    private final boolean reloadsCoordinators;
     private boolean createsTopicsDuringOutages = true;
 
-    private LoadedCluster(Cluster cluster, AccessControl access, boolean hasConsumerProtocol) {
+    private LoadedCluster(Cluster cluster, AccessControl access, KafkaRelease features) {
+        this.reloadsCoordinators = !features.isAtLeast("3.6");
         this.cluster = cluster;
         this.access = access;
         this.topics = new Topics(cluster.bootstrap());
@@ -41,7 +43,7 @@ final class LoadedCluster implements AutoCloseable {
         var plan = Traffic.Plan.batched("replaced");
         // This waits for every broker to lead a new partition, so all of them know the user.
         this.traffic =
-                hasConsumerProtocol
+                features.isAtLeast("4.0")
                         ? Traffic.start(cluster, plan, SEED)
                         : Traffic.startWithClassicGroup(cluster, plan, SEED);
         this.transactor = Transactor.start(cluster.bootstrap(), TRANSACTIONAL, user);
@@ -61,7 +63,7 @@ final class LoadedCluster implements AutoCloseable {
         try {
             cluster.members().forEach(software::installOn);
             cluster.format(access.formatArguments().toArray(String[]::new)).start();
-            return new LoadedCluster(cluster, access, features.isAtLeast("4.0"));
+            return new LoadedCluster(cluster, access, features);
         } catch (RuntimeException | AssertionError e) {
             cluster.close();
             throw e;
@@ -104,7 +106,7 @@ final class LoadedCluster implements AutoCloseable {
     private void replace(Member member, Software successor) {
         Set<String> knownTopics = topics.names();
         var _ = access.addUser(cluster, "user-of-process-" + member.pid());
-        member.stop();
+        changeIsr(member::stop);
         checkLog(member);
         if (createsTopicsDuringOutages) {
             // If the node is a broker, one of the three replicas is assigned to it in its absence.
@@ -112,11 +114,24 @@ final class LoadedCluster implements AutoCloseable {
         }
         awaitProgress("while " + member + " is stopped");
         successor.installOn(member);
-        member.start();
-        topics.awaitInSync(knownTopics, Duration.ofMinutes(2));
-        topics.electPreferredLeaders();
+        changeIsr(() -> {
+            member.start();
+            topics.awaitInSync(knownTopics, Duration.ofMinutes(2));
+            topics.electPreferredLeaders();
+        });
         awaitProgress("after " + member + " took over");
         access.check(cluster);
+    }
+
+    /// Kafka before 3.6 reloads a transaction coordinator when the ISR of its partition changes. If
+    /// it is sending markers then, it may never complete the transaction, also in a cluster without
+    /// Odradek.
+    private void changeIsr(Runnable change) {
+        if (reloadsCoordinators) {
+            transactor.whileOpen(change);
+        } else {
+            change.run();
+        }
     }
 
     /// Fails if a node had a request that it could not encode for its peer.

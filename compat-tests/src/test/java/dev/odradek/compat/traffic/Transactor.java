@@ -9,6 +9,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -38,6 +41,7 @@ public final class Transactor implements AutoCloseable {
     private final String topic;
     private final KafkaProducer<byte[], byte[]> producer;
     private final AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
+    private final SynchronousQueue<CountDownLatch> holds = new SynchronousQueue<>();
     private final Thread thread;
     private volatile int committed;
     private volatile boolean stopping;
@@ -73,6 +77,22 @@ public final class Transactor implements AutoCloseable {
                 throw new AssertionError("no transaction was committed within " + TIMEOUT);
             }
             Writers.pauseMs(5);
+        }
+    }
+
+    /// Runs the action while a transaction is open, and no markers of an earlier one are in flight.
+    public void whileOpen(Runnable action) {
+        var released = new CountDownLatch(1);
+        try {
+            boolean isHeld = holds.offer(released, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            checkAlive();
+            assertThat(isHeld).as("a transaction began within %s", TIMEOUT).isTrue();
+            action.run();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new AssertionError(e);
+        } finally {
+            released.countDown();
         }
     }
 
@@ -112,6 +132,8 @@ public final class Transactor implements AutoCloseable {
             }
         } catch (RuntimeException e) {
             failure.set(e);
+        } catch (InterruptedException e) {
+            failure.set(new IllegalStateException(e));
         }
     }
 
@@ -131,7 +153,7 @@ public final class Transactor implements AutoCloseable {
     }
 
     /// @return whether the transaction was committed
-    private boolean transact(int first, boolean commit) {
+    private boolean transact(int first, boolean commit) throws InterruptedException {
         producer.beginTransaction();
         try {
             for (int number = first; number < first + RECORDS_PER_TRANSACTION; number++) {
@@ -143,6 +165,10 @@ public final class Transactor implements AutoCloseable {
             var offset = new OffsetAndMetadata(first + RECORDS_PER_TRANSACTION);
             producer.sendOffsetsToTransaction(
                     Map.of(new TopicPartition(topic, 0), offset), groupWithoutMembers());
+            CountDownLatch hold = holds.poll();
+            if (hold != null) {
+                hold.await();
+            }
             if (commit) {
                 producer.commitTransaction();
                 return true;
