@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -196,11 +197,20 @@ final class Rehearsal {
     /// Frees the node's memory, and whatever its plug-ins have registered, for the next rehearsal.
     /// A plug-in that blocks or fails in `close()` does not prevent a start, so it is ignored.
     private void close(EmbeddedNode node) {
-        var _ =
-                CompletableFuture.runAsync(node::close, tasks.pool("rehearsal-close", 1)::execute)
-                        .exceptionally(_ -> null)
-                        .completeOnTimeout(null, CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                        .join();
+        var closed = new CountDownLatch(1);
+        tasks.pool("rehearsal-close", 1)
+                .execute(() -> {
+                    try {
+                        node.close();
+                    } finally {
+                        closed.countDown();
+                    }
+                });
+        try {
+            var _ = closed.await(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /// Returns the cluster metadata in the node's metadata directory.
