@@ -81,7 +81,8 @@ record Scenario(String name, @Nullable String cause, Change change) {
                 broken(
                         "heap too small for the node",
                         "OutOfMemoryError",
-                        s -> s.export("KAFKA_HEAP_OPTS", "-Xmx4m")),
+                        // With an AOT cache, the JVM would fail earlier and with another message.
+                        s -> s.export("KAFKA_HEAP_OPTS", "-Xmx4m -XX:AOTMode=off")),
                 broken(
                         "two collectors",
                         "Multiple garbage collectors",

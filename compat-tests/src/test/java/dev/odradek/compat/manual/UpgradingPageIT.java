@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 class UpgradingPageIT {
     private static final String INTRODUCTION = "Upgrading";
     private static final String CHECK = "Check the cluster";
+    private static final String IGNORED = "Settings that earlier releases ignored";
     private static final String RESTART = "Upgrade one node at a time";
     private static final String RAISE = "Raise feature levels";
     private static final String BACK = "What prevents going back";
@@ -26,7 +27,8 @@ class UpgradingPageIT {
     @Test
     void restartsEveryNodeAndChangesFeatureLevels() throws Exception {
         Page page = Page.read("operating/upgrading.md");
-        assertThat(page.headings()).containsExactly(INTRODUCTION, CHECK, RESTART, RAISE, BACK);
+        assertThat(page.headings())
+                .containsExactly(INTRODUCTION, CHECK, IGNORED, RESTART, RAISE, BACK);
         try (var cluster = new PageCluster("upgrading-page")) {
             cluster.setUp("offsets.topic.num.partitions=4\n", "--release-version 4.1");
             RoundTrip.check(cluster.bootstrap(), "orders", List.of("before"));
@@ -35,6 +37,7 @@ class UpgradingPageIT {
             PackagedMachine first = cluster.machine(1);
             cluster.machines().forEach(machine -> machine.follow(page.blocks(INTRODUCTION)));
             first.follow(page.blocks(CHECK));
+            first.follow(page.blocks(IGNORED));
 
             for (PackagedMachine machine : cluster.machines()) {
                 machine.follow(page.blocks(RESTART));
