@@ -34,6 +34,7 @@
     <module>broker/replication</module>
     <module>broker/coordinator</module>
     <module>broker/share</module>
+    <module>broker/tier</module>
     <module>broker/monitoring</module>
     <module>broker/request</module>
     <module>broker/console</module>

@@ -30,6 +30,7 @@
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-net</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-replication</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-share</artifactId><type>test-jar</type></dependency>
+    <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-tier</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-console</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>${kafka.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-core</artifactId><version>${log4j.version}</version><scope>test</scope></dependency>

@@ -15,6 +15,7 @@
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-base</artifactId></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-wire</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-buffer</artifactId></dependency>
+    <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-sim</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>

@@ -28,6 +28,7 @@
       <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-replication</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-coordinator</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-share</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-tier</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-monitoring</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-request</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-console</artifactId><version>${project.version}</version></dependency>
@@ -41,6 +42,7 @@
       <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-replication</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-coordinator</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-share</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-tier</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-console</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     </dependencies>
   </dependencyManagement>

@@ -14,6 +14,7 @@
   <dependencies>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-security</artifactId></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-monitoring</artifactId></dependency>
+    <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-tier</artifactId></dependency>
     <!-- The plug-in interfaces. They are shipped with Kafka's tools, not with the broker. -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-metadata</artifactId><version>${kafka.version}</version><scope>provided</scope></dependency>

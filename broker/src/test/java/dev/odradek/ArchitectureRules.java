@@ -82,6 +82,7 @@ record ArchitectureRules(String root) {
                     "broker.partition",
                     "broker.fetch",
                     "broker.share",
+                    "broker.tier",
                     "broker.peer",
                     "broker.forward",
                     "broker.coordinator");

@@ -17,10 +17,11 @@ enum BrokerModule {
     REPLICATION(List.of("partition", "fetch", "replica"), CLUSTER),
     COORDINATOR(List.of("coordinator"), REPLICATION),
     SHARE(List.of("share"), REPLICATION),
+    TIER(List.of("tier"), REPLICATION),
     MONITORING(List.of("metrics", "logging", "telemetry"), COORDINATOR),
     REQUEST(List.of("request"), SECURITY, COORDINATOR, SHARE),
     CONSOLE(List.of("console"), NET, MONITORING),
-    PLUGIN(List.of("plugin"), SECURITY, MONITORING);
+    PLUGIN(List.of("plugin"), SECURITY, MONITORING, TIER);
 
     private static final List<String> BELOW_ALL =
             List.of("base", "wire", "log", "raft", "metadata", "controller");

@@ -1,0 +1,49 @@
+package dev.odradek.broker.tier.store;
+
+import dev.odradek.log.remote.CustomMetadata;
+import dev.odradek.log.remote.IndexType;
+import dev.odradek.log.remote.RemoteSegment;
+import dev.odradek.log.remote.SegmentSource;
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/// Holds the records and indexes of remote segments. The counterpart of Kafka's
+/// `RemoteStorageManager`.
+///
+/// Thread-safe. Every call may block indefinitely, so callers use the worker pools of tiered
+/// storage and hold no lock. Creating a store never contacts it.
+public interface SegmentStore extends AutoCloseable {
+    /// Copies a segment and its indexes. A failed copy may leave objects, which [#delete] removes.
+    ///
+    /// @return metadata that later calls need in [RemoteSegment#customMetadata], or null
+    /// @throws IOException if the local files cannot be read
+    @Nullable CustomMetadata copy(RemoteSegment segment, SegmentSource source)
+            throws StoreException, IOException;
+
+    /// Appends exactly `sizeBytes` bytes of the segment, starting at `position`, to `target`. The
+    /// range must lie within the segment.
+    void read(RemoteSegment segment, int position, int sizeBytes, ByteBuf target)
+            throws StoreException;
+
+    /// Returns the unit in which the store must download the segment, such as a compressed chunk,
+    /// or 1 if there is none. Reads of ranges that are aligned to it download nothing twice.
+    default int alignmentBytes(RemoteSegment segment) throws StoreException {
+        return 1;
+    }
+
+    /// Returns the content of an index.
+    ///
+    /// @throws StoreException of kind `NOT_FOUND` if the segment has no such index
+    byte[] index(RemoteSegment segment, IndexType type) throws StoreException;
+
+    /// Deletes all objects of a segment. Succeeds if some or all of them do not exist.
+    void delete(RemoteSegment segment) throws StoreException;
+
+    /// Checks that the store can be reached with the configured credentials, without modifying it.
+    /// Does nothing if the store offers no such test.
+    default void probe() throws StoreException {}
+
+    @Override
+    void close();
+}
