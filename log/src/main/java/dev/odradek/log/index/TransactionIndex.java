@@ -4,8 +4,10 @@ import dev.odradek.base.disk.HandleCache;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The aborted transactions whose markers are in the segment, in marker order. Few segments have
 /// any, so the file is created with the first entry.
@@ -63,6 +65,32 @@ public final class TransactionIndex extends IndexFile {
     /// Opens a durable file in the state in which it was closed, without reading it.
     public void resume(int entryCount) {
         entriesInFile(entryCount);
+    }
+
+    /// Decodes a whole index in memory.
+    ///
+    /// @param startOffset the lowest valid marker offset
+    /// @param endOffset the highest valid marker offset
+    /// @return null if the content is incomplete or does not belong to a segment with these offsets
+    public static @Nullable List<AbortedTransaction> parse(
+            byte[] content, long startOffset, long endOffset) {
+        if (content.length % ENTRY_BYTES != 0) {
+            return null;
+        }
+        ByteBuffer bytes = ByteBuffer.wrap(content);
+        var entries = new ArrayList<AbortedTransaction>(content.length / ENTRY_BYTES);
+        long lastOffsetMin = startOffset;
+        for (int at = 0; at < content.length; at += ENTRY_BYTES) {
+            AbortedTransaction entry = entryAt(bytes, at);
+            if (bytes.getShort(at) != VERSION
+                    || entry.lastOffset() < Math.max(lastOffsetMin, entry.firstOffset())
+                    || entry.lastOffset() > endOffset) {
+                return null;
+            }
+            lastOffsetMin = entry.lastOffset();
+            entries.add(entry);
+        }
+        return List.copyOf(entries);
     }
 
     public int count() {
