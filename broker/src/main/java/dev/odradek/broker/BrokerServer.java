@@ -2,6 +2,7 @@ package dev.odradek.broker;
 
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.table.NodeSettings;
+import dev.odradek.broker.config.table.TieredStorageSettings;
 import dev.odradek.broker.console.ConsolePart;
 import dev.odradek.broker.coordinator.StreamsGroupSupport.StreamsPlugins;
 import dev.odradek.broker.coordinator.cluster.CoordinatorsPart;
@@ -17,6 +18,7 @@ import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.node.NodePart;
 import dev.odradek.broker.node.NodeParts;
 import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.partition.RemoteTier;
 import dev.odradek.broker.plugin.Plugins;
 import dev.odradek.broker.replica.PartitionIoPart;
 import dev.odradek.broker.replica.ReplicationPart;
@@ -32,6 +34,8 @@ import dev.odradek.broker.request.transaction.TransactionHandlers;
 import dev.odradek.broker.security.acl.Authorization;
 import dev.odradek.broker.share.ShareDeliveryPart;
 import dev.odradek.broker.telemetry.TelemetryPart;
+import dev.odradek.broker.tier.TierPart;
+import dev.odradek.broker.tier.TierServices;
 import dev.odradek.groups.sharestate.ShareStates;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -99,7 +103,13 @@ final class BrokerServer {
         this.logs = new LogsPart(node, unusable);
         this.membership = new MembershipPart(node, controller, logs.directories());
         listeners.onAdvertisedChange(membership.lifecycle()::listenersChanged);
-        this.replication = new ReplicationPart(node, logs, membership);
+        TierServices tier =
+                node.config().get(TieredStorageSettings.REMOTE_LOG_STORAGE_SYSTEM_ENABLE)
+                        ? new TierServices(node, plugins.tierBackends(), controller)
+                        : null;
+        this.replication =
+                new ReplicationPart(
+                        node, logs, membership, tier == null ? RemoteTier.NONE : tier.remote());
         this.coordinators = new CoordinatorsPart(node, membership, replication, policies);
         var io =
                 new PartitionIoPart(
@@ -119,6 +129,7 @@ final class BrokerServer {
                         coordinators, // Load the partitions that replication has applied.
                         membership,
                         io,
+                        tier == null ? NodeParts.of() : new TierPart(tier),
                         telemetry,
                         NodePart.subscribing(
                                 new FencedBrokerDisconnector(

@@ -29,6 +29,7 @@ import dev.odradek.broker.security.sasl.mechanism.ServerMechanism;
 import dev.odradek.broker.security.tls.TlsEnginePlugin;
 import dev.odradek.broker.security.tls.TlsSettings;
 import dev.odradek.broker.telemetry.ReceiverPlugins;
+import dev.odradek.broker.tier.store.TierBackends;
 import dev.odradek.controller.spi.ConfigPolicy;
 import dev.odradek.controller.spi.TopicPolicy;
 import dev.odradek.groups.assignor.Assignor;
@@ -224,6 +225,12 @@ public final class Plugins implements SecurityPlugins, AutoCloseable {
         var pluginClass =
                 new PluginClass(ReplicationSettings.REPLICA_SELECTOR_CLASS.name(), className);
         return adapters(pluginClass).replicaSelector(pluginClass, config.fileValues());
+    }
+
+    /// Returns the factory of the remote store and of its catalog.
+    public TierBackends tierBackends() {
+        throw new PluginClass("remote.log.storage.system.enable", "true")
+                .invalid("this build has no remote store");
     }
 
     /// Registers the classes of `security.providers` in this JVM.

@@ -96,6 +96,11 @@ public final class Partition {
         return meters;
     }
 
+    /// The broker's tiered storage.
+    public RemoteTier remote() {
+        return context.remote();
+    }
+
     /// Reads from the log. If the replica has just moved to another log directory, the read is
     /// repeated there.
     ///

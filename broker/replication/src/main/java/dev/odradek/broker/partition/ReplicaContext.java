@@ -9,20 +9,30 @@ import java.util.function.LongSupplier;
 /// @param clock its monotonic time measures follower lag
 /// @param lagMsMax a follower that lags for longer is out of sync (`replica.lag.time.max.ms`)
 /// @param meters the broker-wide meters
+/// @param remote [RemoteTier#NONE] without tiered storage
 public record ReplicaContext(
         int brokerId,
         Clock clock,
         BrokerStates brokers,
         IsrProposals proposals,
         LongSupplier lagMsMax,
-        BrokerMeters meters) {
+        BrokerMeters meters,
+        RemoteTier remote) {
+    /// Creates the context of a broker without tiered storage.
     public ReplicaContext(
             int brokerId,
             Clock clock,
             BrokerStates brokers,
             IsrProposals proposals,
             LongSupplier lagMsMax) {
-        this(brokerId, clock, brokers, proposals, lagMsMax, new BrokerMeters(clock));
+        this(
+                brokerId,
+                clock,
+                brokers,
+                proposals,
+                lagMsMax,
+                new BrokerMeters(clock),
+                RemoteTier.NONE);
     }
 
     /// Returns the context of a single-node cluster, in which no follower ever joins the ISR.

@@ -4,7 +4,9 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.fetch.ReplicaSelector;
+import dev.odradek.broker.partition.BrokerMeters;
 import dev.odradek.broker.partition.Partitions;
+import dev.odradek.broker.partition.RemoteTier;
 import dev.odradek.broker.partition.ReplicaContext;
 import dev.odradek.broker.partition.ReplicationThrottle;
 import dev.odradek.broker.partition.Replicator;
@@ -40,6 +42,7 @@ public final class Replication implements AutoCloseable {
     /// @param channels opens channels to leaders
     /// @param controller receives the ISR proposals
     /// @param brokerEpoch this broker's epoch
+    /// @param remote [RemoteTier#NONE] without tiered storage
     public Replication(
             FetcherSettings settings,
             ReplicaLimits limits,
@@ -49,7 +52,8 @@ public final class Replication implements AutoCloseable {
             String listener,
             ReplicaFetchers.Channels channels,
             AlterPartitionSender.Controller controller,
-            LongSupplier brokerEpoch) {
+            LongSupplier brokerEpoch,
+            RemoteTier remote) {
         this.partitions = partitions;
         this.queue = queue;
         this.lagMsMax = limits.lagMsMax();
@@ -62,7 +66,9 @@ public final class Replication implements AutoCloseable {
                         brokers,
                         new AlterPartitionSender(
                                 settings.brokerId(), brokerEpoch, queue, controller),
-                        lagMsMax);
+                        lagMsMax,
+                        new BrokerMeters(clock),
+                        remote);
         this.leaderThrottle = new ReplicationThrottle(clock, limits.leaderBytesPerSecond());
         var followerThrottle = new ReplicationThrottle(clock, limits.followerBytesPerSecond());
         this.throttled = new ThrottledReplicas(brokerId, leaderThrottle, followerThrottle);

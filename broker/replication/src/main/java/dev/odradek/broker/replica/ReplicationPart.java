@@ -12,6 +12,7 @@ import dev.odradek.broker.node.NodePart;
 import dev.odradek.broker.partition.BrokerMeters;
 import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.broker.partition.Partitions;
+import dev.odradek.broker.partition.RemoteTier;
 import dev.odradek.broker.partition.metrics.PartitionGauges;
 import dev.odradek.broker.partition.metrics.TrafficMetrics;
 import dev.odradek.broker.replica.local.CordonedDirectories;
@@ -51,13 +52,14 @@ public final class ReplicationPart implements NodePart {
     private final ReplicaApplier replicas;
     private final LogDirectoryMonitor spaceReview;
 
-    public ReplicationPart(NodeContext node, LogsPart logs, MembershipPart membership) {
+    public ReplicationPart(
+            NodeContext node, LogsPart logs, MembershipPart membership, RemoteTier remote) {
         this.node = node;
         this.logs = logs;
         this.lifecycle = membership.lifecycle();
         this.lookup = new HostedPartitions(node.nodeId(), node.metadata().cluster(), partitions);
         this.queue = node.tasks().queue("replication", QUEUE_CAPACITY);
-        this.replication = ReplicationSetup.open(node, queue, partitions, membership);
+        this.replication = ReplicationSetup.open(node, queue, partitions, membership, remote);
         this.assignments =
                 new DirectoryAssignments(
                         node.nodeId(),
@@ -105,6 +107,11 @@ public final class ReplicationPart implements NodePart {
 
     public BrokerMeters meters() {
         return replication.context().meters();
+    }
+
+    /// The broker's tiered storage.
+    public RemoteTier remote() {
+        return replication.context().remote();
     }
 
     /// Runs short tasks and timers until this part closes.

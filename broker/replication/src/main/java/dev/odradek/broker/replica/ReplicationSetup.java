@@ -8,6 +8,7 @@ import dev.odradek.broker.metadata.LiveConfig;
 import dev.odradek.broker.node.MembershipPart;
 import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.partition.Partitions;
+import dev.odradek.broker.partition.RemoteTier;
 import dev.odradek.broker.peer.VersionCap;
 
 /// Sets up replication from a broker's configuration, including dynamic updates.
@@ -18,7 +19,11 @@ final class ReplicationSetup {
 
     /// @param queue closed by the caller, after the returned instance
     static Replication open(
-            NodeContext node, TaskQueue queue, Partitions partitions, MembershipPart membership) {
+            NodeContext node,
+            TaskQueue queue,
+            Partitions partitions,
+            MembershipPart membership,
+            RemoteTier remote) {
         LiveConfig live = node.live();
         BrokerConfig config = live.current();
         var replication =
@@ -31,7 +36,8 @@ final class ReplicationSetup {
                         config.listeners().interBroker(),
                         address -> node.peers().open(PURPOSE, address, VersionCap.STABLE),
                         membership.controller()::alterPartitions,
-                        membership::brokerEpoch);
+                        membership::brokerEpoch,
+                        remote);
         live.onChange(changed ->
                 replication.fetchers(changed.get(ReplicationSettings.NUM_REPLICA_FETCHERS)));
         return replication;

@@ -9,6 +9,7 @@ import dev.odradek.broker.fetch.FetchSessions;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.broker.partition.Partitions;
+import dev.odradek.broker.partition.RemoteTier;
 import dev.odradek.broker.replica.local.DirectoryAssignments;
 import dev.odradek.broker.replica.local.DirectoryHandover;
 import dev.odradek.broker.replica.local.ReplicaApplier;
@@ -81,7 +82,8 @@ final class ReplicaNode {
                         ReplicaCluster.LISTENER,
                         address -> cluster.channel(this, address),
                         cluster::alter,
-                        () -> cluster.epoch(id));
+                        () -> cluster.epoch(id),
+                        RemoteTier.NONE);
         fetches =
                 new FetchService(
                         (topicId, _, index, _) -> {

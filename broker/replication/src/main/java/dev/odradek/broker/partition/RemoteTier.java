@@ -1,0 +1,7 @@
+package dev.odradek.broker.partition;
+
+/// The services of tiered storage that partitions and their readers use.
+public record RemoteTier(RemoteStatus status) {
+    /// The services of a broker without tiered storage.
+    public static final RemoteTier NONE = new RemoteTier(RemoteStatus.NONE);
+}

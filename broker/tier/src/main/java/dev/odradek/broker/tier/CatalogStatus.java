@@ -1,0 +1,26 @@
+package dev.odradek.broker.tier;
+
+import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.partition.RemoteStatus;
+import dev.odradek.broker.tier.store.SegmentCatalog;
+import dev.odradek.broker.tier.store.StoreHealth;
+import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemoteSegments;
+import org.jspecify.annotations.Nullable;
+
+/// Derives the status of tiered storage from the catalog and the logs when it is requested.
+record CatalogStatus(SegmentCatalog catalog, StoreHealth health) implements RemoteStatus {
+    @Override
+    public @Nullable Usage usage(Partition partition) {
+        RemoteSegments segments =
+                catalog.segments(new PartitionId(partition.topicId(), partition.topicPartition()));
+        return segments == null
+                ? null
+                : new Usage(segments.sizeBytes(), segments.finishedCount(), 0, 0);
+    }
+
+    @Override
+    public @Nullable String failure() {
+        return health.failure();
+    }
+}

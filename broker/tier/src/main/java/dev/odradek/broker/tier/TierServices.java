@@ -1,0 +1,56 @@
+package dev.odradek.broker.tier;
+
+import dev.odradek.base.measure.Metrics;
+import dev.odradek.broker.node.ControllerClient;
+import dev.odradek.broker.node.NodeContext;
+import dev.odradek.broker.partition.RemoteTier;
+import dev.odradek.broker.tier.store.SegmentCatalog;
+import dev.odradek.broker.tier.store.SegmentStore;
+import dev.odradek.broker.tier.store.StoreHealth;
+import dev.odradek.broker.tier.store.TierBackends;
+
+/// The components of tiered storage that partitions depend on, and that are therefore created
+/// before replication. [TierPart] starts and closes them.
+public final class TierServices {
+    private final SegmentStore store;
+    private final SegmentCatalog catalog;
+    private final StoreHealth health;
+    private final RemoteTier remote;
+
+    public TierServices(NodeContext node, TierBackends backends, ControllerClient controller) {
+        this.store = backends.store(node);
+        try {
+            this.catalog = backends.catalog(node, controller);
+        } catch (RuntimeException e) {
+            store.close();
+            throw e;
+        }
+        this.health = new StoreHealth(node.clock());
+        this.remote = new RemoteTier(new CatalogStatus(catalog, health));
+    }
+
+    /// Returns the view of tiered storage that partitions have.
+    public RemoteTier remote() {
+        return remote;
+    }
+
+    SegmentStore store() {
+        return store;
+    }
+
+    SegmentCatalog catalog() {
+        return catalog;
+    }
+
+    StoreHealth health() {
+        return health;
+    }
+
+    void addMetrics(Metrics metrics) {}
+
+    /// Stops the calls to the store, and then closes the catalog and the store.
+    void close() {
+        catalog.close();
+        store.close();
+    }
+}

@@ -1,0 +1,159 @@
+package dev.odradek.broker.tier.store;
+
+import dev.odradek.broker.tier.store.StoreException.Kind;
+import dev.odradek.broker.tier.store.StoreHealth.Operation;
+import dev.odradek.log.remote.CustomMetadata;
+import dev.odradek.log.remote.IndexType;
+import dev.odradek.log.remote.RemoteSegment;
+import dev.odradek.log.remote.SegmentSource;
+import dev.odradek.wire.codec.Uuid;
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+
+/// A [SegmentStore] in memory that records its calls, and fails or delays them on request.
+public final class MemoryStore implements SegmentStore {
+    /// @param segment null for a probe
+    /// @param index the requested index, or null for other calls
+    /// @param sizeBytes the size of the requested range, or 0 for other calls
+    public record Call(
+            Operation operation,
+            @Nullable RemoteSegment segment,
+            @Nullable IndexType index,
+            int position,
+            int sizeBytes) {}
+
+    /// Runs before each call takes effect. It may block or throw.
+    @FunctionalInterface
+    public interface Interceptor {
+        void before(Call call) throws StoreException;
+    }
+
+    private record Stored(byte[] records, Map<IndexType, byte[]> indexes) {}
+
+    private final Map<Uuid, Stored> segments = new ConcurrentSkipListMap<>();
+    private final List<Call> calls = new CopyOnWriteArrayList<>();
+    private volatile Interceptor interceptor = _ -> {};
+    private volatile @Nullable CustomMetadata customMetadata;
+    private volatile int alignmentBytes = 1;
+
+    public void intercept(Interceptor next) {
+        interceptor = next;
+    }
+
+    /// Fails all calls of the given operations until [#heal].
+    public void fail(Kind kind, Operation... operations) {
+        intercept(call -> {
+            if (List.of(operations).contains(call.operation())) {
+                throw new StoreException(kind, "injected failure");
+            }
+        });
+    }
+
+    public void heal() {
+        intercept(_ -> {});
+    }
+
+    /// Sets the result of later copies.
+    public void returnFromCopy(@Nullable CustomMetadata metadata) {
+        customMetadata = metadata;
+    }
+
+    public void alignTo(int bytes) {
+        alignmentBytes = bytes;
+    }
+
+    /// Stores or replaces a segment without a call, for example to damage it.
+    public void put(RemoteSegment segment, byte[] records, Map<IndexType, byte[]> indexes) {
+        segments.put(segment.id(), new Stored(records, Map.copyOf(indexes)));
+    }
+
+    /// Returns the IDs of the stored segments.
+    public Set<Uuid> ids() {
+        return segments.keySet();
+    }
+
+    /// Returns the calls so far, including the failed ones.
+    public List<Call> calls(Operation operation) {
+        return calls.stream().filter(call -> call.operation() == operation).toList();
+    }
+
+    @Override
+    public @Nullable CustomMetadata copy(RemoteSegment segment, SegmentSource source)
+            throws StoreException, IOException {
+        var records = new byte[segment.sizeBytes()];
+        if (source.records().read(ByteBuffer.wrap(records), 0) < records.length) {
+            throw new IOException("The file of " + segment + " is too short");
+        }
+        Map<IndexType, byte[]> indexes = new EnumMap<>(IndexType.class);
+        for (IndexType type : IndexType.values()) {
+            byte[] index = source.index(type);
+            if (index != null) {
+                indexes.put(type, index);
+            }
+        }
+        begin(new Call(Operation.COPY, segment, null, 0, 0));
+        put(segment, records, indexes);
+        return customMetadata;
+    }
+
+    @Override
+    public void read(RemoteSegment segment, int position, int sizeBytes, ByteBuf target)
+            throws StoreException {
+        begin(new Call(Operation.READ, segment, null, position, sizeBytes));
+        byte[] records = stored(segment).records();
+        if (position + (long) sizeBytes > records.length) {
+            throw new StoreException(Kind.DAMAGED, segment + " is truncated");
+        }
+        target.writeBytes(records, position, sizeBytes);
+    }
+
+    @Override
+    public int alignmentBytes(RemoteSegment segment) {
+        return alignmentBytes;
+    }
+
+    @Override
+    public byte[] index(RemoteSegment segment, IndexType type) throws StoreException {
+        begin(new Call(Operation.READ, segment, type, 0, 0));
+        byte[] index = stored(segment).indexes().get(type);
+        if (index == null) {
+            throw new StoreException(Kind.NOT_FOUND, segment + " has no index " + type);
+        }
+        return index.clone();
+    }
+
+    @Override
+    public void delete(RemoteSegment segment) throws StoreException {
+        begin(new Call(Operation.DELETE, segment, null, 0, 0));
+        segments.remove(segment.id());
+    }
+
+    @Override
+    public void probe() throws StoreException {
+        begin(new Call(Operation.PROBE, null, null, 0, 0));
+    }
+
+    @Override
+    public void close() {}
+
+    private void begin(Call call) throws StoreException {
+        calls.add(call);
+        interceptor.before(call);
+    }
+
+    private Stored stored(RemoteSegment segment) throws StoreException {
+        Stored stored = segments.get(segment.id());
+        if (stored == null) {
+            throw new StoreException(Kind.NOT_FOUND, segment + " does not exist");
+        }
+        return stored;
+    }
+}
