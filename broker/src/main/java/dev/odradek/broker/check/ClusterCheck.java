@@ -4,6 +4,7 @@ import dev.odradek.broker.check.Finding.Area;
 import dev.odradek.broker.check.Finding.Kind;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.table.NodeSettings;
+import dev.odradek.broker.config.table.TieredStorageSettings;
 import dev.odradek.broker.config.table.TopicSettings;
 import dev.odradek.broker.plugin.ClusterClient;
 import dev.odradek.broker.plugin.ClusterClient.RequestFailedException;
@@ -138,12 +139,13 @@ final class ClusterCheck {
                                                 .get(TopicSettings.REMOTE_STORAGE_ENABLE.name())))
                         .map(Map.Entry::getKey)
                         .toList();
-        if (!tiered.isEmpty()) {
+        if (!tiered.isEmpty()
+                && !config.get(TieredStorageSettings.REMOTE_LOG_STORAGE_SYSTEM_ENABLE)) {
             problem(
-                    "This broker hosts topics with remote.storage.enable=true, and tiered storage is not"
-                            + " supported: "
+                    "This broker hosts topics with remote.storage.enable=true, but tiered storage is"
+                            + " not enabled: "
                             + StopCheck.abbreviated(tiered)
-                            + "; reassign them to other brokers, or keep Apache Kafka on this one");
+                            + "; set remote.log.storage.system.enable=true and the settings of the store");
         }
         fact("Partitions with a replica on this broker: " + hosted.size());
         StopCheck.checkPartitions(config.nodeId(), hosted, settings, findings);

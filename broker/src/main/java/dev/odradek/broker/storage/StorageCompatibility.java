@@ -3,6 +3,7 @@ package dev.odradek.broker.storage;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.table.NodeSettings;
+import dev.odradek.broker.config.table.TieredStorageSettings;
 import dev.odradek.log.node.TieredLog;
 import dev.odradek.metadata.Feature;
 import dev.odradek.metadata.MetadataVersion;
@@ -47,8 +48,9 @@ public final class StorageCompatibility {
         } else if (soleVoter && config.isBroker()) {
             checkFeatures(store, outline.features(), supported);
         }
-        if (config.isBroker()) {
-            checkTiering(store.disk(), config, outline);
+        if (config.isBroker()
+                && !config.get(TieredStorageSettings.REMOTE_LOG_STORAGE_SYSTEM_ENABLE)) {
+            requireLocalLogs(store.disk(), config, outline);
         }
     }
 
@@ -80,7 +82,7 @@ public final class StorageCompatibility {
         }
     }
 
-    private static void checkTiering(Disk disk, BrokerConfig config, MetadataOutline outline) {
+    private static void requireLocalLogs(Disk disk, BrokerConfig config, MetadataOutline outline) {
         Predicate<String> tiered;
         if (!outline.tieredTopics().isEmpty()) {
             tiered = outline.tieredTopics()::contains;
@@ -120,8 +122,8 @@ public final class StorageCompatibility {
                         + found.startOffset()
                         + " to "
                         + (found.localStartOffset() - 1)
-                        + " only in remote storage, and tiered storage is not supported yet: run"
-                        + " Apache Kafka with remote.log.storage.system.enable=true on this broker"
-                        + " until its tiered partitions are reassigned to other brokers");
+                        + " only in remote storage, and would lose them without tiered storage: set"
+                        + " remote.log.storage.system.enable=true and the settings of the store on this"
+                        + " broker");
     }
 }

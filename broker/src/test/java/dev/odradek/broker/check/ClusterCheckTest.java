@@ -122,9 +122,9 @@ class ClusterCheckTest {
     }
 
     @Test
-    void rejectsTieredTopicOnThisBroker() {
+    void rejectsTieredTopicOnBrokerWithoutTiering() {
         cluster.topicSettings = Map.of("remote.storage.enable", "true");
-        assertFails(Report.FAILED, "tiered storage is not supported: orders");
+        assertFails(Report.FAILED, "tiered storage is not enabled: orders");
     }
 
     @Test

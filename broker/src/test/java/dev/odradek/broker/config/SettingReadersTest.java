@@ -43,8 +43,8 @@ class SettingReadersTest {
                     "DynamicUpdateChecks",
                     "ConfigChanges",
                     "MetadataOutline",
-                    "RemoteCopyLag",
-                    "StartupWarnings");
+                    "StartupWarnings",
+                    "TieringChecks");
 
     private static final Set<SupportLevel> EFFECTIVE_LEVELS =
             EnumSet.of(
@@ -142,7 +142,7 @@ class SettingReadersTest {
 
     /// A warning is not enough for security settings: a node that starts must honor them.
     @Test
-    void everySecuritySettingOfKafkaIsReadOrRejected() {
+    void everySecuritySettingOfKafkaIsRead() {
         List<String> names =
                 AbstractKafkaConfig.CONFIG_DEF.names().stream()
                         .filter(SECURITY.asPredicate())
@@ -152,11 +152,8 @@ class SettingReadersTest {
                 .contains("sasl.login.refresh.buffer.seconds", "security.providers")
                 .allSatisfy(name -> {
                     Setting<?> setting = Settings.find(Scope.BROKER, name);
-                    assertThat(
-                                    setting != null
-                                            && (setting.supportLevel() == SupportLevel.UNSUPPORTED
-                                                    || !actors(setting).isEmpty()))
-                            .as("%s is read, or fails startup", name)
+                    assertThat(setting != null && !actors(setting).isEmpty())
+                            .as("%s is read", name)
                             .isTrue();
                 });
     }

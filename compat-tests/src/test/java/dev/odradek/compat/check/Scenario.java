@@ -191,8 +191,8 @@ record Scenario(String name, @Nullable String cause, Change change) {
                         "controller.quorum.voters",
                         s -> s.set("controller.quorum.voters=2@127.0.0.1:1")),
                 broken(
-                        "tiered storage",
-                        "tiered storage is not supported",
+                        "tiered storage without a store",
+                        "rsm.config.storage.s3.bucket.name",
                         s -> s.set("remote.log.storage.system.enable=true")),
                 broken(
                         "malformed super user",

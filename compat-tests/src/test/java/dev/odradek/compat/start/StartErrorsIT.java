@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// A failed start exits with status 1 and prints one line that names the setting or file, the
 /// values and the remedy.
@@ -93,12 +92,10 @@ class StartErrorsIT {
     }
 
     @Tag("long")
-    @ParameterizedTest
-    @ValueSource(strings = {"remote.log.storage.system.enable=true"})
-    void refusesToStartWithTieredStorage(String setting) {
-        assertThat(startupError("--override", setting))
-                .contains(setting + ": tiered storage is not supported yet")
-                .contains("Keep Apache Kafka on brokers that host topics with");
+    @Test
+    void namesTheMissingSettingsOfTieredStorage() {
+        assertThat(startupError("--override", "remote.log.storage.system.enable=true"))
+                .contains("rsm.config.storage.s3.bucket.name");
     }
 
     @Tag("long")

@@ -80,12 +80,13 @@ public final class BrokerConfig {
     ///   message names the setting, its value and the valid values
     public static BrokerConfig of(Map<String, String> properties) {
         BrokerConfig config = ofTool(properties);
-        UnsupportedSettings.check(config);
+        var _ = AuthorizerSettings.of(config);
+        TieringChecks.checkStart(config);
         return config;
     }
 
-    /// Parses and validates properties for an offline tool, without rejecting the unsupported
-    /// settings that [UnsupportedSettings] checks.
+    /// Parses and validates properties for an offline tool, without checking the settings of the
+    /// authorizer and of tiered storage, which only a running node uses.
     ///
     /// @throws InvalidSettingException as [#of] does
     public static BrokerConfig ofTool(Map<String, String> properties) {

@@ -9,6 +9,7 @@ import dev.odradek.broker.config.table.LogSettings;
 import dev.odradek.broker.config.table.NetworkSettings;
 import dev.odradek.broker.config.table.NodeSettings;
 import dev.odradek.broker.config.table.ReplicationSettings;
+import dev.odradek.broker.config.table.TieredStorageSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -17,7 +18,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Limits on the dynamic updates that a running node can apply. Source: Kafka DynamicThreadPool,
-/// DynamicListenerConfig, ConnectionQuotas.ListenerConnectionQuota.
+/// DynamicRemoteLogConfig, DynamicListenerConfig, ConnectionQuotas.ListenerConnectionQuota.
 public final class DynamicUpdateChecks {
     private static final List<Setting<Integer>> THREADS =
             List.of(
@@ -26,7 +27,11 @@ public final class DynamicUpdateChecks {
                     LogSettings.NUM_RECOVERY_THREADS_PER_DATA_DIR,
                     NodeSettings.BACKGROUND_THREADS,
                     NetworkSettings.NUM_NETWORK_THREADS,
-                    CleanerSettings.LOG_CLEANER_THREADS);
+                    CleanerSettings.LOG_CLEANER_THREADS,
+                    TieredStorageSettings.REMOTE_LOG_READER_THREADS,
+                    TieredStorageSettings.REMOTE_LOG_MANAGER_COPIER_THREAD_POOL_SIZE,
+                    TieredStorageSettings.REMOTE_LOG_MANAGER_EXPIRATION_THREAD_POOL_SIZE,
+                    TieredStorageSettings.REMOTE_LOG_MANAGER_FOLLOWER_THREAD_POOL_SIZE);
     static final List<Setting<Integer>> CONNECTIONS =
             List.of(NetworkSettings.MAX_CONNECTIONS, NetworkSettings.MAX_CONNECTION_CREATION_RATE);
     private static final Set<String> LISTENER_LIMITS =

@@ -59,7 +59,7 @@ final class IneffectiveChanges {
                     setting.equals(SslSettings.SSL_ENGINE_FACTORY_CLASS)
                             ? keptBy(inFile, name, SecurityProtocol::isTls)
                             : null;
-            case FOR_CONTROLLERS, UNSUPPORTED -> null;
+            case FOR_CONTROLLERS -> null;
         };
     }
 

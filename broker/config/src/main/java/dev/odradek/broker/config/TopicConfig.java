@@ -2,15 +2,14 @@ package dev.odradek.broker.config;
 
 import dev.odradek.broker.config.setting.Scope;
 import dev.odradek.broker.config.setting.Setting;
-import dev.odradek.broker.config.setting.SupportLevel;
 import dev.odradek.broker.config.setting.Synonym;
 import dev.odradek.broker.config.table.Settings;
+import dev.odradek.broker.config.table.TieredStorageSettings;
 import dev.odradek.broker.config.table.TopicSettings;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The effective settings of one topic: its overrides, then the broker's topic defaults, then the
@@ -45,13 +44,12 @@ public final class TopicConfig {
             put(values, setting, stored.value());
             if (stored.problem() != null) {
                 problems.add(stored.problem());
-            } else if (setting.supportLevel() == SupportLevel.UNSUPPORTED
-                    && !Objects.equals(stored.value(), setting.defaultValue())) {
+            } else if (setting.equals(TopicSettings.REMOTE_STORAGE_ENABLE)
+                    && Boolean.TRUE.equals(stored.value())
+                    && !broker.get(TieredStorageSettings.REMOTE_LOG_STORAGE_SYSTEM_ENABLE)) {
                 problems.add(
-                        name
-                                + "="
-                                + text
-                                + " has no effect on this broker, which keeps all segments locally");
+                        "remote.storage.enable=true has no effect on this broker, which keeps all"
+                                + " segments locally until remote.log.storage.system.enable=true is set");
             }
         });
         return new TopicConfig(values, overrides, problems);

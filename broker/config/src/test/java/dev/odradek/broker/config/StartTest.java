@@ -61,19 +61,6 @@ public class StartTest {
                                 + " writes share a flush: share.coordinator.append.linger.ms");
     }
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "remote.log.storage.system.enable=true",
-            })
-    void refusesToStartWithTieredStorageEnabled(String property) {
-        int equals = property.indexOf('=');
-        assertThatThrownBy(
-                        () -> with(property.substring(0, equals), property.substring(equals + 1)))
-                .isInstanceOf(InvalidSettingException.class)
-                .hasMessageContaining("tiered storage is not supported yet. Keep Apache Kafka");
-    }
-
     @Test
     void parsesAuthorizerSettingsWithoutWarnings() {
         Map<String, String> properties = minimal();

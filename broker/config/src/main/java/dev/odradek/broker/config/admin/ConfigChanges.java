@@ -1,12 +1,12 @@
 package dev.odradek.broker.config.admin;
 
+import dev.odradek.broker.config.AuthorizerSettings;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.DynamicRules;
 import dev.odradek.broker.config.DynamicUpdateChecks;
 import dev.odradek.broker.config.DynamicVariables;
-import dev.odradek.broker.config.RemoteCopyLag;
+import dev.odradek.broker.config.TieringChecks;
 import dev.odradek.broker.config.TopicConfig;
-import dev.odradek.broker.config.UnsupportedSettings;
 import dev.odradek.broker.config.admin.ChangeOutcome.Accepted;
 import dev.odradek.broker.config.admin.ChangeOutcome.Rejected;
 import dev.odradek.broker.config.setting.InvalidSettingException;
@@ -255,7 +255,8 @@ public final class ConfigChanges {
         if (conflict != null && (existing.isEmpty() || !conflict.equals(conflict(before)))) {
             return Rejected.invalidConfig(conflict);
         }
-        return validateTiering(topic, before);
+        String tieringError = TieringChecks.topicError(broker, before, topic);
+        return tieringError == null ? null : Rejected.invalidConfig(tieringError);
     }
 
     private static @Nullable String conflict(TopicConfig topic) {
@@ -268,23 +269,6 @@ public final class ConfigChanges {
                         + ") > max.compaction.lag.ms ("
                         + maxLagMs
                         + ")";
-    }
-
-    private static @Nullable Rejected validateTiering(TopicConfig topic, TopicConfig before) {
-        boolean wasTiered = before.get(TopicSettings.REMOTE_STORAGE_ENABLE);
-        boolean isTiered = topic.get(TopicSettings.REMOTE_STORAGE_ENABLE);
-        if (isTiered && !wasTiered) {
-            return Rejected.invalidConfig(
-                    "Tiered Storage functionality is disabled in the broker. Topic cannot be"
-                            + " configured with remote log storage.");
-        }
-        if (wasTiered && !isTiered && !topic.get(TopicSettings.REMOTE_LOG_DELETE_ON_DISABLE)) {
-            return Rejected.invalidConfig(
-                    "It is invalid to disable remote storage without deleting remote data: set"
-                            + " remote.log.delete.on.disable=true too");
-        }
-        String lagError = isTiered ? RemoteCopyLag.validationError(before, topic) : null;
-        return lagError == null ? null : Rejected.invalidConfig(lagError);
     }
 
     private @Nullable Rejected validateBroker(
@@ -315,14 +299,9 @@ public final class ConfigChanges {
                                     forAll, changed(forThis, proposed, changed), variables)
                             : broker.checkedWith(
                                     changed(forAll, proposed, changed), forThis, variables);
-            UnsupportedSettings.check(after);
+            var _ = AuthorizerSettings.of(after);
             DynamicUpdateChecks.check(broker, after);
-            String lagError =
-                    RemoteCopyLag.validationError(
-                            TopicConfig.of(broker, Map.of()), TopicConfig.of(after, Map.of()));
-            if (lagError != null) {
-                throw new InvalidSettingException(lagError);
-            }
+            TieringChecks.checkUpdate(broker, after);
             broker.validateUpdate(after);
             return null;
         } catch (InvalidSettingException e) {

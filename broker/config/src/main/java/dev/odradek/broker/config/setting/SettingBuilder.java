@@ -111,11 +111,6 @@ public final class SettingBuilder<T extends @Nullable Object> {
         return this;
     }
 
-    public SettingBuilder<T> unsupported() {
-        supportLevel = SupportLevel.UNSUPPORTED;
-        return this;
-    }
-
     public SettingBuilder<T> forControllers() {
         supportLevel = SupportLevel.FOR_CONTROLLERS;
         return this;

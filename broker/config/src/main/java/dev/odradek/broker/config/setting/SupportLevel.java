@@ -13,9 +13,6 @@ public enum SupportLevel {
     /// The setting is validated but has no effect, for the reason in [Setting#noEffectReason]. If
     /// it is set, the node warns once at startup.
     NO_EFFECT,
-    /// The setting is not implemented, and ignoring it would endanger data or access control. If it
-    /// is set, the node refuses to start.
-    UNSUPPORTED,
     /// The setting applies to SASL listeners only, per listener or for all of them, and is updated
     /// like [#FOR_NEW_LISTENERS].
     FOR_SASL_LISTENERS,

@@ -3,7 +3,6 @@ package dev.odradek.broker.config.table;
 /// Explanations of why a setting has no effect, each shared by several settings. They appear in
 /// warnings and in the settings reference.
 final class NoEffectReasons {
-    static final String NO_TIERED_STORAGE = "tiered storage is not supported";
     static final String NO_PURGING = "a delayed request is removed as soon as it completes";
     static final String NO_LINGER = "writes are never delayed, and concurrent writes share a flush";
     static final String NO_CACHED_BUFFER = "coordinators do not cache a write buffer";

@@ -61,6 +61,17 @@ public final class OwnSettings {
                                     + " batches, as Kafka does. If false, it checks only the"
                                     + " header and CRC of each batch and decompresses nothing.");
 
+    public static final Setting<String> REMOTE_STORE =
+            TABLE.stringOf("odradek.remote.store", "auto")
+                    .oneOf("auto", "builtin")
+                    .internal()
+                    .doc(
+                            "The store of tiered storage. With auto, the plug-in of"
+                                    + " remote.log.storage.manager.class.name runs, unless none is"
+                                    + " named, or Aiven's is named but not installed. With builtin,"
+                                    + " the built-in store replaces Aiven's plug-in even if it is"
+                                    + " installed.");
+
     public static final Setting<Long> SLOW_REQUEST_MS =
             TABLE.longOf("odradek.slow.request.ms", 1_000)
                     .atLeast(0)

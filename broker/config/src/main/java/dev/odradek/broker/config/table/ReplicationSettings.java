@@ -187,7 +187,6 @@ public final class ReplicationSettings {
     public static final Setting<Boolean> FOLLOWER_FETCH_LAST_TIERED_OFFSET_ENABLE =
             TABLE.booleanOf("follower.fetch.last.tiered.offset.enable", false)
                     .clusterWide()
-                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc(
                             "Whether a new follower starts replicating at the last tiered"
                                     + " offset instead of the earliest offset.");

@@ -12,26 +12,24 @@ public final class TieredStorageSettings {
 
     public static final Setting<Boolean> REMOTE_LOG_STORAGE_SYSTEM_ENABLE =
             TABLE.booleanOf("remote.log.storage.system.enable", false)
-                    .unsupported()
-                    .doc("Whether tiered storage is enabled on this broker.");
+                    .doc(
+                            "Whether tiered storage is enabled. Set it on the controllers too, or they reject"
+                                    + " remote.storage.enable=true.");
 
     public static final Setting<@Nullable String> REMOTE_LOG_STORAGE_MANAGER_CLASS_NAME =
             TABLE.stringOrNull("remote.log.storage.manager.class.name")
                     .nonEmpty()
-                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc(
                             "The RemoteStorageManager class that stores segments in remote"
-                                    + " storage.");
+                                    + " storage. If not set, the built-in store is used.");
 
     public static final Setting<@Nullable String> REMOTE_LOG_STORAGE_MANAGER_CLASS_PATH =
             TABLE.stringOrNull("remote.log.storage.manager.class.path")
-                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc("The class path from which the remote storage manager is loaded.");
 
     public static final Setting<String> REMOTE_LOG_STORAGE_MANAGER_IMPL_PREFIX =
             TABLE.stringOf("remote.log.storage.manager.impl.prefix", "rsm.config.")
                     .nonEmpty()
-                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc(
                             "The prefix of the properties that are passed to the remote storage"
                                     + " manager.");
@@ -41,14 +39,13 @@ public final class TieredStorageSettings {
                             "remote.log.metadata.manager.class.name",
                             "org.apache.kafka.server.log.remote.metadata.storage.TopicBasedRemoteLogMetadataManager")
                     .nonEmpty()
-                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc(
                             "The RemoteLogMetadataManager class that tracks the segments in"
-                                    + " remote storage.");
+                                    + " remote storage. The default selects the built-in one, which uses the topic"
+                                    + " __remote_log_metadata.");
 
     public static final Setting<@Nullable String> REMOTE_LOG_METADATA_MANAGER_CLASS_PATH =
             TABLE.stringOrNull("remote.log.metadata.manager.class.path")
-                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc(
                             "The class path from which the remote log metadata manager is"
                                     + " loaded.");
@@ -56,7 +53,6 @@ public final class TieredStorageSettings {
     public static final Setting<String> REMOTE_LOG_METADATA_MANAGER_IMPL_PREFIX =
             TABLE.stringOf("remote.log.metadata.manager.impl.prefix", "rlmm.config.")
                     .nonEmpty()
-                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc(
                             "The prefix of the properties that are passed to the remote log"
                                     + " metadata manager.");
@@ -64,7 +60,6 @@ public final class TieredStorageSettings {
     public static final Setting<@Nullable String> REMOTE_LOG_METADATA_MANAGER_LISTENER_NAME =
             TABLE.stringOrNull("remote.log.metadata.manager.listener.name")
                     .nonEmpty()
-                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc(
                             "The listener through which the remote log metadata manager"
                                     + " connects to brokers.");
@@ -74,7 +69,6 @@ public final class TieredStorageSettings {
                     .atLeast(0)
                     .in(Unit.BYTES)
                     .low()
-                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc(
                             "The maximum size of the custom metadata that the remote storage"
                                     + " manager may attach to a segment.");
@@ -85,7 +79,6 @@ public final class TieredStorageSettings {
                     .in(Unit.BYTES)
                     .clusterWide()
                     .low()
-                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc(
                             "The disk space for caching index files that are fetched from"
                                     + " remote storage.");
@@ -96,34 +89,29 @@ public final class TieredStorageSettings {
                     .in(Unit.MILLISECONDS)
                     .low()
                     .internal()
-                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc("How long an unused index file stays in the remote index cache.");
 
     public static final Setting<Integer> REMOTE_LOG_MANAGER_THREAD_POOL_SIZE =
             TABLE.intOf("remote.log.manager.thread.pool.size", 2)
                     .atLeast(1)
-                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc("The number of threads for general remote log tasks.");
 
     public static final Setting<Integer> REMOTE_LOG_MANAGER_COPIER_THREAD_POOL_SIZE =
             TABLE.intOf("remote.log.manager.copier.thread.pool.size", 10)
                     .atLeast(1)
                     .clusterWide()
-                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc("The number of threads that copy segments to remote storage.");
 
     public static final Setting<Integer> REMOTE_LOG_MANAGER_EXPIRATION_THREAD_POOL_SIZE =
             TABLE.intOf("remote.log.manager.expiration.thread.pool.size", 10)
                     .atLeast(1)
                     .clusterWide()
-                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc("The number of threads that delete expired remote segments.");
 
     public static final Setting<Integer> REMOTE_LOG_MANAGER_FOLLOWER_THREAD_POOL_SIZE =
             TABLE.intOf("remote.log.manager.follower.thread.pool.size", 2)
                     .atLeast(1)
                     .clusterWide()
-                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc(
                             "The number of threads that track the remote log state of follower"
                                     + " replicas.");
@@ -133,7 +121,6 @@ public final class TieredStorageSettings {
                     .atLeast(1)
                     .in(Unit.MILLISECONDS)
                     .low()
-                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc("How often the remote log tasks of each partition run.");
 
     public static final Setting<Long> REMOTE_LOG_MANAGER_TASK_RETRY_BACKOFF_MS =
@@ -142,7 +129,6 @@ public final class TieredStorageSettings {
                     .in(Unit.MILLISECONDS)
                     .low()
                     .internal()
-                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc("The initial backoff before a failed remote log task is retried.");
 
     public static final Setting<Long> REMOTE_LOG_MANAGER_TASK_RETRY_BACKOFF_MAX_MS =
@@ -151,7 +137,6 @@ public final class TieredStorageSettings {
                     .in(Unit.MILLISECONDS)
                     .low()
                     .internal()
-                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc("The maximum backoff before a failed remote log task is retried.");
 
     public static final Setting<Double> REMOTE_LOG_MANAGER_TASK_RETRY_JITTER =
@@ -159,7 +144,6 @@ public final class TieredStorageSettings {
                     .between(0, 0.5)
                     .low()
                     .internal()
-                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc(
                             "The fraction by which the backoff of remote log tasks is varied at"
                                     + " random.");
@@ -169,20 +153,17 @@ public final class TieredStorageSettings {
                     .atLeast(1)
                     .in(Unit.BYTES_PER_SECOND)
                     .clusterWide()
-                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc("The maximum rate at which a broker copies data to remote storage.");
 
     public static final Setting<Integer> REMOTE_LOG_MANAGER_COPY_QUOTA_WINDOW_NUM =
             TABLE.intOf("remote.log.manager.copy.quota.window.num", 11)
                     .atLeast(1)
-                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc("The number of windows over which the remote copy rate is measured.");
 
     public static final Setting<Integer> REMOTE_LOG_MANAGER_COPY_QUOTA_WINDOW_SIZE_SECONDS =
             TABLE.intOf("remote.log.manager.copy.quota.window.size.seconds", 1)
                     .atLeast(1)
                     .in(Unit.SECONDS)
-                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc("The length of one window for the remote copy rate.");
 
     public static final Setting<Long> REMOTE_LOG_MANAGER_FETCH_MAX_BYTES_PER_SECOND =
@@ -190,7 +171,6 @@ public final class TieredStorageSettings {
                     .atLeast(1)
                     .in(Unit.BYTES_PER_SECOND)
                     .clusterWide()
-                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc(
                             "The maximum rate at which a broker fetches data from remote"
                                     + " storage.");
@@ -198,7 +178,6 @@ public final class TieredStorageSettings {
     public static final Setting<Integer> REMOTE_LOG_MANAGER_FETCH_QUOTA_WINDOW_NUM =
             TABLE.intOf("remote.log.manager.fetch.quota.window.num", 11)
                     .atLeast(1)
-                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc(
                             "The number of windows over which the remote fetch rate is"
                                     + " measured.");
@@ -207,20 +186,17 @@ public final class TieredStorageSettings {
             TABLE.intOf("remote.log.manager.fetch.quota.window.size.seconds", 1)
                     .atLeast(1)
                     .in(Unit.SECONDS)
-                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc("The length of one window for the remote fetch rate.");
 
     public static final Setting<Integer> REMOTE_LOG_READER_THREADS =
             TABLE.intOf("remote.log.reader.threads", 10)
                     .atLeast(1)
                     .clusterWide()
-                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc("The number of threads that read remote segments for consumers.");
 
     public static final Setting<Integer> REMOTE_LOG_READER_MAX_PENDING_TASKS =
             TABLE.intOf("remote.log.reader.max.pending.tasks", 100)
                     .atLeast(1)
-                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc(
                             "The maximum number of queued remote reads. Further fetches from"
                                     + " remote storage fail with an error.");
@@ -230,7 +206,6 @@ public final class TieredStorageSettings {
                     .atLeast(1)
                     .in(Unit.MILLISECONDS)
                     .clusterWide()
-                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc("The maximum time that a fetch waits for data from remote storage.");
 
     public static final Setting<Long> REMOTE_LIST_OFFSETS_REQUEST_TIMEOUT_MS =
@@ -238,7 +213,6 @@ public final class TieredStorageSettings {
                     .atLeast(1)
                     .in(Unit.MILLISECONDS)
                     .clusterWide()
-                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc(
                             "The maximum time that a ListOffsets request waits for data from"
                                     + " remote storage.");
@@ -248,7 +222,6 @@ public final class TieredStorageSettings {
                     .atLeast(-1)
                     .in(Unit.MILLISECONDS)
                     .clusterWide()
-                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc(
                             "The age at which a rolled segment is copied to remote storage; -1 uses the local retention time.");
 
@@ -257,7 +230,6 @@ public final class TieredStorageSettings {
                     .atLeast(-1)
                     .in(Unit.BYTES)
                     .clusterWide()
-                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc(
                             "The size of the newer local data at which a rolled segment is copied to remote storage; -1 uses the local retention size.");
 
@@ -266,7 +238,6 @@ public final class TieredStorageSettings {
                     .atLeast(-2)
                     .in(Unit.MILLISECONDS)
                     .clusterWide()
-                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc(
                             "How long segments that were copied to remote storage are also"
                                     + " retained locally; -2 uses log.retention.ms.");
@@ -276,7 +247,6 @@ public final class TieredStorageSettings {
                     .atLeast(-2)
                     .in(Unit.BYTES)
                     .clusterWide()
-                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc(
                             "The local size of a partition above which segments that were"
                                     + " copied to remote storage are deleted locally; -2 uses"

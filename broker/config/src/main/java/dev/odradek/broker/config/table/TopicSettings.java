@@ -127,7 +127,6 @@ public final class TopicSettings {
                     .atLeast(-2)
                     .in(Unit.BYTES)
                     .orFrom("log.local.retention.bytes")
-                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc(
                             "The local size of a partition above which segments that were"
                                     + " copied to remote storage are deleted locally; -2 uses"
@@ -138,7 +137,6 @@ public final class TopicSettings {
                     .atLeast(-2)
                     .in(Unit.MILLISECONDS)
                     .orFrom("log.local.retention.ms")
-                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc(
                             "How long segments that were copied to remote storage are also"
                                     + " retained locally; -2 uses retention.ms.");
@@ -238,7 +236,6 @@ public final class TopicSettings {
                     .atLeast(-1)
                     .in(Unit.MILLISECONDS)
                     .orFrom("log.remote.copy.lag.ms")
-                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc(
                             "The age at which a rolled segment is copied to remote storage; -1 uses the local retention time.");
 
@@ -247,27 +244,23 @@ public final class TopicSettings {
                     .atLeast(-1)
                     .in(Unit.BYTES)
                     .orFrom("log.remote.copy.lag.bytes")
-                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc(
                             "The size of the newer local data at which a rolled segment is copied to remote storage; -1 uses the local retention size.");
 
     public static final Setting<Boolean> REMOTE_LOG_COPY_DISABLE =
             TABLE.booleanOf("remote.log.copy.disable", false)
-                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc(
                             "Whether copying to remote storage is stopped while the existing"
                                     + " remote segments remain readable.");
 
     public static final Setting<Boolean> REMOTE_LOG_DELETE_ON_DISABLE =
             TABLE.booleanOf("remote.log.delete.on.disable", false)
-                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc(
                             "Whether remote segments are deleted when tiered storage is"
                                     + " disabled for the topic.");
 
     public static final Setting<Boolean> REMOTE_STORAGE_ENABLE =
             TABLE.booleanOf("remote.storage.enable", false)
-                    .unsupported()
                     .doc(
                             "Whether tiered storage is enabled for this topic, so that rolled"
                                     + " segments are copied to remote storage.");

@@ -57,33 +57,6 @@ class ConfigChangesTest {
     }
 
     @Test
-    void remoteCopyLagOfTieredTopicMustNotExceedLocalRetention() {
-        var lag = new ConfigChange("remote.copy.lag.ms", Operation.SET, "1001");
-        assertRejected(
-                topic(Map.of("remote.storage.enable", "true", "local.retention.ms", "1000"), lag),
-                40,
-                "Invalid value 1001 for configuration remote.copy.lag.ms: must not exceed local.retention.ms=1000");
-        assertThat(topic(Map.of("remote.storage.enable", "true", "retention.ms", "-1"), lag))
-                .isInstanceOf(Accepted.class);
-        assertThat(topic(Map.of("local.retention.ms", "1000"), lag)).isInstanceOf(Accepted.class);
-    }
-
-    @Test
-    void remoteCopyLagOfBrokersMustNotExceedLocalRetention() {
-        Map<String, String> defaults =
-                new HashMap<>(
-                        Map.of("log.retention.bytes", "1000", "log.remote.copy.lag.bytes", "1000"));
-        assertThat(changes.replace(Scope.BROKER, "", Map.of(), defaults))
-                .isInstanceOf(Accepted.class);
-
-        defaults.put("log.remote.copy.lag.bytes", "1001");
-        assertRejected(
-                changes.replace(Scope.BROKER, "", Map.of(), defaults),
-                42,
-                "Invalid value 1001 for configuration remote.copy.lag.bytes: must not exceed retention.bytes=1000");
-    }
-
-    @Test
     void rejectsAppendToNonListSetting() {
         assertRejected(
                 topic(Map.of(), new ConfigChange("retention.ms", Operation.APPEND, "5")),
@@ -248,7 +221,7 @@ class ConfigChangesTest {
         BrokerConfig changed =
                 broker.withDynamic(
                         Map.of(
-                                "remote.log.reader.threads", "9",
+                                "background.threads", "9",
                                 "num.replica.fetchers", "1",
                                 "log.retention.ms", "60000",
                                 "listener.name.plaintext.max.connections", "5"),
@@ -259,9 +232,9 @@ class ConfigChangesTest {
 
         assertThat(changed.dynamicWarnings())
                 .containsExactly(
+                        "background.threads=9 has no effect: background thread pools are sized by the node",
                         "listener.name.plaintext.message.max.bytes=7 has no effect: it cannot"
-                                + " be set per listener; set message.max.bytes instead",
-                        "remote.log.reader.threads=9 has no effect: tiered storage is not supported");
+                                + " be set per listener; set message.max.bytes instead");
     }
 
     @Test

@@ -139,8 +139,6 @@ class SettingsPageTest {
                             : text;
             case FOR_CONTROLLERS -> text + " Controllers only.";
             case NO_EFFECT -> "**No effect:** " + setting.noEffectReason() + ". In Kafka: " + text;
-            case UNSUPPORTED ->
-                    "**Not supported:** only the default is accepted. In Kafka: " + text;
         };
     }
 
