@@ -36,6 +36,8 @@ import dev.odradek.benchmarks.work.StalledDisk;
 import dev.odradek.benchmarks.work.StockClients;
 import dev.odradek.benchmarks.work.TailReaders;
 import dev.odradek.benchmarks.work.Throughput;
+import dev.odradek.benchmarks.work.TieredRestart;
+import dev.odradek.benchmarks.work.Tiering;
 import dev.odradek.benchmarks.work.TransactionalCopy;
 import dev.odradek.benchmarks.work.Transactions;
 import dev.odradek.benchmarks.work.WarmUp;
@@ -88,6 +90,17 @@ final class BenchmarkPlan {
                 new Scrapes("scrape", List.of(10_000, 40_000), 1000),
                 new MonitoringOverhead("watched"),
                 new Backlog("backlog", BULK, 4, 6 * GB, oneRecord("cold-reader", 1)),
+                new Tiering("tiering", BULK, 4, 3 * GB, oneRecord("tiering", 1)),
+                new Tiering(
+                        "tiering-100",
+                        new Producers(ONE_KIB, 10, Producers.ALL),
+                        100,
+                        3 * GB,
+                        oneRecord("tiering", 1)),
+                new TieredRestart(
+                        "tiering-restart",
+                        new Producers(RecordShape.plain(100, 145), 10, Producers.ALL),
+                        100_000),
                 new Replicated("replicated", replicated(), Duration.ZERO),
                 new Replicated("replicated-transactions", replicatedTransactions(), Duration.ZERO),
                 new Replicated("replicated-slow-link", overSlowLink(), Duration.ofMillis(1)),
@@ -267,10 +280,31 @@ final class BenchmarkPlan {
         return Stream.of(
                         speedGoals(),
                         diskGoals(),
+                        tieringGoals(),
                         stateGoals("large-state"),
                         stateGoals("medium-state"))
                 .flatMap(List::stream)
                 .toList();
+    }
+
+    private static List<Goal> tieringGoals() {
+        return List.of(
+                new Goal("tiering: one consumer catching up", "tiering-read/rate", 1.5),
+                new Goal("tiering: broker CPU per GB read", "tiering-read/cpu", 0.5),
+                new Goal("tiering: broker CPU per GB copied", "tiering-copy/cpu", 0.5),
+                new Goal("tiering: produce p99 beside that consumer", "tiering-beside/p99", 0.5),
+                Goal.atMost(
+                        "tiering: bytes downloaded per byte served",
+                        "tiering-read/downloaded",
+                        1.05),
+                new Goal(
+                        "tiering: resident set, 100 partitions read at once",
+                        "tiering-100-read/rss",
+                        0.3),
+                new Goal(
+                        "tiering: restart with 100,000 remote segments",
+                        "tiering-restart/wall",
+                        0.2));
     }
 
     private static List<Goal> diskGoals() {

@@ -155,6 +155,19 @@ public final class Child implements AutoCloseable {
         return awaitExit(timeout);
     }
 
+    /// Sends a signal, such as `STOP`.
+    public void signal(String name) {
+        Ended ended =
+                run(
+                        out.resolveSibling("signal"),
+                        Map.of(),
+                        List.of("kill", "-s", name, Long.toString(pid())));
+        if (ended.status() != 0) {
+            throw new AssertionError(
+                    "Failed to send SIG" + name + " to process " + pid() + ": " + ended.lines());
+        }
+    }
+
     /// Sends SIGKILL and waits for the process to exit.
     public void kill() {
         process.destroyForcibly();

@@ -22,6 +22,11 @@ public final class Home {
         return path("odradek.kafka.releases", "target/kafka").toAbsolutePath().normalize();
     }
 
+    /// Returns the directory of the jars of the S3 server and of tiered storage plug-ins.
+    public static Path remoteStore() {
+        return checkout().resolve("compat-tests/target/store");
+    }
+
     /// Returns the checkout of a released version, in the directory that `odradek.released` names.
     public static Path released(String commit) {
         return checkout().resolve(path("odradek.released", "target/released")).resolve(commit);

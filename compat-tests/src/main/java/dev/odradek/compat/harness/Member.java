@@ -1,8 +1,6 @@
 package dev.odradek.compat.harness;
 
 import dev.odradek.compat.harness.Node.Kind;
-import java.util.List;
-import java.util.Map;
 
 /// A node of a cluster. It keeps its ID, directory and properties whether Odradek or Kafka runs it.
 public final class Member {
@@ -90,24 +88,12 @@ public final class Member {
 
     /// Sends SIGSTOP. The node keeps its connections open but does not respond.
     public void pause() {
-        signal("STOP");
+        node.process().signal("STOP");
     }
 
     /// Sends SIGCONT.
     public void resume() {
-        signal("CONT");
-    }
-
-    private void signal(String name) {
-        Child.Ended ended =
-                Child.run(
-                        node.directory(),
-                        Map.of(),
-                        List.of("kill", "-s", name, Long.toString(pid())));
-        if (ended.status() != 0) {
-            throw new AssertionError(
-                    "Failed to send SIG" + name + " to " + this + ": " + ended.lines());
-        }
+        node.process().signal("CONT");
     }
 
     @Override

@@ -1,13 +1,9 @@
 package dev.odradek.compat.harness;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.internals.AppInfoParser;
 
@@ -64,44 +60,10 @@ public record KafkaRelease(String version) {
     public Path jars() {
         Path jars = Home.kafkaReleases().resolve(version);
         if (!Files.isDirectory(jars)) {
-            try {
-                download(jars);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            Requirement.program("mvn", "maven");
         }
-        return jars;
-    }
-
-    /// Downloads to a temporary directory, because other test JVMs may need the release too.
-    private void download(Path jars) throws IOException {
-        Requirement.program("mvn", "maven");
-        Path temporary = Files.createTempDirectory(Files.createDirectories(jars.getParent()), ".");
-        Path downloaded = temporary.resolve("jars");
-        Child.Ended maven =
-                Child.run(
-                        temporary,
-                        Map.of(),
-                        List.of(
-                                "mvn",
-                                "-B",
-                                "-q",
-                                "-f",
-                                Home.checkout().resolve("compat-tests/kafka/pom.xml").toString(),
-                                "-Dkafka.version=" + version,
-                                "-DoutputDirectory=" + downloaded,
-                                "dependency:copy-dependencies"));
-        if (maven.status() != 0) {
-            throw new AssertionError("Failed to download " + this + "\n" + maven.out());
-        }
-        try {
-            Files.move(downloaded, jars, StandardCopyOption.ATOMIC_MOVE);
-        } catch (IOException e) {
-            if (!Files.isDirectory(jars)) {
-                throw e;
-            }
-        }
-        Folders.deleteTree(temporary);
+        return Downloads.dependencies(
+                jars, "compat-tests/kafka/pom.xml", "-Dkafka.version=" + version);
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
@@ -216,9 +217,7 @@ public final class History {
 
     private void checkAcknowledgedOffsets(
             TopicPartition partition, Collection<StrandState> writers) {
-        int sent = writers.stream().mapToInt(seen -> seen.strand.sent()).sum();
-        long[] offsets = new long[sent];
-        int count = 0;
+        LongStream.Builder acknowledged = LongStream.builder();
         for (StrandState seen : writers) {
             long before = -1;
             for (int number = 0; number < seen.strand.sent(); number++) {
@@ -232,11 +231,11 @@ public final class History {
                             seen.strand, number, offset, before);
                 }
                 before = offset;
-                offsets[count++] = offset;
+                acknowledged.add(offset);
             }
         }
-        Arrays.sort(offsets, 0, count);
-        for (int i = 1; i < count; i++) {
+        long[] offsets = acknowledged.build().sorted().toArray();
+        for (int i = 1; i < offsets.length; i++) {
             if (offsets[i] == offsets[i - 1]) {
                 addViolation("%s: two records acknowledged at offset %d", partition, offsets[i]);
             }

@@ -180,6 +180,11 @@ public record Topics(String bootstrap) {
         return offset(topic, partition, OffsetSpec.earliest());
     }
 
+    /// Returns the first offset of a partition on its leader's disk.
+    public long localStart(String topic, int partition) {
+        return offset(topic, partition, OffsetSpec.earliestLocal());
+    }
+
     /// Returns the latest offset of a partition.
     public long end(String topic, int partition) {
         return offset(topic, partition, OffsetSpec.latest());

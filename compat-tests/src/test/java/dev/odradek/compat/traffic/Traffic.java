@@ -165,6 +165,15 @@ public final class Traffic implements AutoCloseable {
                         .isEmpty());
     }
 
+    /// Reads all partitions once from their start while the writers continue, and fails on a
+    /// violation.
+    public void checkReadableFromStart() {
+        var pass = History.alongside(strands());
+        Reader.readAll(cluster.bootstrap(), pass);
+        assertThat(pass.violations()).as("violations seen by a read from the start").isEmpty();
+        assertThat(pass.records()).isPositive();
+    }
+
     /// The results of a run.
     ///
     /// @param acknowledged the number of acknowledged records

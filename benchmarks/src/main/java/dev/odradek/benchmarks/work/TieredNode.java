@@ -1,0 +1,93 @@
+package dev.odradek.benchmarks.work;
+
+import dev.odradek.benchmarks.load.Topic;
+import dev.odradek.benchmarks.peer.Peer;
+import dev.odradek.compat.harness.Await;
+import dev.odradek.compat.harness.Node;
+import dev.odradek.compat.store.AivenPlugin;
+import dev.odradek.compat.store.S3Proxy;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+
+/// A started node with tiered storage in an S3 server of its own. Apache Kafka runs Aiven's plug-in
+/// with its chunk cache and prefetching.
+record TieredNode(S3Proxy store, Node node) implements AutoCloseable {
+    private static final Duration STORE_LATENCY = Duration.ofMillis(30);
+
+    /// The topic configs that copy all closed segments, and then delete them locally.
+    static final Map<String, String> REMOTE_ONLY =
+            Map.of(
+                    "remote.storage.enable", "true",
+                    "remote.log.copy.disable", "false",
+                    "local.retention.bytes", "1");
+
+    static TieredNode start(Peer peer, int segmentBytes) {
+        S3Proxy store = S3Proxy.start("bench-store", STORE_LATENCY);
+        try {
+            Map<String, String> settings = AivenPlugin.settings(store, 1);
+            settings.putAll(AivenPlugin.cacheSettings());
+            settings.put("log.segment.bytes", Integer.toString(segmentBytes));
+            settings.put("log.segment.delete.delay.ms", "0");
+            settings.put("log.initial.task.delay.ms", "1000");
+            settings.put("log.retention.check.interval.ms", "1000");
+            Node node = S3Proxy.withoutInstanceMetadata(peer.node("bench-" + peer.key(), settings));
+            try {
+                return new TieredNode(store, node.start(peer.kind()));
+            } catch (RuntimeException | AssertionError e) {
+                node.close();
+                throw e;
+            }
+        } catch (RuntimeException | AssertionError e) {
+            store.close();
+            throw e;
+        }
+    }
+
+    static void configure(MeasuredBroker broker, Topic topic, Map<String, String> configs) {
+        List<AlterConfigOp> changes =
+                configs.entrySet().stream()
+                        .map(each ->
+                                new AlterConfigOp(
+                                        new ConfigEntry(each.getKey(), each.getValue()),
+                                        AlterConfigOp.OpType.SET))
+                        .toList();
+        var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic.name());
+        MeasuredBroker.get(broker.admin().incrementalAlterConfigs(Map.of(resource, changes)).all());
+    }
+
+    /// Waits until all records of the topic are only in the remote tier. Local retention rolls the
+    /// active segments.
+    static void awaitRemoteOnly(MeasuredBroker broker, Topic topic) {
+        long records = broker.records(topic);
+        Map<TopicPartition, OffsetSpec> localStarts =
+                MeasuredBroker.partitions(topic).stream()
+                        .collect(
+                                Collectors.toMap(
+                                        each -> new TopicPartition(topic.name(), each),
+                                        _ -> OffsetSpec.earliestLocal()));
+        var _ =
+                Await.until(
+                        records + " records to leave the disk",
+                        () ->
+                                MeasuredBroker.get(broker.admin().listOffsets(localStarts).all())
+                                        .values()
+                                        .stream()
+                                        .mapToLong(each -> each.offset())
+                                        .sum(),
+                        remote -> remote == records);
+    }
+
+    @Override
+    public void close() {
+        try (store) {
+            node.close();
+        }
+    }
+}

@@ -1,0 +1,180 @@
+package dev.odradek.benchmarks.work;
+
+import dev.odradek.benchmarks.load.FetchClient;
+import dev.odradek.benchmarks.load.LoadLoop;
+import dev.odradek.benchmarks.load.OpenLoop;
+import dev.odradek.benchmarks.load.ProduceClient;
+import dev.odradek.benchmarks.load.Tally;
+import dev.odradek.benchmarks.load.Topic;
+import dev.odradek.benchmarks.measure.ProcessorTime;
+import dev.odradek.benchmarks.peer.Peer;
+import dev.odradek.benchmarks.result.FigureUnit;
+import dev.odradek.benchmarks.result.Findings;
+import dev.odradek.compat.store.S3Proxy;
+import java.time.Duration;
+import java.util.List;
+
+/// Measures tiered storage: copying a backlog to S3, one consumer that reads it back, and produce
+/// latency beside that consumer.
+///
+/// @param writers the producers that fill the log
+/// @param bytes the size of the backlog
+/// @param live the produce workload that runs beside the consumer
+public record Tiering(String name, Producers writers, int partitions, long bytes, FixedRate live)
+        implements Stage {
+    private static final int SEGMENT_BYTES = 256 << 20;
+    private static final double GIB = 1 << 30;
+    private static final Duration POLL = Duration.ofMillis(5);
+    private static final Duration READ_TIMEOUT = Duration.ofMinutes(5);
+
+    @Override
+    public List<String> parts() {
+        return List.of(name + "-copy", name + "-read", name + "-beside");
+    }
+
+    @Override
+    public void run(Peer peer, int round, Pace pace, Findings findings, Progress progress)
+            throws MeasurementRejectedException {
+        progress.stepStarted(name);
+        try (var tiered = TieredNode.start(peer, SEGMENT_BYTES);
+                var broker = new MeasuredBroker(peer, round, pace, findings, tiered.node())) {
+            Topic backlog = broker.createForLoad("backlog", partitions);
+            var _ = TopicFiller.fill(broker, backlog, writers, pace.scaled(bytes, 100_000_000));
+            copy(broker, tiered.store(), backlog);
+            // The first pass warms up the JIT compilers of the broker and the store.
+            var _ = readAll(broker, backlog);
+            catchUp(broker, tiered.store(), backlog);
+            produceBesideReader(broker, backlog);
+        }
+    }
+
+    private void copy(MeasuredBroker broker, S3Proxy store, Topic backlog) {
+        String work = name + "-copy";
+        long requests = store.requests();
+        ProcessorTime before = broker.cpuTime();
+        TieredNode.configure(broker, backlog, TieredNode.REMOTE_ONLY);
+        TieredNode.awaitRemoteOnly(broker, backlog);
+        ProcessorTime used = broker.cpuTime().minus(before);
+        double copied = store.sizeBytes();
+        CommonFigures.perGigabyte(broker, work, "broker CPU", used, copied / 1e9);
+        broker.recordFigure(
+                work,
+                "requests",
+                "S3 requests per GiB",
+                FigureUnit.COUNT,
+                (store.requests() - requests) * GIB / copied);
+    }
+
+    private void catchUp(MeasuredBroker broker, S3Proxy store, Topic backlog)
+            throws MeasurementRejectedException {
+        String work = name + "-read";
+        long requests = store.requests();
+        long downloaded = store.writtenBytes();
+        ProcessorTime before = broker.cpuTime();
+        long start = System.nanoTime();
+        double served = readAll(broker, backlog);
+        double seconds = (System.nanoTime() - start) / 1e9;
+        CommonFigures.perGigabyte(
+                broker, work, "broker CPU", broker.cpuTime().minus(before), served / 1e9);
+        broker.recordFigure(
+                work,
+                "rate",
+                "one consumer catching up",
+                FigureUnit.MB_PER_SECOND,
+                served / 1e6 / seconds);
+        broker.recordFigure(
+                work,
+                "downloaded",
+                "bytes downloaded per byte served",
+                FigureUnit.FACTOR,
+                (store.writtenBytes() - downloaded) / served);
+        broker.recordFigure(
+                work,
+                "requests",
+                "S3 requests per GiB",
+                FigureUnit.COUNT,
+                (store.requests() - requests) * GIB / served);
+        broker.recordFigure(
+                work, "rss", "resident set", FigureUnit.MIB, broker.process().residentMib());
+    }
+
+    /// Reads the whole topic, and returns its size in bytes.
+    private static long readAll(MeasuredBroker broker, Topic topic)
+            throws MeasurementRejectedException {
+        long records = broker.records(topic);
+        long deadline = System.nanoTime() + READ_TIMEOUT.toNanos();
+        var read = new Tally();
+        try (var loop = LoadLoop.ordinary()) {
+            FetchClient reader = startReader(loop, read, topic);
+            while (read.counts().records() < records) {
+                checkReader(read);
+                if (System.nanoTime() > deadline) {
+                    throw new MeasurementRejectedException(
+                            "the consumer did not catch up within " + READ_TIMEOUT);
+                }
+                MeasuredBroker.pause(POLL);
+            }
+            reader.repeat(false);
+            return read.counts().bytes();
+        }
+    }
+
+    private void produceBesideReader(MeasuredBroker broker, Topic backlog)
+            throws MeasurementRejectedException {
+        String work = name + "-beside";
+        Topic topic = broker.create("live", live.partitions());
+        LoadMeter.Reading alone = live.produce(broker, topic);
+        long records = broker.records(backlog);
+        var produced = new Tally();
+        var read = new Tally();
+        LoadMeter.Reading beside;
+        long readBytes;
+        try (var loop = LoadLoop.realtime();
+                var readers = LoadLoop.ordinary()) {
+            List<ProduceClient> clients = live.producers().connect(loop, produced, topic);
+            var meter = new LoadMeter(broker, loop, produced);
+            try (var schedule = new OpenLoop(clients, live.perSecond(topic))) {
+                MeasuredBroker.pause(broker.pace().warmUp());
+                FetchClient reader = startReader(readers, read, backlog);
+                beside = meter.measureNow(schedule, broker.pace().measured());
+                readBytes = read.counts().bytes();
+                reader.repeat(false);
+            }
+            meter.finish();
+            checkReader(read);
+        }
+        if (broker.pace().scale() >= 1 && read.counts().records() >= records) {
+            throw new MeasurementRejectedException(
+                    "the consumer reached the end of the backlog before the measurement ended");
+        }
+        CommonFigures.latencies(broker, work, "produce beside the consumer", beside.latencies());
+        broker.recordFigure(
+                work,
+                "p99-alone",
+                "produce p99 without it",
+                FigureUnit.MILLIS,
+                alone.latencies().getValueAtPercentile(99) / 1e6);
+        broker.recordDetail(
+                work,
+                "read",
+                "the consumer's throughput",
+                FigureUnit.MB_PER_SECOND,
+                readBytes / 1e6 / beside.seconds());
+    }
+
+    private static FetchClient startReader(LoadLoop loop, Tally read, Topic topic) {
+        var reader =
+                new FetchClient(
+                        loop, read, topic, MeasuredBroker.partitions(topic), 1, (_, _, _) -> {});
+        reader.repeat(true);
+        reader.send(System.nanoTime());
+        return reader;
+    }
+
+    private static void checkReader(Tally read) throws MeasurementRejectedException {
+        String errors = read.errors();
+        if (errors != null) {
+            throw new MeasurementRejectedException(errors);
+        }
+    }
+}

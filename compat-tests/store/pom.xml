@@ -1,0 +1,41 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <!-- Downloads an S3 server, and Aiven's tiered storage plug-in with the library versions of its own release. There is no parent
+       POM, because it would override those versions. S3Proxy and AivenPlugin each activate a profile and copy the jars. -->
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>dev.odradek</groupId>
+  <artifactId>odradek-remote-store</artifactId>
+  <version>0.1.0</version>
+  <packaging>pom</packaging>
+  <profiles>
+    <profile>
+      <id>s3proxy</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.gaul</groupId><artifactId>s3proxy</artifactId><version>4.0.0</version><classifier>jar-with-dependencies</classifier>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>aiven</id>
+      <dependencies>
+        <dependency><groupId>io.aiven</groupId><artifactId>tiered-storage-for-apache-kafka-core</artifactId><version>1.0.0</version></dependency>
+        <dependency>
+          <groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId><version>2.59.7</version>
+          <exclusions>
+            <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></exclusion>
+            <!-- The plug-in logs through the broker's own copy. -->
+            <exclusion><groupId>org.slf4j</groupId><artifactId>*</artifactId></exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
+  <build>
+    <plugins>
+      <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.10.0</version></plugin>
+    </plugins>
+  </build>
+</project>
