@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 public sealed interface OffsetQuery {
     byte READ_COMMITTED = 1;
 
+    /// The result if no record matches the timestamp.
+    Found NO_MATCH = new Found(-1, -1, -1);
+
     /// @param offset -1 if no record matches the timestamp
     /// @param timestampMs the record's timestamp; -1 for special timestamps that do not refer to a
     ///   record
