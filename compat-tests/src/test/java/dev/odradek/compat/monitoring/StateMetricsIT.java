@@ -66,7 +66,7 @@ class StateMetricsIT {
     private static final Map<String, String> LEFT_OUT =
             Map.of(
                     "kafka.server:type=DelayedRemoteListOffsetsMetrics,name=ExpiresPerSec",
-                    "there is no remote storage",
+                    "it exists only on a broker with tiered storage",
                     "kafka.server:type=ShareGroupDLQManager-channel-metrics",
                     "the connections for dead-letter records have no metrics of their own");
 

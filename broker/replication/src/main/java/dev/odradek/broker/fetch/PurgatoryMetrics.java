@@ -5,6 +5,7 @@ import dev.odradek.base.measure.MetricSource;
 import dev.odradek.base.measure.Metrics;
 import dev.odradek.broker.partition.BrokerMeters;
 import dev.odradek.broker.partition.DelayedRequestCounter;
+import dev.odradek.broker.partition.ExpiredRequests;
 import dev.odradek.broker.partition.metrics.PartitionSources;
 import dev.odradek.wire.TopicPartition;
 import java.util.List;
@@ -16,13 +17,15 @@ public final class PurgatoryMetrics {
             "kafka.server:type=DelayedOperationPurgatory,name=%s,delayedOperation=%s";
     private static final String EXPIRED_PRODUCES =
             "kafka.server:type=DelayedProduceMetrics,name=ExpiresPerSec";
+    private static final String EXPIRED_REMOTE_SEARCHES =
+            "kafka.server:type=DelayedRemoteListOffsetsMetrics,name=ExpiresPerSec";
     private static final String EXPIRED_FETCHES =
             "kafka.server:type=DelayedFetchMetrics,name=ExpiresPerSec,fetcherType=";
     private static final String SESSIONS = "kafka.server:type=FetchSessionCache,name=";
 
     /// Purgatories that are always empty here, as they are on most Kafka brokers.
     private static final List<String> ALWAYS_EMPTY =
-            List.of("AlterAcls", "RemoteFetch", "RemoteListOffsets");
+            List.of("AlterAcls", "RemoteFetch");
 
     private PurgatoryMetrics() {}
 
@@ -31,10 +34,10 @@ public final class PurgatoryMetrics {
         addPurgatory(metrics, "Produce", meters.produces());
         addPurgatory(metrics, "DeleteRecords", meters.deletions());
         addPurgatory(metrics, "Fetch", fetched.waiting());
+        addPurgatory(metrics, "RemoteListOffsets", meters.remoteSearches());
         ALWAYS_EMPTY.forEach(each -> addPurgatory(metrics, each, new DelayedRequestCounter()));
 
-        metrics.add(EXPIRED_PRODUCES, meters.expiredProduces());
-        metrics.addAll(EXPIRED_PRODUCES + ",topic=*,partition=*", new ExpiredProduces(meters));
+        addExpired(metrics, EXPIRED_PRODUCES, meters.expiredProduces());
         metrics.add(EXPIRED_FETCHES + "consumer", fetched.consumerExpirations());
         metrics.add(EXPIRED_FETCHES + "follower", fetched.followerExpirations());
 
@@ -44,6 +47,11 @@ public final class PurgatoryMetrics {
         metrics.add(SESSIONS + "IncrementalFetchSessionEvictionsPerSec", fetched.evictedSessions());
     }
 
+    /// Adds the metrics that exist only on a broker with tiered storage.
+    public static void addTiered(Metrics metrics, BrokerMeters meters) {
+        addExpired(metrics, EXPIRED_REMOTE_SEARCHES, meters.expiredRemoteSearches());
+    }
+
     /// Adds the gauges of one purgatory.
     public static void addPurgatory(
             Metrics metrics, String operation, DelayedRequestCounter waiting) {
@@ -51,10 +59,15 @@ public final class PurgatoryMetrics {
         metrics.gauge(WAITING.formatted("PurgatorySize", operation), waiting::partitions);
     }
 
-    private record ExpiredProduces(BrokerMeters meters) implements MetricSource {
+    private static void addExpired(Metrics metrics, String name, ExpiredRequests expired) {
+        metrics.add(name, expired.total());
+        metrics.addAll(name + ",topic=*,partition=*", new ExpiredByPartition(expired));
+    }
+
+    private record ExpiredByPartition(ExpiredRequests expired) implements MetricSource {
         @Override
         public void forEach(Visitor visitor) {
-            meters.expiredProducesByPartition()
+            expired.byPartition()
                     .forEach((partition, meter) ->
                             visitor.metric(
                                     meter,
@@ -65,7 +78,7 @@ public final class PurgatoryMetrics {
         @Override
         public @Nullable Metric find(List<String> values) {
             TopicPartition partition = PartitionSources.partition(values.get(0), values.get(1));
-            return partition == null ? null : meters.expiredProducesByPartition().get(partition);
+            return partition == null ? null : expired.byPartition().get(partition);
         }
     }
 }

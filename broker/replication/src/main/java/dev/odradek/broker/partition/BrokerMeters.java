@@ -4,7 +4,6 @@ import dev.odradek.base.measure.Meter;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.partition.IsrProposals.Result;
 import dev.odradek.wire.ErrorCode;
-import dev.odradek.wire.TopicPartition;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,17 +20,17 @@ public final class BrokerMeters {
     private final Map<String, TopicMeters> topics = new ConcurrentHashMap<>();
     private final DelayedRequestCounter produces = new DelayedRequestCounter();
     private final DelayedRequestCounter deletions = new DelayedRequestCounter();
-    private final Meter expiredProduces;
-
-    /// Only partitions that have had an expired produce request have an entry.
-    private final Map<TopicPartition, Meter> expiredProducesByPartition = new ConcurrentHashMap<>();
+    private final DelayedRequestCounter remoteSearches = new DelayedRequestCounter();
+    private final ExpiredRequests expiredProduces;
+    private final ExpiredRequests expiredRemoteSearches;
 
     public BrokerMeters(Clock clock) {
         this.clock = clock;
         isrExpands = new Meter("expands", clock);
         isrShrinks = new Meter("shrinks", clock);
         failedIsrUpdates = new Meter("failedUpdates", clock);
-        expiredProduces = new Meter("requests", clock);
+        expiredProduces = new ExpiredRequests(clock);
+        expiredRemoteSearches = new ExpiredRequests(clock);
         traffic = Arrays.stream(Traffic.values()).map(this::newMeter).toArray(Meter[]::new);
     }
 
@@ -104,7 +103,8 @@ public final class BrokerMeters {
     /// Removes the meters of a topic that no longer has a replica on this broker.
     public void removeTopic(String topic) {
         topics.remove(topic);
-        expiredProducesByPartition.keySet().removeIf(partition -> partition.topic().equals(topic));
+        expiredProduces.removeTopic(topic);
+        expiredRemoteSearches.removeTopic(topic);
     }
 
     /// Called when this broker no longer leads any partition of the topic.
@@ -127,23 +127,18 @@ public final class BrokerMeters {
         return deletions;
     }
 
-    /// The rate of produce requests that timed out waiting for replication, counted once per
-    /// partition and summed over all partitions.
-    public Meter expiredProduces() {
+    /// The ListOffsets requests that are waiting for searches in remote storage.
+    public DelayedRequestCounter remoteSearches() {
+        return remoteSearches;
+    }
+
+    /// The produce requests that timed out waiting for replication.
+    public ExpiredRequests expiredProduces() {
         return expiredProduces;
     }
 
-    /// A view of [#expiredProduces] by partition. Only partitions that have had a timeout have an
-    /// entry.
-    public Map<TopicPartition, Meter> expiredProducesByPartition() {
-        return expiredProducesByPartition;
-    }
-
-    /// Records that a produce request to the partition timed out.
-    void onExpiredProduce(TopicPartition partition) {
-        expiredProduces.mark(1);
-        expiredProducesByPartition
-                .computeIfAbsent(partition, _ -> new Meter("requests", clock))
-                .mark(1);
+    /// The ListOffsets requests that timed out waiting for remote storage.
+    public ExpiredRequests expiredRemoteSearches() {
+        return expiredRemoteSearches;
     }
 }

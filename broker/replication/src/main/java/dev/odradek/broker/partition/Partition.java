@@ -515,7 +515,7 @@ public final class Partition {
 
     /// Records that a produce request timed out before its records were acknowledged.
     public void onExpired() {
-        context.meters().onExpiredProduce(topicPartition());
+        context.meters().expiredProduces().mark(topicPartition());
     }
 
     /// Removes a waiter that is no longer waiting.

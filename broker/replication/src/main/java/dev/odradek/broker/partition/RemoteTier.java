@@ -1,7 +1,7 @@
 package dev.odradek.broker.partition;
 
 /// The services of tiered storage that partitions and their readers use.
-public record RemoteTier(RemoteStatus status) {
+public record RemoteTier(RemoteStatus status, RemoteLookups lookups) {
     /// The services of a broker without tiered storage.
-    public static final RemoteTier NONE = new RemoteTier(RemoteStatus.NONE);
+    public static final RemoteTier NONE = new RemoteTier(RemoteStatus.NONE, RemoteLookups.NONE);
 }

@@ -17,6 +17,10 @@ public enum Traffic {
     SHARE_ACKNOWLEDGEMENTS("TotalShareAcknowledgementRequestsPerSec", Scope.REPLICA),
     FAILED_SHARE_ACKNOWLEDGEMENTS("FailedShareAcknowledgementRequestsPerSec", Scope.REPLICA),
 
+    /// Attempts of followers to download their state from remote storage.
+    REMOTE_STATE_BUILDS("BuildRemoteLogAuxStateRequestsPerSec", Scope.TIERED),
+    FAILED_REMOTE_STATE_BUILDS("BuildRemoteLogAuxStateErrorsPerSec", Scope.TIERED),
+
     REPLICATION_BYTES_IN("ReplicationBytesInPerSec", "bytes", Scope.BROKER),
     REPLICATION_BYTES_OUT("ReplicationBytesOutPerSec", "bytes", Scope.BROKER),
     REASSIGNMENT_BYTES_IN("ReassignmentBytesInPerSec", "bytes", Scope.BROKER),
@@ -36,6 +40,8 @@ public enum Traffic {
         LEADER,
         /// Per topic with a replica on this broker.
         REPLICA,
+        /// Like [#REPLICA], but only on a broker with tiered storage.
+        TIERED,
         /// Broker-wide only.
         BROKER
     }

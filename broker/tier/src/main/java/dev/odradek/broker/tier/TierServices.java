@@ -3,6 +3,7 @@ package dev.odradek.broker.tier;
 import dev.odradek.base.measure.Metrics;
 import dev.odradek.broker.node.ControllerClient;
 import dev.odradek.broker.node.NodeContext;
+import dev.odradek.broker.partition.RemoteLookups;
 import dev.odradek.broker.partition.RemoteTier;
 import dev.odradek.broker.tier.store.SegmentCatalog;
 import dev.odradek.broker.tier.store.SegmentStore;
@@ -26,7 +27,7 @@ public final class TierServices {
             throw e;
         }
         this.health = new StoreHealth(node.clock());
-        this.remote = new RemoteTier(new CatalogStatus(catalog, health));
+        this.remote = new RemoteTier(new CatalogStatus(catalog, health), RemoteLookups.NONE);
     }
 
     /// Returns the view of tiered storage that partitions have.

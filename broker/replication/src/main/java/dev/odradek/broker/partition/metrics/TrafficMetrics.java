@@ -23,11 +23,25 @@ public final class TrafficMetrics {
 
     public static void add(Metrics metrics, BrokerMeters meters) {
         for (Traffic kind : Traffic.values()) {
-            metrics.add(NAMES + kind.metric(), meters.traffic(kind));
-            if (kind.scope() != Traffic.Scope.BROKER) {
-                metrics.addAll(
-                        NAMES + kind.metric() + ",topic=*", new PerTopicSource(meters, kind));
+            if (kind.scope() != Traffic.Scope.TIERED) {
+                add(metrics, meters, kind);
             }
+        }
+    }
+
+    /// Adds the metrics that exist only on a broker with tiered storage.
+    public static void addTiered(Metrics metrics, BrokerMeters meters) {
+        for (Traffic kind : Traffic.values()) {
+            if (kind.scope() == Traffic.Scope.TIERED) {
+                add(metrics, meters, kind);
+            }
+        }
+    }
+
+    private static void add(Metrics metrics, BrokerMeters meters, Traffic kind) {
+        metrics.add(NAMES + kind.metric(), meters.traffic(kind));
+        if (kind.scope() != Traffic.Scope.BROKER) {
+            metrics.addAll(NAMES + kind.metric() + ",topic=*", new PerTopicSource(meters, kind));
         }
     }
 
