@@ -39,12 +39,17 @@ final class EpochFile {
     /// Durably writes the epochs of the records in the log, if [#isDue].
     synchronized void write() throws IOException {
         if (!closed && isDue()) {
-            List<EpochEntry> entries = epochsWithRecords();
-            staged = null;
-            written = null;
-            EpochCheckpoint.write(state.environment.disk(), state.directory, entries);
-            written = entries;
+            write(epochsWithRecords());
         }
+    }
+
+    /// Durably writes epochs that the log does not have yet. The caller must hold this object's
+    /// monitor until it does, because a concurrent flush would restore the previous epochs.
+    synchronized void write(List<EpochEntry> entries) throws IOException {
+        staged = null;
+        written = null;
+        EpochCheckpoint.write(state.environment.disk(), state.directory, entries);
+        written = entries;
     }
 
     /// Performs the first half of [#write], without an fsync. Call [#commit] once the staged file

@@ -69,7 +69,7 @@ final class LogCompaction implements CleanableLog {
             LogOffsets offsets = state.offsets();
             return new LogSnapshot(
                     state.segments.all(),
-                    offsets.logStartOffset(),
+                    Math.max(offsets.logStartOffset(), state.segments.first().baseOffset()),
                     offsets.lastStableOffset(),
                     offsets.highWatermark(),
                     state.end.offset(),

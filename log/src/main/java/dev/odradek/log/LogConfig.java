@@ -16,7 +16,8 @@ public record LogConfig(
         CompactionConfig compaction,
         FlushConfig flush,
         MessageConfig messages,
-        ReplicaConfig replicas) {
+        ReplicaConfig replicas,
+        TieringConfig tiering) {
     private static final LogConfig DEFAULTS =
             new LogConfig(
                     SegmentConfig.DEFAULTS,
@@ -24,7 +25,8 @@ public record LogConfig(
                     CompactionConfig.DEFAULTS,
                     FlushConfig.NEVER,
                     MessageConfig.DEFAULTS,
-                    ReplicaConfig.DEFAULTS);
+                    ReplicaConfig.DEFAULTS,
+                    TieringConfig.DISABLED);
 
     public LogConfig {
         if (compaction.enabled() && compaction.lagMaxMs() < segments.segmentMs()) {
@@ -38,26 +40,30 @@ public record LogConfig(
     }
 
     public LogConfig with(SegmentConfig other) {
-        return new LogConfig(other, retention, compaction, flush, messages, replicas);
+        return new LogConfig(other, retention, compaction, flush, messages, replicas, tiering);
     }
 
     public LogConfig with(RetentionConfig other) {
-        return new LogConfig(segments, other, compaction, flush, messages, replicas);
+        return new LogConfig(segments, other, compaction, flush, messages, replicas, tiering);
     }
 
     public LogConfig with(CompactionConfig other) {
-        return new LogConfig(segments, retention, other, flush, messages, replicas);
+        return new LogConfig(segments, retention, other, flush, messages, replicas, tiering);
     }
 
     public LogConfig with(FlushConfig other) {
-        return new LogConfig(segments, retention, compaction, other, messages, replicas);
+        return new LogConfig(segments, retention, compaction, other, messages, replicas, tiering);
     }
 
     public LogConfig with(MessageConfig other) {
-        return new LogConfig(segments, retention, compaction, flush, other, replicas);
+        return new LogConfig(segments, retention, compaction, flush, other, replicas, tiering);
     }
 
     public LogConfig with(ReplicaConfig other) {
-        return new LogConfig(segments, retention, compaction, flush, messages, other);
+        return new LogConfig(segments, retention, compaction, flush, messages, other, tiering);
+    }
+
+    public LogConfig with(TieringConfig other) {
+        return new LogConfig(segments, retention, compaction, flush, messages, replicas, other);
     }
 }

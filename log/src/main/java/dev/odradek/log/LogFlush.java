@@ -427,6 +427,10 @@ final class LogFlush {
                     forceSnapshot(snapshot);
                 }
                 flushUpTo(baseOffset);
+                Runnable listener = state.onRoll;
+                if (listener != null) {
+                    listener.run();
+                }
             } catch (NoSuchFileException e) {
                 // The partition was deleted in the meantime.
             } catch (IOException e) {

@@ -84,10 +84,15 @@ final class LogHealth {
     /// @throws LogFailureException if the log may not be modified
     void checkWritable() {
         checkNotFrozen();
+        checkOpen();
+        checkNotFailed();
+    }
+
+    /// @throws LogFailureException if the log is closed
+    void checkOpen() {
         if (closed) {
             throw new LogFailureException(directory, "the log is closed", null);
         }
-        checkNotFailed();
     }
 
     /// @throws LogFailureException if the log or its log directory has failed

@@ -12,6 +12,8 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The maintenance operations of a log: flushing, retention, compaction, replica moves and closing.
 ///
@@ -20,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe: the methods take the log's locks themselves.
 public final class LogMaintenance {
+    private static final Logger log = LoggerFactory.getLogger(LogMaintenance.class);
+
     private final LogState state;
     private final ProducerStates producers;
     private final EpochFile epochFile;
@@ -27,6 +31,7 @@ public final class LogMaintenance {
     private final LogAppender appender;
     private final TornTail tornTail;
     private final LogTrimmer trimmer;
+    private final LogStartCheckpoint startCheckpoint;
     private volatile boolean cleaningPaused;
 
     LogMaintenance(
@@ -34,7 +39,8 @@ public final class LogMaintenance {
             EpochFile epochFile,
             LogFlush flush,
             LogAppender appender,
-            LogTrimmer trimmer) {
+            LogTrimmer trimmer,
+            LogStartCheckpoint startCheckpoint) {
         this.state = state;
         this.producers = state.producers;
         this.epochFile = epochFile;
@@ -42,6 +48,7 @@ public final class LogMaintenance {
         this.appender = appender;
         this.tornTail = appender.tornTail();
         this.trimmer = trimmer;
+        this.startCheckpoint = startCheckpoint;
     }
 
     private boolean isUsable() {
@@ -148,12 +155,37 @@ public final class LogMaintenance {
     public int applyRetention() {
         state.segmentsLock.lock();
         try {
-            return isUsable() && !state.health.isFrozen() ? trimmer.applyRetention() : 0;
+            if (!isUsable() || state.health.isFrozen()) {
+                return 0;
+            }
+            return state.isTiered() ? tieredRetention().apply() : trimmer.applyRetention();
         } catch (IOException e) {
             throw state.health.failed("retention", e);
         } finally {
             state.segmentsLock.unlock();
         }
+    }
+
+    /// Advances the start offset of a tiered log as [#applyRetention] would, without deleting or
+    /// writing anything.
+    public void expireTieredRecords() {
+        if (!state.isTiered()) {
+            return;
+        }
+        state.segmentsLock.lock();
+        try {
+            if (isUsable() && !state.health.isFrozen()) {
+                tieredRetention().expire();
+            }
+        } catch (IOException e) {
+            throw state.health.failed("retention", e);
+        } finally {
+            state.segmentsLock.unlock();
+        }
+    }
+
+    private TieredRetention tieredRetention() {
+        return new TieredRetention(state, flush, appender, trimmer, startCheckpoint);
     }
 
     /// Removes the state of producers that have been idle for too long.
@@ -233,6 +265,7 @@ public final class LogMaintenance {
         try {
             producers.copyFrom(source.producers);
             state.epochs = source.epochs;
+            copyTieringFrom(source);
             state.updateFirstUnstableOffset();
         } finally {
             state.lock.unlock();
@@ -241,17 +274,34 @@ public final class LogMaintenance {
     }
 
     /// Copies the state that can still change in a frozen log after [#copyStateFrom]: the high
-    /// watermark, transaction verifications and config. Does not block on disk I/O.
+    /// watermark, transaction verifications, config and tiering state. Does not block on disk I/O.
     public void copyLateChangesFrom(PartitionLog frozen) {
         LogState source = frozen.maintenance().state;
         producers.copyVerificationsFrom(source.producers);
         state.raiseHighWatermark(source.highWatermark);
         reconfigure(source.config);
+        copyTieringFrom(source);
+    }
+
+    private void copyTieringFrom(LogState source) {
+        state.tieredUpTo(source.tieredOffset);
+        state.onRoll = source.onRoll;
     }
 
     void reconfigure(LogConfig config) {
         boolean flushesSooner = config.flush().messages() < state.config.flush().messages();
-        state.config = config;
+        boolean becomesTiered = config.tiering().enabled() && !state.isTiered();
+        boolean droppedRemote = state.reconfigure(config);
+        if (droppedRemote) {
+            log.info(
+                    "Incremented log start offset to {} for {}, which is not tiered",
+                    state.startOffset,
+                    state.topicPartition);
+        }
+        if (droppedRemote || (becomesTiered && state.startOffset > 0)) {
+            // If the log is tiered at the next startup, its first segment does not imply its start.
+            state.environment.scheduler().run(startCheckpoint::writeIfPossible);
+        }
         if (flushesSooner) {
             scheduleBackgroundFlush();
         }

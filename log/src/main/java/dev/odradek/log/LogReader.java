@@ -67,6 +67,11 @@ final class LogReader {
         if (fromOffset >= untilOffset) {
             return LogSlice.empty(offsets, false);
         }
+        if (fromOffset < segments.first().baseOffset()) {
+            // Check the log start offset again, because it advances before segments are removed.
+            boolean isRemote = state.isTiered() && fromOffset >= state.startOffset;
+            return isRemote ? new LogRead.Remote(offsets) : null;
+        }
         OffsetLocation until = locate(untilOffset, end, segments, truncations);
         if (until == null) {
             return null;
@@ -189,6 +194,30 @@ final class LogReader {
             Segment next = segments.after(index);
             until = next == null ? end.offset() : next.baseOffset();
         }
+        return abortedFrom(segments, index, fromOffset, until);
+    }
+
+    /// See [LogTiering#abortedTransactions].
+    LogTiering.LocalAborts aborted(long fromOffset, long untilOffset) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            SegmentList segments = state.segments;
+            int index = Math.max(0, segments.floor(fromOffset));
+            try {
+                return new LogTiering.LocalAborts(
+                        segments.first().baseOffset(),
+                        abortedFrom(segments, index, fromOffset, untilOffset));
+            } catch (NoSuchFileException e) {
+                // The segment's files were removed. Retry with the latest segment list.
+                if (attempt == ATTEMPTS) {
+                    throw e;
+                }
+                state.awaitSegmentChange();
+            }
+        }
+    }
+
+    private static List<AbortedTransaction> abortedFrom(
+            SegmentList segments, int index, long fromOffset, long until) throws IOException {
         var aborted = new ArrayList<AbortedTransaction>();
         for (int i = index; i < segments.size(); i++) {
             if (segments.get(i).transactionIndex().collect(fromOffset, until, aborted)) {

@@ -10,6 +10,7 @@ import dev.odradek.wire.codec.Uuid;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// The state shared by the components of a log. There are two kinds of locks:
 ///
@@ -48,6 +49,7 @@ final class LogState {
     volatile LogConfig config;
     volatile SegmentList segments;
     volatile End end;
+    // Below the base offset of the first segment only if the log is tiered.
     volatile long startOffset;
     volatile long highWatermark;
     // The first offset of the oldest transaction that is open or whose marker is not yet
@@ -63,6 +65,8 @@ final class LogState {
     volatile int truncations;
     // The number of segments that have been renamed and are awaiting deletion.
     final AtomicInteger segmentsPendingDeletion = new AtomicInteger();
+    volatile TieredOffset tieredOffset = TieredOffset.NONE;
+    volatile @Nullable Runnable onRoll;
     // Guarded by the state lock.
     private boolean isTruncating;
 
@@ -87,7 +91,7 @@ final class LogState {
         Segment active = segments.active();
         this.end = new End(recovered.logEndOffset(), active, active.sizeBytes());
         this.startOffset = recovered.logStartOffset();
-        this.highWatermark = startOffset;
+        this.highWatermark = localStartOffset();
         this.epochs = recovered.epochs();
         updateFirstUnstableOffset();
     }
@@ -145,7 +149,57 @@ final class LogState {
     void truncating(boolean now) {
         synchronized (producers) {
             isTruncating = now;
+            dropRemoteUnlessTiered();
         }
+    }
+
+    boolean isTiered() {
+        return config.tiering().enabled();
+    }
+
+    long localStartOffset() {
+        long firstBaseOffset = segments.first().baseOffset();
+        return Math.max(startOffset, firstBaseOffset);
+    }
+
+    long lastTieredOffset() {
+        TieredOffset tiered = tieredOffset;
+        return tiered.offset() < 0 ? -1 : tiered.in(this);
+    }
+
+    void tieredUpTo(TieredOffset offset) {
+        synchronized (producers) {
+            tieredOffset = isTiered() ? offset : TieredOffset.NONE;
+        }
+    }
+
+    /// Applies a new config.
+    ///
+    /// @return whether the log start offset advanced, because the log is no longer tiered
+    boolean reconfigure(LogConfig newConfig) {
+        synchronized (producers) {
+            config = newConfig;
+            return dropRemoteUnlessTiered();
+        }
+    }
+
+    /// Removes the first segment from the list, without deleting its records from a tiered log. The
+    /// caller holds the write lock.
+    void dropFirstSegment() {
+        synchronized (producers) {
+            segments = segments.withoutFirst(1);
+            dropRemoteUnlessTiered();
+        }
+    }
+
+    /// Advances the start of a log that is not tiered to its first segment (KIP-950). Every change
+    /// that can race with disabling calls this, under the state lock.
+    private boolean dropRemoteUnlessTiered() {
+        if (isTiered()) {
+            return false;
+        }
+        tieredOffset = TieredOffset.NONE;
+        return raiseStartOffset(segments.first().baseOffset());
     }
 
     void changeEpochs(UnaryOperator<LeaderEpochs> change) {

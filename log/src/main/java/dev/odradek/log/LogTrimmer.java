@@ -57,7 +57,8 @@ final class LogTrimmer {
         return count;
     }
 
-    private List<Retention.Candidate> candidates() throws IOException {
+    /// The caller holds the write lock.
+    List<Retention.Candidate> candidates() throws IOException {
         SegmentList segments = state.segments;
         var candidates = new ArrayList<Retention.Candidate>(segments.size());
         for (int i = 0; i < segments.size(); i++) {
@@ -73,7 +74,9 @@ final class LogTrimmer {
         return candidates;
     }
 
-    private int deleteOldest(Function<List<Retention.Candidate>, Retention.Selection> rule)
+    /// Deletes the segments that `rule` selects, and advances the log start offset past them. The
+    /// caller holds the segments lock.
+    int deleteOldest(Function<List<Retention.Candidate>, Retention.Selection> rule)
             throws IOException {
         Retention.Selection selection;
         boolean deletesAll;
@@ -147,7 +150,9 @@ final class LogTrimmer {
         state.truncations++;
         state.startOffset = Math.min(state.startOffset, offset);
         truncateEpochs(offset);
-        producers.reload(state.startOffset, offset, environment.clock().wallMs());
+        // The snapshot at the first segment of a tiered log stands for the remote records.
+        long replayableFrom = Math.max(state.startOffset, before.first().baseOffset() - 1);
+        producers.reload(replayableFrom, offset, environment.clock().wallMs());
         new ProducerReplay(environment.handles(), producers).replayTo(state.segments.all(), offset);
         producers.highWatermark(state.highWatermark);
         producers.snapshot(true);
@@ -184,6 +189,33 @@ final class LogTrimmer {
 
     /// Removes all records and starts the log again at `offset`.
     void restartAt(long offset) throws IOException {
+        removeAll(offset);
+        begin(offset, offset, LeaderEpochs.EMPTY);
+        epochFile.write();
+    }
+
+    /// See [LogTiering#restartFrom]. The new segment is created last: without a segment, recovery
+    /// discards the leader epochs and the snapshot, both here and in Kafka.
+    void restartFrom(long startOffset, long localStartOffset, LeaderEpochs epochs, byte[] snapshot)
+            throws IOException {
+        removeAll(localStartOffset);
+        producers.addSnapshot(localStartOffset, snapshot);
+        producers.resume(snapshot, localStartOffset, environment.clock().wallMs());
+        synchronized (epochFile) {
+            // This also syncs the name of the snapshot.
+            epochFile.write(epochs.entries());
+            begin(startOffset, localStartOffset, epochs);
+        }
+        state.tieredUpTo(new TieredOffset(localStartOffset - 1, epochs));
+        log.info(
+                "Restarted {} at offset {}, with offsets from {} in remote storage",
+                state.topicPartition,
+                localStartOffset,
+                startOffset);
+    }
+
+    /// Removes all segments and snapshots, for a log that continues at `offset`.
+    private void removeAll(long offset) throws IOException {
         // Everything below `offset` will count as flushed, so the partition directory must be
         // durable.
         flush.makeDirectoryDurable();
@@ -196,17 +228,21 @@ final class LogTrimmer {
         producers.restartAt(offset);
         // No old segment may reappear next to the new one after a crash.
         environment.disk().syncDirectory(state.directory);
+    }
+
+    /// Creates the first segment at `offset`, after [#removeAll].
+    private void begin(long startOffset, long offset, LeaderEpochs epochs) throws IOException {
         Segment segment = appender.newSegment(offset);
         environment.disk().syncDirectory(state.directory);
         TruncationMark.clear(environment.disk(), state.directory);
         flush.restartAt(offset);
-        state.epochs = LeaderEpochs.EMPTY;
-        state.startOffset = offset;
+        state.tieredUpTo(TieredOffset.NONE);
+        state.epochs = epochs;
+        state.startOffset = startOffset;
         state.highWatermark = offset;
         state.segments = new SegmentList(List.of(segment));
         state.end = new End(offset, segment, 0);
         state.truncations++;
         state.updateFirstUnstableOffset();
-        epochFile.write();
     }
 }

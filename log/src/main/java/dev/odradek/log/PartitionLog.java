@@ -31,6 +31,8 @@ import org.slf4j.LoggerFactory;
 ///  [segment 0 .......][segment 100 .............][segment 200 (active) ...]
 /// ```
 ///
+/// The oldest records of a tiered log are not on this disk; see [LogTiering].
+///
 /// Thread-safe. Appends, rolls and truncations take the write lock, which is held during I/O, and
 /// must not be called on an event loop. Reads take no lock. The high watermark, log start offset,
 /// leader epochs and producer state remain available while a write is blocked; see [LogState]. Any
@@ -47,15 +49,33 @@ public final class PartitionLog {
     private final LogTrimmer trimmer;
     private final LogMaintenance maintenance;
     private final Checkpoints checkpoints;
+    private final LogStartCheckpoint startCheckpoint;
 
     /// The checkpoint files that record offsets of the log.
-    @FunctionalInterface
     public interface Checkpoints {
-        Checkpoints NONE = _ -> {};
+        Checkpoints NONE =
+                new Checkpoints() {
+                    @Override
+                    public void truncated(TopicPartition partition, long offset) {}
+
+                    @Override
+                    public void writeLogStart(PartitionLog changed) {}
+                };
 
         /// Lowers checkpointed offsets above `offset`, so that they do not apply to the records
         /// written there after a truncation.
-        void truncated(long offset) throws IOException;
+        void truncated(TopicPartition partition, long offset) throws IOException;
+
+        /// Durably records the current log start offset.
+        ///
+        /// @throws LogFailureException if the checkpoint cannot be written
+        void writeLogStart(PartitionLog changed);
+    }
+
+    /// A change that replaces all segments of the log.
+    @FunctionalInterface
+    interface Replacement {
+        void run(LogTrimmer trimmer) throws IOException;
     }
 
     public PartitionLog(
@@ -83,7 +103,9 @@ public final class PartitionLog {
         this.flush = new LogFlush(this, state, epochFile, recovered);
         this.appender = new LogAppender(state, flush);
         this.trimmer = new LogTrimmer(state, epochFile, flush, appender);
-        this.maintenance = new LogMaintenance(state, epochFile, flush, appender, trimmer);
+        this.startCheckpoint = new LogStartCheckpoint(this, state, epochFile, checkpoints);
+        this.maintenance =
+                new LogMaintenance(state, epochFile, flush, appender, trimmer, startCheckpoint);
     }
 
     // --- Properties ------------------------------------------------------------------------------
@@ -131,6 +153,11 @@ public final class PartitionLog {
         return maintenance;
     }
 
+    /// Returns the operations of tiered storage. They are available even if the log is not tiered.
+    public LogTiering tiering() {
+        return new LogTiering(this, state, flush, reader, startCheckpoint);
+    }
+
     /// Returns the [WriteLane] through which event loops submit writes to this log.
     public WriteLane writes() {
         return state.environment.scheduler().writes();
@@ -140,13 +167,20 @@ public final class PartitionLog {
         return state.config;
     }
 
-    /// Applies a new config.
+    /// Applies a new config. If it does not enable tiering, the log start offset advances to the
+    /// local log start offset, which gives up any remote records for good (KIP-950).
     public void reconfigure(LogConfig newConfig) {
         maintenance.reconfigure(newConfig);
     }
 
     public long logStartOffset() {
         return state.startOffset;
+    }
+
+    /// Returns the first offset on this disk. It is above the log start offset only if the log is
+    /// tiered.
+    public long localStartOffset() {
+        return state.localStartOffset();
     }
 
     public long logEndOffset() {
@@ -377,19 +411,17 @@ public final class PartitionLog {
     /// @param maxBytes the maximum number of bytes to return; a slice may end inside a batch
     /// @param atLeastOneBatch whether to return the first batch even if it exceeds `maxBytes`
     /// @return a slice that the caller must release, empty if there are no records below the bound,
-    ///   or [LogRead.OutOfRange]
+    ///   [LogRead.OutOfRange] or [LogRead.Remote]
     public LogRead read(long fromOffset, int maxBytes, ReadBound bound, boolean atLeastOneBatch) {
         try {
-            if (state.health.isClosed()) {
-                throw new LogFailureException(state.directory, "the log is closed", null);
-            }
+            state.health.checkOpen();
             return reader.read(fromOffset, maxBytes, bound, atLeastOneBatch);
         } catch (IOException e) {
             throw state.health.failedToRead("read at offset " + fromOffset, e);
         }
     }
 
-    /// Finds the first record whose timestamp is at least `timestampMs`.
+    /// Finds the first local record whose timestamp is at least `timestampMs`.
     ///
     /// @param timestampMs epoch ms, or a constant of [OffsetForTime]
     /// @return null if no record matches
@@ -452,7 +484,9 @@ public final class PartitionLog {
         return ErrorCode.NONE;
     }
 
-    /// Removes the records at or above `offset`.
+    /// Removes the records at or above `offset`. If that leaves a tiered log with only remote
+    /// records, whose producer state is unknown, it restarts empty at its log start offset. The log
+    /// end offset is then below `offset`, and replication rebuilds the state from remote storage.
     ///
     /// @return whether any records were removed
     public boolean truncateTo(long offset) {
@@ -462,7 +496,7 @@ public final class PartitionLog {
         }
         boolean changed = truncateLocked(offset);
         if (truncates) {
-            lowerCheckpoints(offset);
+            lowerCheckpoints(Math.min(offset, state.end.offset()));
         }
         return changed;
     }
@@ -473,7 +507,7 @@ public final class PartitionLog {
     /// because the checkpoint writer inspects the logs.
     private void lowerCheckpoints(long offset) {
         try {
-            checkpoints.truncated(offset);
+            checkpoints.truncated(state.topicPartition, offset);
         } catch (IOException e) {
             throw state.health.failed("checkpointing the truncation to offset " + offset, e);
         }
@@ -499,7 +533,7 @@ public final class PartitionLog {
                         state.highWatermark);
             }
             if (offset < state.segments.first().baseOffset()) {
-                trimmer.restartAt(offset);
+                trimmer.restartAt(Math.min(offset, state.startOffset));
             } else {
                 trimmer.truncateTo(offset);
             }
@@ -515,18 +549,26 @@ public final class PartitionLog {
 
     /// Removes all records and starts the log again at `offset`.
     public void truncateFullyAndStartAt(long offset) {
-        lowerCheckpoints(offset);
-        restartAt(offset);
-        lowerCheckpoints(offset);
+        restart(offset, each -> each.restartAt(offset));
     }
 
-    private void restartAt(long offset) {
+    /// Replaces the content of the log, which then starts at `startOffset`.
+    void restart(long startOffset, Replacement replacement) {
+        lowerCheckpoints(startOffset);
+        replace(replacement);
+        lowerCheckpoints(startOffset);
+        if (state.isTiered()) {
+            startCheckpoint.writeIfPossible();
+        }
+    }
+
+    private void replace(Replacement replacement) {
         state.segmentsLock.lock();
         state.lock.lock();
         try {
             state.truncating(true);
             state.health.checkWritable();
-            trimmer.restartAt(offset);
+            replacement.run(trimmer);
         } catch (IOException e) {
             throw state.health.failedPartway("full truncation", e);
         } finally {

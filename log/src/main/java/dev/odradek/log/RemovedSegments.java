@@ -1,5 +1,6 @@
 package dev.odradek.log;
 
+import dev.odradek.base.disk.Disk;
 import dev.odradek.log.segment.Segment;
 import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.log.segment.SegmentFiles.Kind;
@@ -30,6 +31,28 @@ final class RemovedSegments {
             state.producers.markSnapshotDeleted(segment.baseOffset());
         }
         deleteLater(segments);
+    }
+
+    /// Like [#remove], but first makes the removal of the records durable. If they came back after
+    /// a crash without their indexes and snapshot, recovery would rebuild the producer state from
+    /// these records alone. The caller holds the segments lock, but not the log's lock.
+    void removeDurably(Segment segment) throws IOException {
+        Disk disk = state.environment.disk();
+        String deleted = SegmentFiles.name(segment.baseOffset(), Kind.LOG, Suffix.DELETED);
+        segment.retire();
+        try {
+            disk.rename(segment.logFile(), state.directory.resolve(deleted));
+            disk.syncDirectory(state.directory);
+        } catch (IOException e) {
+            // The file may remain, so no later segment may be deleted.
+            throw state.health.failedPartway("deleting " + segment.logFile(), e);
+        }
+        state.lock.lock();
+        try {
+            remove(List.of(segment));
+        } finally {
+            state.lock.unlock();
+        }
     }
 
     /// Renames the files of segments that the cleaner has merged. The producer state snapshot of

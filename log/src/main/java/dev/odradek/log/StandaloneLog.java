@@ -5,6 +5,7 @@ import dev.odradek.log.checkpoint.PartitionMetadata;
 import dev.odradek.log.recover.LogRecovery;
 import dev.odradek.log.recover.RecoveredLog;
 import dev.odradek.log.recover.RecoveryRequest;
+import dev.odradek.log.recover.StartRule;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import java.io.IOException;
@@ -33,6 +34,7 @@ public final class StandaloneLog {
                                 config.segments(),
                                 environment.producers(),
                                 0,
+                                StartRule.LOCAL,
                                 0,
                                 RecoveryRequest.Trust.FLUSHED,
                                 PageCacheMark.mayHideFailedWrites(environment.disk(), directory),

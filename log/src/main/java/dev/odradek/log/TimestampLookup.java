@@ -1,7 +1,6 @@
 package dev.odradek.log;
 
 import dev.odradek.base.disk.FileLease;
-import dev.odradek.log.epoch.EpochEntry;
 import dev.odradek.log.segment.BatchFileScan;
 import dev.odradek.log.segment.BatchPosition;
 import dev.odradek.log.segment.Segment;
@@ -28,19 +27,20 @@ final class TimestampLookup {
     /// @param timestampMs epoch ms, or a constant of [OffsetForTime]
     /// @return null if there is no such record
     @Nullable TimestampOffset find(long timestampMs) throws IOException {
-        if (timestampMs == OffsetForTime.EARLIEST || timestampMs == OffsetForTime.EARLIEST_LOCAL) {
-            long start = state.startOffset;
-            EpochEntry earliest = state.epochs.earliest();
-            boolean known = earliest != null && earliest.startOffset() <= start;
-            return new TimestampOffset(-1, start, known ? state.epochs.epochForOffset(start) : -1);
+        if (timestampMs == OffsetForTime.EARLIEST) {
+            return withEpoch(state.startOffset);
+        }
+        if (timestampMs == OffsetForTime.EARLIEST_LOCAL) {
+            return withEpoch(state.localStartOffset());
         }
         if (timestampMs == OffsetForTime.LATEST) {
             return new TimestampOffset(-1, state.end.offset(), state.epochs.latestEpoch());
         }
-        if (timestampMs == OffsetForTime.LATEST_TIERED
-                || timestampMs == OffsetForTime.EARLIEST_PENDING_UPLOAD) {
-            // Nothing is in remote storage.
-            return new TimestampOffset(-1, -1, -1);
+        if (timestampMs == OffsetForTime.LATEST_TIERED) {
+            return withEpoch(state.lastTieredOffset());
+        }
+        if (timestampMs == OffsetForTime.EARLIEST_PENDING_UPLOAD) {
+            return withEpoch(firstPendingUpload());
         }
         for (int attempt = 1; ; attempt++) {
             try {
@@ -55,6 +55,18 @@ final class TimestampLookup {
                 state.awaitSegmentChange();
             }
         }
+    }
+
+    private TimestampOffset withEpoch(long offset) {
+        return new TimestampOffset(-1, offset, state.epochs.epochForOffset(offset));
+    }
+
+    /// @return -1 if the log is not tiered, or has remote records whose end is not known yet
+    private long firstPendingUpload() {
+        long lastTiered = state.lastTieredOffset();
+        long start = state.startOffset;
+        boolean isKnown = lastTiered >= 0 || start == state.localStartOffset();
+        return state.isTiered() && isKnown ? Math.max(lastTiered + 1, start) : -1;
     }
 
     /// Returns the maximum timestamp of the first batch that ends at or after `offset`, or -1 if

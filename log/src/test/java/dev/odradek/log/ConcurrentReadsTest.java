@@ -99,6 +99,7 @@ final class ConcurrentReadsTest {
             throws IOException {
         return switch (log.read(from, bytes, ReadBound.HIGH_WATERMARK, true)) {
             case LogRead.OutOfRange range -> range.logStartOffset();
+            case LogRead.Remote _ -> log.localStartOffset();
             case LogSlice slice -> {
                 ByteBuf target = Unpooled.buffer();
                 slice.readInto(target);

@@ -28,7 +28,13 @@ final class CheckpointText {
         if (!disk.exists(file)) {
             return List.of();
         }
-        String text = new String(disk.read(file), StandardCharsets.UTF_8);
+        return parse(file, disk.read(file), fieldsPerEntry);
+    }
+
+    /// Like [#read], for content that has already been read from `file`.
+    static List<String[]> parse(Path file, byte[] content, int fieldsPerEntry)
+            throws CorruptCheckpointException {
+        String text = new String(content, StandardCharsets.UTF_8);
         if (text.isEmpty()) {
             return List.of();
         }
@@ -74,7 +80,7 @@ final class CheckpointText {
         disk.rename(Disk.staged(file), file);
     }
 
-    private static byte[] content(List<String> entries) {
+    static byte[] content(List<String> entries) {
         var text = new StringBuilder();
         text.append(VERSION).append('\n').append(entries.size()).append('\n');
         for (String entry : entries) {

@@ -18,9 +18,25 @@ public final class EpochCheckpoint {
     /// @throws CorruptCheckpointException if the file is malformed
     public static List<EpochEntry> read(Disk disk, Path directory) throws IOException {
         Path file = directory.resolve(FILE_NAME);
+        return entries(file, CheckpointText.read(disk, file, 2));
+    }
+
+    /// Like [#read], for the copy of the file that is stored with a remote segment.
+    public static List<EpochEntry> decode(byte[] content) throws CorruptCheckpointException {
+        Path name = Path.of(FILE_NAME);
+        return entries(name, CheckpointText.parse(name, content, 2));
+    }
+
+    /// Returns the content of a file with these entries.
+    public static byte[] encode(List<EpochEntry> entries) {
+        return CheckpointText.content(lines(entries));
+    }
+
+    private static List<EpochEntry> entries(Path file, List<String[]> lines)
+            throws CorruptCheckpointException {
         var entries = new ArrayList<EpochEntry>();
         int line = 2;
-        for (String[] fields : CheckpointText.read(disk, file, 2)) {
+        for (String[] fields : lines) {
             line++;
             entries.add(
                     new EpochEntry(

@@ -14,7 +14,7 @@ import java.util.Map;
 public enum OffsetCheckpoint {
     /// The offset below which the log has been flushed.
     RECOVERY_POINT("recovery-point-offset-checkpoint"),
-    /// The log start offset, if it differs from the base offset of the first segment.
+    /// The log start offset, if the log is tiered or starts above its first base offset.
     LOG_START("log-start-offset-checkpoint"),
     /// The high watermark.
     HIGH_WATERMARK("replication-offset-checkpoint"),

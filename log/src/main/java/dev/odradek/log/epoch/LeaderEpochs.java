@@ -151,6 +151,20 @@ public final class LeaderEpochs {
         return at < 0 ? -1 : entries.get(at).epoch();
     }
 
+    /// Returns the first offset from `fromOffset` on that has a different epoch in `other`, or
+    /// [Long#MAX_VALUE] if there is none.
+    public long divergence(LeaderEpochs other, long fromOffset) {
+        List<EpochEntry> own = truncateFromStart(fromOffset).entries;
+        List<EpochEntry> others = other.truncateFromStart(fromOffset).entries;
+        int at = 0;
+        while (at < own.size() && at < others.size() && own.get(at).equals(others.get(at))) {
+            at++;
+        }
+        return Math.min(
+                at < own.size() ? own.get(at).startOffset() : Long.MAX_VALUE,
+                at < others.size() ? others.get(at).startOffset() : Long.MAX_VALUE);
+    }
+
     private int floorByOffset(long offset) {
         int at = entries.size() - 1;
         while (at >= 0 && entries.get(at).startOffset() > offset) {

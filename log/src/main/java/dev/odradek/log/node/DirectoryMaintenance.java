@@ -34,10 +34,7 @@ final class DirectoryMaintenance {
         DirectoryWorkers workers = directory.workers();
         long delayMs = settings.initialDelayMs();
         workers.schedule(WATCH_DELAY_MS, () -> directory.fileSystem().watch());
-        workers.scheduleWithFixedDelay(
-                delayMs,
-                settings.retentionCheckMs(),
-                () -> forEach(LogMaintenance::applyRetention));
+        workers.scheduleWithFixedDelay(delayMs, settings.retentionCheckMs(), this::applyRetention);
         workers.scheduleWithFixedDelay(
                 delayMs,
                 settings.flushCheckMs(),
@@ -58,6 +55,13 @@ final class DirectoryMaintenance {
                 settings.highWatermarkCheckpointMs(),
                 settings.highWatermarkCheckpointMs(),
                 () -> checkpoints.writeHighWatermarks(directory));
+    }
+
+    private void applyRetention() {
+        // A tiered log checkpoints its start offset before it deletes segments. Advancing all start
+        // offsets first lets one write of the checkpoint cover them.
+        forEach(LogMaintenance::expireTieredRecords);
+        forEach(LogMaintenance::applyRetention);
     }
 
     /// Applies `action` to each log in the directory. A failure in one log does not skip the

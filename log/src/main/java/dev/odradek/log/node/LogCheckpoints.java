@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -56,13 +57,29 @@ final class LogCheckpoints {
                 _ -> true);
     }
 
-    /// Writes the log start offsets that are above the base offset of the first segment.
+    /// Writes the log start offsets that the first segment of their log does not imply.
     void writeLogStarts(LogDirectory directory) {
         write(
                 directory,
                 OffsetCheckpoint.LOG_START,
                 PartitionLog::logStartOffset,
-                each -> each.logStartOffset() > each.firstSegmentBaseOffset());
+                LogCheckpoints::isStartListed);
+    }
+
+    /// Like [#writeLogStarts(LogDirectory)], but costs nothing if the entry of `changed` is up to
+    /// date, as when the write for another log has covered it.
+    void writeLogStart(LogDirectory directory, PartitionLog changed) {
+        Long entry = isStartListed(changed) ? changed.logStartOffset() : null;
+        if (!Objects.equals(
+                entry, directory.entry(OffsetCheckpoint.LOG_START, changed.topicPartition()))) {
+            writeLogStarts(directory);
+        }
+    }
+
+    /// A tiered log is always listed, because Kafka would otherwise start it at offset 0.
+    private static boolean isStartListed(PartitionLog log) {
+        return log.config().tiering().enabled()
+                || log.logStartOffset() > log.firstSegmentBaseOffset();
     }
 
     void writeHighWatermarks(LogDirectory directory) {

@@ -122,6 +122,7 @@ public final class LogDirectories {
             writeBacks.put(directory.path(), newWriteBack(directory));
             spaces.put(directory, new DirectorySpace(environment.disk(), tasks, directory.path()));
             directory.health().onFailure(reason -> onFailure(directory, reason));
+            directory.logStartWriter(changed -> checkpoints.writeLogStart(directory, changed));
             directory.onTruncation(
                     (partition, offset) -> cleanerOffsets.truncated(directory, partition, offset));
         }

@@ -27,13 +27,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// One log directory of the node, locked by this process.
-final class LogDirectory {
+final class LogDirectory implements PartitionLog.Checkpoints {
     private static final Logger log = LoggerFactory.getLogger(LogDirectory.class);
     private static final List<OffsetCheckpoint> TRUNCATED_CHECKPOINTS =
             List.of(
@@ -52,6 +53,7 @@ final class LogDirectory {
     private final FileSystemFlush fileSystem;
     private final DirectoryWorkers workers;
     private volatile TruncationListener truncationListener = (_, _) -> {};
+    private volatile Consumer<PartitionLog> logStartWriter = _ -> {};
     private Map<TopicPartition, LogSummary> summaries;
     // Whether the clean-shutdown marker of the previous process is still in place.
     private volatile boolean markedClean;
@@ -316,6 +318,11 @@ final class LogDirectory {
         return written.values().stream().anyMatch(offsets -> offsets.containsKey(partition));
     }
 
+    /// Returns the partition's entry in a checkpoint file, or null if it has none.
+    synchronized @Nullable Long entry(OffsetCheckpoint checkpoint, TopicPartition partition) {
+        return written.getOrDefault(checkpoint, Map.of()).get(partition);
+    }
+
     /// Whether the cleaner has ever started cleaning the log, regardless of the current topic
     /// config.
     synchronized boolean wasCleaned(TopicPartition partition) {
@@ -341,6 +348,16 @@ final class LogDirectory {
         write(checkpoint, offsets.get());
     }
 
+    /// Sets the implementation of [#writeLogStart], which needs all logs of the directory.
+    void logStartWriter(Consumer<PartitionLog> writer) {
+        logStartWriter = writer;
+    }
+
+    @Override
+    public void writeLogStart(PartitionLog changed) {
+        logStartWriter.accept(changed);
+    }
+
     /// Sets a listener that is also notified of truncations of the logs in this directory.
     void onTruncation(TruncationListener listener) {
         truncationListener = listener;
@@ -353,7 +370,8 @@ final class LogDirectory {
 
     /// Lowers the log start offset, recovery point and high watermark checkpoints of a log that
     /// was, or is about to be, truncated to `offset`.
-    void truncated(TopicPartition partition, long offset) throws IOException {
+    @Override
+    public void truncated(TopicPartition partition, long offset) throws IOException {
         for (OffsetCheckpoint kind : TRUNCATED_CHECKPOINTS) {
             // Keep the recovery point one below the offset, because a new segment may start exactly
             // there; see PartitionLog.checkpointOffset.

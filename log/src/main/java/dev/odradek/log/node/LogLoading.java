@@ -14,6 +14,7 @@ import dev.odradek.log.recover.LogSummary;
 import dev.odradek.log.recover.RecoveredLog;
 import dev.odradek.log.recover.RecoveryRequest;
 import dev.odradek.log.recover.RecoveryRequest.Trust;
+import dev.odradek.log.recover.StartRule;
 import dev.odradek.log.recover.SummarizedLog;
 import dev.odradek.log.segment.PartitionDirectoryName;
 import dev.odradek.log.segment.PartitionDirectoryName.Purpose;
@@ -206,7 +207,7 @@ final class LogLoading {
                                     path,
                                     partition,
                                     directory.trust(),
-                                    starts.getOrDefault(partition, 0L),
+                                    starts.get(partition),
                                     recoveryPoints.getOrDefault(partition, 0L),
                                     known ? summary : null);
                     long highWatermark = highWatermarks.getOrDefault(partition, 0L);
@@ -221,7 +222,7 @@ final class LogLoading {
 
     /// A partition directory to load.
     ///
-    /// @param startOffset the checkpointed log start offset, or 0
+    /// @param startOffset the checkpointed log start offset, or null if there is none
     /// @param recoveryPoint the checkpointed recovery point, or 0
     /// @param summary the log's summary from the last shutdown, or null
     private record LogToLoad(
@@ -229,7 +230,7 @@ final class LogLoading {
             Path path,
             TopicPartition partition,
             Trust trust,
-            long startOffset,
+            @Nullable Long startOffset,
             long recoveryPoint,
             @Nullable LogSummary summary) {}
 
@@ -288,7 +289,7 @@ final class LogLoading {
         Disk disk = environment.disk();
         boolean isNew = !disk.exists(path);
         disk.createDirectories(path);
-        var at = new LogToLoad(directory, path, partition, Trust.CLEAN_STOP, 0, 0, null);
+        var at = new LogToLoad(directory, path, partition, Trust.CLEAN_STOP, null, 0, null);
         PartitionLog created;
         if (isNew) {
             PartitionMetadata.writeUnforced(disk, path, topicId);
@@ -335,12 +336,15 @@ final class LogLoading {
     }
 
     private RecoveryRequest request(LogToLoad at, LogConfig config) {
+        Long startOffset = at.startOffset();
+        StartRule tieredRule = startOffset == null ? StartRule.EPOCHS : StartRule.CHECKPOINT;
         return new RecoveryRequest(
                 environment.handles(),
                 at.path(),
                 config.segments(),
                 environment.producers(),
-                at.startOffset(),
+                startOffset == null ? 0 : startOffset,
+                config.tiering().enabled() ? tieredRule : StartRule.LOCAL,
                 at.recoveryPoint(),
                 at.trust(),
                 at.directory().mayHideFailedWrites(),
@@ -408,18 +412,15 @@ final class LogLoading {
     private PartitionLog log(LogToLoad at, Uuid topicId, LogConfig config, RecoveredLog recovered)
             throws IOException {
         preallocate(recovered, config);
-        // Copy these values so that the callback below does not capture `at`, which references the
-        // summary of every segment.
         LogDirectory directory = at.directory();
-        TopicPartition partition = at.partition();
         return new PartitionLog(
                 environments.computeIfAbsent(directory, in -> environment.with(in.workers())),
-                partition,
+                at.partition(),
                 topicId,
                 at.path(),
                 config,
                 directory.health(),
-                offset -> directory.truncated(partition, offset),
+                directory,
                 recovered);
     }
 }

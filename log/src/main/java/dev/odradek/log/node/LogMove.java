@@ -32,6 +32,9 @@ import org.slf4j.LoggerFactory;
 /// common prefix by leader epoch, or starts over if the epochs are inconclusive. Source: KIP-113,
 /// KIP-858, Kafka 4.3.1 ReplicaAlterLogDirsThread.
 ///
+/// Only the local records of a tiered log are copied. The future log takes the leader epochs and
+/// producer state of the remote records from the source log, so a move needs no remote storage.
+///
 /// Only one thread at a time may call [#step]. The other methods may be called from any thread.
 final class LogMove {
     private static final Logger log = LoggerFactory.getLogger(LogMove.class);
@@ -72,6 +75,7 @@ final class LogMove {
         this.moves = moves;
         this.failures = RateLimitedLog.perInterval(log, moves.clock(), 1, ERROR_INTERVAL_MS);
         this.config = original.config();
+        future.reconfigure(FutureLogs.config(config));
     }
 
     PartitionLog original() {
@@ -160,12 +164,12 @@ final class LogMove {
     private Copied copy() {
         int seen = original.maintenance().truncations();
         long end = original.logEndOffset();
+        followConfig();
         if (!aligned || seen != truncations || future.logEndOffset() > end) {
             align();
             truncations = seen;
             aligned = true;
         }
-        followConfig();
         int bytes = copyFrom(future.logEndOffset(), end);
         future.highWatermark(original.highWatermark());
         future.deleteRecordsBefore(Math.min(original.logStartOffset(), future.highWatermark()));
@@ -188,10 +192,14 @@ final class LogMove {
         return switch (original.read(from, bytesMax, ReadBound.LOG_END, true)) {
             case LogRead.OutOfRange range -> {
                 if (from < range.logStartOffset()) {
-                    beginAt(range.logStartOffset());
+                    beginAgain();
                 } else {
                     aligned = false;
                 }
+                yield 0;
+            }
+            case LogRead.Remote _ -> {
+                beginAgain();
                 yield 0;
             }
             case LogSlice slice -> {
@@ -205,6 +213,11 @@ final class LogMove {
                                 slice.sizeBytes(), Integer.MAX_VALUE);
                 try {
                     read(slice, chunk);
+                    if (config.tiering().enabled() && slice.segmentBaseOffset() == from) {
+                        // Keep the segment boundaries, so that no record is copied to remote
+                        // storage again as part of a larger segment.
+                        future.roll();
+                    }
                     append(chunk, from);
                     yield chunk.readableBytes();
                 } finally {
@@ -253,16 +266,27 @@ final class LogMove {
 
     /// Truncates the future log to the prefix that it shares with the source log.
     private void align() {
-        long start = original.logStartOffset();
         long common = commonEnd();
-        if (common < Math.max(start, future.logStartOffset())) {
-            if (future.logEndOffset() != start || future.logStartOffset() != start) {
-                beginAt(start);
-            }
+        if (common < Math.max(original.localStartOffset(), future.localStartOffset())
+                || future.logStartOffset() > original.logStartOffset()) {
+            beginAgain();
         } else if (common < future.logEndOffset()) {
             log.info("Truncating the future log of {} to offset {}", original, common);
             future.truncateTo(common);
             moves.truncated(future);
+        }
+    }
+
+    /// Empties the future log, and starts it at the first local record of the source log.
+    private void beginAgain() {
+        long start = original.logStartOffset();
+        if (start < original.localStartOffset()) {
+            // If the configs of the two logs differ, the restart is rejected. The next step then
+            // updates the config and retries.
+            future.tiering().restartFromLocalStartOf(original);
+            moves.truncated(future);
+        } else if (future.logEndOffset() != start || future.logStartOffset() != start) {
+            beginAt(start);
         }
     }
 

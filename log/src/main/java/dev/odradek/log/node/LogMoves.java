@@ -212,7 +212,6 @@ public final class LogMoves {
             future.truncateFullyAndStartAt(original.logStartOffset());
             truncated(future);
         }
-        future.reconfigure(FutureLogs.config(original.config()));
         start(original, future);
     }
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// Source: Kafka 4.3.1 ProducerSnapshot.json, ProducerStateManager.
-final class ProducerSnapshot {
+public final class ProducerSnapshot {
     private static final short VERSION = 1;
     private static final int CRC_AT = Short.BYTES;
     private static final int ENTRIES_AT = CRC_AT + Integer.BYTES;
@@ -29,7 +29,7 @@ final class ProducerSnapshot {
 
     private ProducerSnapshot() {}
 
-    static byte[] encode(Collection<ProducerEntry> entries) {
+    public static byte[] encode(Collection<ProducerEntry> entries) {
         int count = 0;
         for (ProducerEntry entry : entries) {
             count += Math.max(1, entry.batchCount());
@@ -62,6 +62,11 @@ final class ProducerSnapshot {
                 .putLong(timestampMs)
                 .putInt(entry.coordinatorEpoch())
                 .putLong(entry.transactionFirstOffset());
+    }
+
+    /// Whether `content` is a complete snapshot with a matching CRC.
+    public static boolean isValid(byte[] content) {
+        return decode(content) != null;
     }
 
     /// Decodes a snapshot, or returns null if the content is corrupt.

@@ -495,7 +495,21 @@ public final class ProducerStates {
             return null;
         }
         Path file = SegmentFiles.path(directory, endOffset, Kind.PRODUCER_SNAPSHOT);
-        byte[] content = ProducerSnapshot.encode(producers.values());
+        write(file, ProducerSnapshot.encode(producers.values()), durably);
+        snapshots.add(endOffset);
+        snapshotOffset = endOffset;
+        snapshotUnforced = !durably;
+        return file;
+    }
+
+    /// Writes and syncs a snapshot of the state as of `offset`, without changing the current state.
+    public void addSnapshot(long offset, byte[] content) throws IOException {
+        Path file = SegmentFiles.path(directory, offset, Kind.PRODUCER_SNAPSHOT);
+        write(file, content, true);
+        snapshots.add(offset);
+    }
+
+    private void write(Path file, byte[] content, boolean durably) throws IOException {
         try (DiskFile out = disk.open(file, Disk.Access.WRITE)) {
             out.write(ByteBuffer.wrap(content), 0);
             out.truncate(content.length);
@@ -503,10 +517,6 @@ public final class ProducerStates {
                 out.force(true);
             }
         }
-        snapshots.add(endOffset);
-        snapshotOffset = endOffset;
-        snapshotUnforced = !durably;
-        return file;
     }
 
     /// Writes the snapshot for a clean shutdown, or syncs the existing one. Unlike [#snapshot],

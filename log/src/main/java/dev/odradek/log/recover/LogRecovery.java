@@ -138,7 +138,10 @@ public final class LogRecovery {
                     request.logStartOffset());
             endOffset = startOver(request.logStartOffset());
         }
-        long startOffset = Math.max(request.logStartOffset(), segments.getFirst().baseOffset());
+        long startOffset =
+                request.startRule()
+                        .startOffset(
+                                request.logStartOffset(), segments.getFirst().baseOffset(), epochs);
         boolean scanned = firstUntrusted < found.size();
         finishEpochs(startOffset, endOffset);
         finishProducers(startOffset, endOffset, scanned);

@@ -24,6 +24,7 @@ public record RecoveryRequest(
         SegmentConfig segments,
         ProducerSettings producers,
         long logStartOffset,
+        StartRule startRule,
         long recoveryPoint,
         Trust trust,
         boolean mayHideFailedWrites,

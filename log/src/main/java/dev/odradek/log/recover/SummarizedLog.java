@@ -21,7 +21,12 @@ public final class SummarizedLog {
             throws IOException {
         Disk disk = request.handles().disk();
         List<SegmentSummary> summaries = summary.segments();
-        long startOffset = Math.max(request.logStartOffset(), summaries.getFirst().baseOffset());
+        long startOffset =
+                request.startRule()
+                        .startOffset(
+                                request.logStartOffset(),
+                                summaries.getFirst().baseOffset(),
+                                summary.epochs());
         if (startOffset != summary.logStartOffset() || startOffset > summary.logEndOffset()) {
             return null;
         }

@@ -163,6 +163,7 @@ public final class TestNode implements AutoCloseable {
                         throw new AssertionError("no complete batch at offset " + next);
                     }
                 }
+                case LogRead.Remote _ -> throw new AssertionError("offset " + next + " is remote");
                 case LogRead.OutOfRange range ->
                         throw new AssertionError("offset " + next + " is out of range: " + range);
             }
@@ -170,6 +171,6 @@ public final class TestNode implements AutoCloseable {
     }
 
     public static List<String> values(PartitionLog log) throws IOException {
-        return Batches.values(readAll(log, log.logStartOffset(), ReadBound.LOG_END));
+        return Batches.values(readAll(log, log.localStartOffset(), ReadBound.LOG_END));
     }
 }

@@ -129,6 +129,8 @@ public final class PartitionMetadataLog implements MetadataLog {
                 }
                 yield bytes;
             }
+            case LogRead.Remote _ ->
+                    throw new IllegalStateException("the metadata log is never tiered");
             case LogRead.OutOfRange range ->
                     throw new IOException(
                             log.directory() + ": offset " + offset + " is out of range: " + range);

@@ -186,6 +186,7 @@ final class PartitionReader {
                 }
                 case LogSlice slice -> found(requested, partition, slice, params);
                 case LogRead.OutOfRange _ -> failed(requested, ErrorCode.OFFSET_OUT_OF_RANGE);
+                case LogRead.Remote _ -> failed(requested, ErrorCode.REPLICA_NOT_AVAILABLE);
             };
         } catch (LogFailureException e) {
             log.error(

@@ -85,7 +85,11 @@ public final class ReplicationPart implements NodePart {
                         handover,
                         directories,
                         partitions,
-                        (image, topic) -> TopicLogs.of(node.live().topic(image, topic)),
+                        (image, topic) ->
+                                TopicLogs.of(
+                                        node.live().current(),
+                                        topic,
+                                        node.live().topic(image, topic)),
                         assignments,
                         lifecycle::brokerEpoch);
         this.spaceReview = new LogDirectoryMonitor(queue, node.metadata(), replicas, handover);

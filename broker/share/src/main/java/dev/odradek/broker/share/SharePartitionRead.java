@@ -155,6 +155,7 @@ final class SharePartitionRead {
                 shared.onLogStart(range.logStartOffset());
                 return false;
             }
+            case LogRead.Remote _ -> {}
             case LogSlice found when found.isEmpty() -> found.release();
             case LogSlice found -> {
                 boolean isKept = false;

@@ -149,6 +149,8 @@ final class PartitionCoordinatorLog implements CoordinatorLog {
                 }
                 yield target.writerIndex() - before;
             }
+            case LogRead.Remote _ ->
+                    throw new IllegalStateException("internal topics are never tiered");
             case LogRead.OutOfRange range ->
                     throw new IOException(
                             "offset %d of %s is out of range [%d, %d]"

@@ -2,7 +2,6 @@ package dev.odradek.broker.replica.local;
 
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.NodeEnvironment;
-import dev.odradek.broker.config.TopicConfig;
 import dev.odradek.broker.config.table.CleanerSettings;
 import dev.odradek.broker.config.table.EntityQuotaSettings;
 import dev.odradek.broker.config.table.LogSettings;
@@ -44,7 +43,7 @@ final class LogSetup {
                         environment.random(),
                         settings(config, clusterId, producers),
                         // Topic-level configs are applied with the first image.
-                        _ -> TopicLogs.of(TopicConfig.of(config, Map.of())),
+                        _ -> TopicLogs.beforeMetadata(config),
                         unusable,
                         Set.of(config.metadataLogDir().toAbsolutePath()),
                         environment.flushes());

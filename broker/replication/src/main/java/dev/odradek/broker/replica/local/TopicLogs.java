@@ -1,25 +1,87 @@
 package dev.odradek.broker.replica.local;
 
+import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.TopicConfig;
+import dev.odradek.broker.config.table.TieredStorageSettings;
 import dev.odradek.broker.config.table.TopicSettings;
 import dev.odradek.log.FlushConfig;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.MessageConfig;
 import dev.odradek.log.ReplicaConfig;
+import dev.odradek.log.TieringConfig;
 import dev.odradek.log.compact.CompactionConfig;
 import dev.odradek.log.retain.RetentionConfig;
 import dev.odradek.log.segment.SegmentConfig;
+import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.compress.Codec;
 import dev.odradek.wire.compress.Compression;
 import dev.odradek.wire.record.TimestampType;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Converts topic configs to log configs.
 public final class TopicLogs {
+    private static final String REMOTE_LOG_METADATA = "__remote_log_metadata";
+    // The value of `local.retention.*` that stands for `retention.*`.
+    private static final long AS_RETENTION = -2;
+    // The value of `remote.copy.lag.*` that stands for `local.retention.*`.
+    private static final long AS_LOCAL_RETENTION = -1;
+
     private TopicLogs() {}
 
-    /// Returns the part of a topic's config that applies to its logs.
+    /// Returns the config with which logs are loaded, before the topic configs are known.
+    static LogConfig beforeMetadata(BrokerConfig broker) {
+        LogConfig defaults = of(TopicConfig.of(broker, Map.of()));
+        return hasTiering(broker) ? defaults.with(TieringConfig.UNKNOWN) : defaults;
+    }
+
+    /// Returns the part of a topic's config that applies to its logs on this broker.
+    public static LogConfig of(BrokerConfig broker, String name, TopicConfig topic) {
+        boolean mayBeTiered =
+                hasTiering(broker)
+                        && !InternalTopics.isInternal(name)
+                        && !name.equals(REMOTE_LOG_METADATA);
+        return mayBeTiered ? of(topic).with(tiering(topic)) : of(topic);
+    }
+
+    private static boolean hasTiering(BrokerConfig broker) {
+        return broker.get(TieredStorageSettings.REMOTE_LOG_STORAGE_SYSTEM_ENABLE);
+    }
+
+    private static TieringConfig tiering(TopicConfig topic) {
+        long localMs =
+                resolve(
+                        topic.get(TopicSettings.LOCAL_RETENTION_MS),
+                        AS_RETENTION,
+                        topic.get(TopicSettings.RETENTION_MS));
+        long localBytes =
+                resolve(
+                        topic.get(TopicSettings.LOCAL_RETENTION_BYTES),
+                        AS_RETENTION,
+                        topic.get(TopicSettings.RETENTION_BYTES));
+        return new TieringConfig(
+                topic.get(TopicSettings.REMOTE_STORAGE_ENABLE),
+                // A change of the broker's `log.cleanup.policy` can make a tiered topic compacted.
+                // That stops copying, but must not give up the records that are already remote.
+                topic.get(TopicSettings.REMOTE_LOG_COPY_DISABLE) || topic.isCompacted(),
+                topic.get(TopicSettings.REMOTE_LOG_DELETE_ON_DISABLE),
+                localMs,
+                localBytes,
+                resolve(topic.get(TopicSettings.REMOTE_COPY_LAG_MS), AS_LOCAL_RETENTION, localMs),
+                resolve(
+                        topic.get(TopicSettings.REMOTE_COPY_LAG_BYTES),
+                        AS_LOCAL_RETENTION,
+                        localBytes));
+    }
+
+    /// Returns `value`, or `referenced` if the value is the `reference` to it. Every negative
+    /// result means "no limit", and is returned as -1.
+    private static long resolve(long value, long reference, long referenced) {
+        return Math.max(-1, value == reference ? referenced : value);
+    }
+
+    /// Returns the part of a topic's config that applies to its logs, without tiered storage.
     public static LogConfig of(TopicConfig topic) {
         Integer internalSegmentBytes = topic.get(TopicSettings.INTERNAL_SEGMENT_BYTES);
         List<String> policies = topic.get(TopicSettings.CLEANUP_POLICY);
@@ -59,7 +121,8 @@ public final class TopicLogs {
                         codec(topic)),
                 new ReplicaConfig(
                         topic.get(TopicSettings.MIN_INSYNC_REPLICAS),
-                        topic.get(TopicSettings.UNCLEAN_LEADER_ELECTION_ENABLE)));
+                        topic.get(TopicSettings.UNCLEAN_LEADER_ELECTION_ENABLE)),
+                TieringConfig.DISABLED);
     }
 
     private static @Nullable Codec codec(TopicConfig topic) {

@@ -1,0 +1,103 @@
+package dev.odradek.log;
+
+import dev.odradek.base.disk.Disk;
+import dev.odradek.base.disk.DiskFailureKind;
+import dev.odradek.log.producer.ProducerSnapshot;
+import dev.odradek.log.producer.ProducerStates;
+import dev.odradek.log.recover.ProducerReplay;
+import dev.odradek.log.segment.SegmentFiles;
+import dev.odradek.log.segment.SegmentFiles.Kind;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Supplies the producer state at the base offset of a segment. A tiered log needs it wherever its
+/// local records may later start, because the earlier records cannot be replayed then.
+///
+/// Every roll writes such a snapshot. It can still be missing or corrupt after a full disk, a power
+/// failure or the rebuild of an index, and releases before Kafka 2.8 kept only the latest ones.
+///
+/// The caller holds the segments lock. Appends continue during a rebuild.
+final class BoundarySnapshots {
+    private static final Logger log = LoggerFactory.getLogger(BoundarySnapshots.class);
+
+    private final LogState state;
+    private final Disk disk;
+
+    BoundarySnapshots(LogState state) {
+        this.state = state;
+        this.disk = state.environment.disk();
+    }
+
+    /// Returns the snapshot at the base offset of a segment, after rebuilding its file if
+    /// necessary.
+    byte[] at(long baseOffset) throws IOException {
+        byte[] content = read(baseOffset);
+        if (content == null) {
+            log.info("Rebuilding the missing or corrupt producer snapshot {}", path(baseOffset));
+            content = rebuild(baseOffset);
+            write(baseOffset, content);
+        }
+        return content;
+    }
+
+    /// Makes the snapshot at the base offset of a segment durable.
+    void makeDurable(long baseOffset) throws IOException {
+        at(baseOffset);
+        if (disk.exists(path(baseOffset))) {
+            // The roll may have left the file unsynced, or its sync may have failed.
+            disk.rewriteAndForce(path(baseOffset), 0);
+            disk.syncDirectory(state.directory);
+        }
+    }
+
+    /// @return null if the file is missing or corrupt
+    private byte @Nullable [] read(long offset) throws IOException {
+        // A roll writes its snapshot in place, under this lock.
+        state.lock.lock();
+        try {
+            byte[] content = disk.exists(path(offset)) ? disk.read(path(offset)) : null;
+            return content != null && ProducerSnapshot.isValid(content) ? content : null;
+        } finally {
+            state.lock.unlock();
+        }
+    }
+
+    /// Replays the local records from the latest valid snapshot before `offset`.
+    private byte[] rebuild(long offset) throws IOException {
+        LogEnvironment environment = state.environment;
+        SegmentList segments = state.segments;
+        var producers = new ProducerStates(disk, state.directory, environment.producers());
+        for (int i = segments.floor(offset - 1); i >= 0; i--) {
+            long baseOffset = segments.get(i).baseOffset();
+            byte[] earlier = read(baseOffset);
+            if (earlier != null) {
+                producers.resume(earlier, baseOffset, environment.clock().wallMs());
+                break;
+            }
+        }
+        new ProducerReplay(environment.handles(), producers).replayTo(segments.all(), offset);
+        return ProducerSnapshot.encode(producers.entries());
+    }
+
+    /// A full disk is tolerated, because copying and deleting segments is what frees it.
+    private void write(long offset, byte[] content) throws IOException {
+        state.lock.lock();
+        try {
+            state.producers.addSnapshot(offset, content);
+        } catch (IOException e) {
+            if (DiskFailureKind.of(e) != DiskFailureKind.FULL) {
+                throw e;
+            }
+            log.warn("Could not write {}, continuing without it: {}", path(offset), e.toString());
+        } finally {
+            state.lock.unlock();
+        }
+    }
+
+    private Path path(long offset) {
+        return SegmentFiles.path(state.directory, offset, Kind.PRODUCER_SNAPSHOT);
+    }
+}
