@@ -97,6 +97,7 @@ final class NodeCore {
                         network,
                         dispatcher,
                         connections.brokers(),
+                        connections.clients(),
                         coldReads,
                         new DirectoryStalls(config, environment),
                         environment.tasks().queue("broker-lifecycle", QUEUE_CAPACITY),

@@ -374,6 +374,7 @@ final class Server {
         // Authentication is closed after the logs, because closing it may block on an unresponsive
         // KDC.
         core.authentication().close();
+        connections.clients().close();
         connections.listeners().close();
         plugins.close();
         anyDisk.step("the open files", node.environment().handles()::close);

@@ -17,6 +17,9 @@ public final class InternalTopics {
     /// The state of share-partitions.
     public static final String SHARE_GROUP_STATE = "__share_group_state";
 
+    /// The metadata of segments in remote storage. Clients see it as an ordinary topic.
+    public static final String REMOTE_LOG_METADATA = "__remote_log_metadata";
+
     /// The only partition of the metadata log.
     public static final TopicPartition CLUSTER_METADATA_PARTITION =
             new TopicPartition(CLUSTER_METADATA, 0);

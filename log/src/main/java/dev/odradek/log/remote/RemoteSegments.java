@@ -5,9 +5,10 @@ import dev.odradek.wire.codec.Uuid;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Objects;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
@@ -22,7 +23,7 @@ public final class RemoteSegments {
 
     public static final RemoteSegments EMPTY =
             new RemoteSegments(
-                    HashTreePMap.empty(),
+                    TreePMap.empty(),
                     TreePSet.empty(BY_START),
                     TreePSet.empty(BY_START),
                     TreePMap.empty(),
@@ -68,6 +69,36 @@ public final class RemoteSegments {
         this.finished = finished;
         this.sizeBytes = sizeBytes;
         this.maxSpan = maxSpan;
+    }
+
+    /// Returns the given segments, many times faster than [#with] would add them.
+    ///
+    /// @param segments with distinct IDs, and none whose deletion has finished
+    public static RemoteSegments of(Collection<RemoteSegment> segments) {
+        var byId = new TreeMap<Uuid, RemoteSegment>();
+        var all = new TreeSet<>(BY_START);
+        var unfinished = new TreeSet<>(BY_START);
+        var finished = new TreeMap<End, RemoteSegment>();
+        long sizeBytes = 0;
+        long maxSpan = 0;
+        for (RemoteSegment segment : segments) {
+            byId.put(segment.id(), segment);
+            all.add(segment);
+            if (segment.state() == SegmentState.COPY_FINISHED) {
+                finished.put(End.of(segment), segment);
+                sizeBytes += segment.sizeBytes();
+            } else {
+                unfinished.add(segment);
+            }
+            maxSpan = Math.max(maxSpan, segment.endOffset() - segment.startOffset());
+        }
+        return new RemoteSegments(
+                TreePMap.fromSortedMap(byId),
+                TreePSet.fromSortedSet(all),
+                TreePSet.fromSortedSet(unfinished),
+                TreePMap.fromSortedMap(finished),
+                sizeBytes,
+                maxSpan);
     }
 
     /// Adds or replaces a segment, or removes it if its deletion has finished.

@@ -4,11 +4,14 @@ import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.TopicConfig;
+import dev.odradek.broker.config.table.TopicSettings;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.ImageDelta;
+import dev.odradek.wire.InternalTopics;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -40,9 +43,9 @@ public final class LiveConfig implements MetadataPublisher.Subscriber {
         listeners.add(listener);
     }
 
-    /// Returns the current configuration of a topic.
+    /// Returns the current configuration of a topic, as it applies to its logs.
     public TopicConfig topic(ClusterImage image, String topic) {
-        TopicConfig config = TopicConfig.of(current, image.configs().ofTopic(topic));
+        TopicConfig config = TopicConfig.of(current, overrides(image, topic));
         for (String problem : config.problems()) {
             // Many topics may share the same problem from an older release, so it is logged once.
             warnOnce.warn(
@@ -54,6 +57,19 @@ public final class LiveConfig implements MetadataPublisher.Subscriber {
                                     + problem);
         }
         return config;
+    }
+
+    private static Map<String, String> overrides(ClusterImage image, String topic) {
+        Map<String, String> stored = image.configs().ofTopic(topic);
+        if (!topic.equals(InternalTopics.REMOTE_LOG_METADATA)) {
+            return stored;
+        }
+        // Local segments are deleted once this topic says that they are copied. If its records
+        // were not flushed first, a power failure could keep the deletion and lose the record.
+        var enforced = new TreeMap<>(stored);
+        enforced.put(TopicSettings.FLUSH_MESSAGES.name(), "1");
+        enforced.put(TopicSettings.REMOTE_STORAGE_ENABLE.name(), "false");
+        return enforced;
     }
 
     @Override

@@ -13,6 +13,7 @@ import dev.odradek.broker.dispatch.RequestDispatcher;
 import dev.odradek.broker.metadata.ClusterMetadata;
 import dev.odradek.broker.metadata.LiveConfig;
 import dev.odradek.broker.peer.PeerChannels;
+import dev.odradek.broker.peer.PeerClients;
 import dev.odradek.metadata.ClusterImage;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
@@ -24,6 +25,7 @@ import java.util.function.ToIntFunction;
 /// @param config the static configuration from the properties file
 /// @param live the configuration including dynamic updates
 /// @param peers channels to other brokers
+/// @param clients channels to other brokers with the security settings of a client
 /// @param lifecycleQueue the task queue that runs the node's registrations and heartbeats, and
 ///   their timers
 /// @param onStorageLost called when the metadata directory or the last log directory has failed;
@@ -37,6 +39,7 @@ public record NodeContext(
         ListenerControl listeners,
         RequestDispatcher dispatcher,
         PeerChannels peers,
+        PeerClients clients,
         ColdReads coldReads,
         DirectoryStalls stalls,
         TaskQueue lifecycleQueue,

@@ -39,6 +39,7 @@ public final class OperationTable {
                         null,
                         null,
                         null,
+                        null,
                         queue,
                         null,
                         _ -> {});

@@ -31,6 +31,7 @@ public final class NodeConnections {
     private final ConnectionQuotas quotas;
     private final PeerChannels brokers;
     private final PeerChannels controllers;
+    private final ClientConnections clients;
 
     /// Binds the listeners. Clients wait in the backlog until
     /// [dev.odradek.broker.dispatch.ListenerControl#serve] is called.
@@ -61,6 +62,7 @@ public final class NodeConnections {
         Peers toBrokers = tls.peers(network, config.listeners().interBroker());
         Peers toControllers = tls.peers(network, config.listeners().controllerNames().getFirst());
         this.brokers = new PeerChannels(toBrokers, clock, config.nodeId(), logins.brokerLogin());
+        this.clients = new ClientConnections(config, setup, network, brokers);
         this.controllers =
                 toControllers.equals(toBrokers)
                                 && Objects.equals(logins.brokerLogin(), logins.controllerLogin())
@@ -92,6 +94,10 @@ public final class NodeConnections {
     /// Channels to other brokers.
     public PeerChannels brokers() {
         return brokers;
+    }
+
+    public ClientConnections clients() {
+        return clients;
     }
 
     /// Channels to the controllers; the same as [#brokers] if both use the same security settings.
@@ -134,6 +140,7 @@ public final class NodeConnections {
     public void closeChannels() {
         brokers.close();
         controllers.close();
+        clients.closeChannels();
     }
 
     /// Waits up to [#GRACE_MS] for pending responses to be sent, then closes all connections.

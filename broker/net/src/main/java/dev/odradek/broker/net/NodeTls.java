@@ -4,6 +4,7 @@ import dev.odradek.base.net.Peers;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.ClientSecurity;
 import dev.odradek.broker.config.ListenerPlan;
 import dev.odradek.broker.config.NodeEnvironment;
 import dev.odradek.broker.config.table.OwnSettings;
@@ -52,6 +53,16 @@ public final class NodeTls implements AutoCloseable {
         Map<String, TlsCredentials.Use> uses = uses(config);
         uses.keySet().retainAll(Set.of(listener));
         return new NodeTls(config, setup, uses, null);
+    }
+
+    /// Like [#ofNode], for connections that this node opens as a client.
+    static NodeTls ofClient(ClientSecurity client, AuthenticationSetup setup) {
+        Map<String, TlsCredentials.Use> uses =
+                client.protocol().isTls()
+                        ? Map.of(
+                                ClientSecurity.LISTENER, new TlsCredentials.Use(false, true, false))
+                        : Map.of();
+        return new NodeTls(client.config(), setup, uses, null);
     }
 
     private NodeTls(

@@ -23,6 +23,7 @@ public final class ConnectionState {
     private final InetAddress clientAddress;
     private final TaskQueue loop;
     private final boolean forwarded;
+    private final boolean internal;
     private volatile Principal principal = Principal.ANONYMOUS;
     private volatile ClientSoftware software =
             new ClientSoftware(UNKNOWN_SOFTWARE, UNKNOWN_SOFTWARE);
@@ -44,7 +45,7 @@ public final class ConnectionState {
             ListenerRole role,
             InetAddress clientAddress,
             TaskQueue loop) {
-        this(id, listener, role, clientAddress, loop, false);
+        this(id, listener, role, clientAddress, loop, false, false);
     }
 
     private ConnectionState(
@@ -53,20 +54,40 @@ public final class ConnectionState {
             ListenerRole role,
             InetAddress clientAddress,
             TaskQueue loop,
-            boolean forwarded) {
+            boolean forwarded,
+            boolean internal) {
         this.id = id;
         this.listener = listener;
         this.role = role;
         this.clientAddress = clientAddress;
         this.loop = loop;
         this.forwarded = forwarded;
+        this.internal = internal;
+    }
+
+    /// Returns the state for requests that a broker passes to its own handlers, on its own behalf.
+    /// They are not subject to authorization.
+    public static ConnectionState internal(String id, String listener, TaskQueue loop) {
+        return new ConnectionState(
+                id,
+                listener,
+                ListenerRole.BROKER,
+                InetAddress.getLoopbackAddress(),
+                loop,
+                false,
+                true);
+    }
+
+    /// Whether [#internal] created this state.
+    public boolean isInternal() {
+        return internal;
     }
 
     /// Returns the state for a request that another node forwarded over this connection, with the
     /// principal and address of the original client. The returned state is not notified when the
     /// connection closes.
     public ConnectionState onBehalfOf(Principal client, InetAddress address) {
-        var state = new ConnectionState(id, listener, role, address, loop, true);
+        var state = new ConnectionState(id, listener, role, address, loop, true, false);
         state.principal = client;
         return state;
     }

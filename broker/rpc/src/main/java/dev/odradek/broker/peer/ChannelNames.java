@@ -27,6 +27,9 @@ public final class ChannelNames {
     /// Produce requests from the leaders of share-partitions to those of dead-letter topics.
     public static final String DEAD_LETTERS = "dead-letters";
 
+    /// Reads and writes of `__remote_log_metadata`.
+    public static final String REMOTE_LOG_METADATA = "remote-log-metadata";
+
     /// End offset lookups from group coordinators to partition leaders.
     public static final String END_OFFSETS = "end-offsets";
 

@@ -71,7 +71,7 @@ public final class PeerChannels implements AutoCloseable {
         if (known == null) {
             TaskQueue loop =
                     ChannelNames.isControl(purpose) ? peers.controlLoop() : nextRoundRobinLoop();
-            known = create(purpose, address, loop, VersionCap.STABLE);
+            known = create(clientId(purpose), purpose, address, loop, VersionCap.STABLE);
             shared.put(key, known);
         }
         return known;
@@ -89,7 +89,15 @@ public final class PeerChannels implements AutoCloseable {
     /// @param loop one of [Peers#loops]
     public synchronized PeerChannel open(
             String purpose, PeerAddress address, TaskQueue loop, VersionCap cap) {
-        PipelinedChannel channel = create(purpose, address, loop, cap);
+        return addDedicated(create(clientId(purpose), purpose, address, loop, cap));
+    }
+
+    /// Opens a dedicated channel with a given client ID, for requests to which client quotas apply.
+    public synchronized PeerChannel openAs(String clientId, String purpose, PeerAddress address) {
+        return addDedicated(create(clientId, purpose, address, leastUsedLoop(), VersionCap.STABLE));
+    }
+
+    private PeerChannel addDedicated(PipelinedChannel channel) {
         dedicated.removeIf(PipelinedChannel::isClosed);
         dedicated.add(channel);
         return channel;
@@ -141,18 +149,15 @@ public final class PeerChannels implements AutoCloseable {
         all.forEach(PeerChannel::close);
     }
 
+    private String clientId(String purpose) {
+        return purpose + "-" + nodeId;
+    }
+
     private PipelinedChannel create(
-            String purpose, PeerAddress address, TaskQueue loop, VersionCap cap) {
+            String clientId, String purpose, PeerAddress address, TaskQueue loop, VersionCap cap) {
         var channel =
                 new PipelinedChannel(
-                        peers,
-                        clock,
-                        address,
-                        loop,
-                        cap,
-                        authenticator,
-                        purpose + "-" + nodeId,
-                        meters(purpose));
+                        peers, clock, address, loop, cap, authenticator, clientId, meters(purpose));
         if (closed) {
             channel.close();
         }

@@ -30,6 +30,7 @@ import dev.odradek.wire.message.FetchResponse;
 import dev.odradek.wire.message.ProduceRequest;
 import dev.odradek.wire.message.ProduceRequest.PartitionProduceData;
 import dev.odradek.wire.message.ProduceRequest.TopicProduceData;
+import dev.odradek.wire.record.KeyHash;
 import dev.odradek.wire.record.RecordBatchBuilder;
 import dev.odradek.wire.record.RecordHeader;
 import io.netty.buffer.ByteBuf;
@@ -342,8 +343,6 @@ public final class RecordsApi {
             throw ConsoleException.of(
                     ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, topic.name() + " has no partitions");
         }
-        return key == null
-                ? random.nextInt(count)
-                : (KeyHash.murmur2(key) & Integer.MAX_VALUE) % count;
+        return key == null ? random.nextInt(count) : KeyHash.partitionOf(key, count);
     }
 }

@@ -118,6 +118,14 @@ final class CheckedRequest<Q extends Message, R extends Message> implements Auth
 
     boolean isAllowed(AclOperation operation, ResourceType resource, String name, Purpose purpose) {
         var action = new Action(operation, resource, name, purpose);
+        if (BrokerPermissions.isImpliedByClusterAction(api.key(), action)
+                && isAllowed(
+                        AclOperation.CLUSTER_ACTION,
+                        ResourceType.CLUSTER,
+                        ResourceType.CLUSTER_NAME,
+                        Purpose.FILTER)) {
+            return true;
+        }
         Boolean known = cachedResults.get(action);
         return known == null ? authorizer.allows(client, action) : known;
     }

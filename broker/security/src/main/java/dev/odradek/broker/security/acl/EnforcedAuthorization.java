@@ -207,7 +207,9 @@ final class EnforcedAuthorization implements Authorization {
                 api,
                 context.apiVersion(),
                 message,
-                authorizers.apply(role),
+                context.connection().isInternal()
+                        ? BrokerPermissions.INTERNAL
+                        : authorizers.apply(role),
                 Client.of(context, api.key()),
                 new Cluster(image.get(), createsTopics.getAsBoolean()));
     }

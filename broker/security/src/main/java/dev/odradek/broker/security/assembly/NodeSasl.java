@@ -1,15 +1,18 @@
 package dev.odradek.broker.security.assembly;
 
 import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.ClientSecurity;
 import dev.odradek.broker.config.Listener;
 import dev.odradek.broker.config.ListenerPlan;
 import dev.odradek.broker.config.NodeEnvironment;
 import dev.odradek.broker.config.ThreadCounts;
 import dev.odradek.broker.dispatch.Authenticator;
+import dev.odradek.broker.dispatch.PrincipalBuilder;
 import dev.odradek.broker.peer.PeerAuthenticator;
 import dev.odradek.broker.security.sasl.Sasl;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The SASL authenticators of a node's listeners, and its credentials for other nodes. If no
@@ -46,7 +49,7 @@ public record NodeSasl(
         if (bound.isEmpty() && !usesSaslToBrokers && !usesSaslToControllers) {
             return new NodeSasl(Map.of(), null, null, null);
         }
-        Sasl sasl = open(setup, config, principals);
+        Sasl sasl = open(setup, config, principals::builder);
         Map<String, Authenticator.Factory> clients = new HashMap<>();
         bound.forEach(name -> clients.put(name, sasl.listener(name)));
         return new NodeSasl(
@@ -65,7 +68,7 @@ public record NodeSasl(
         if (!listener.protocol().isSasl()) {
             return new NodeSasl(Map.of(), null, null, null);
         }
-        Sasl sasl = open(setup, config, principals);
+        Sasl sasl = open(setup, config, principals::builder);
         try {
             return new NodeSasl(
                     Map.of(listener.name(), sasl.listener(listener.name())), null, null, sasl);
@@ -76,8 +79,21 @@ public record NodeSasl(
         }
     }
 
+    /// Like [#ofNode], for connections that this node opens as a client. Only [#brokerLogin] is
+    /// set.
+    public static NodeSasl ofClient(AuthenticationSetup setup, ClientSecurity client) {
+        if (!client.protocol().isSasl()) {
+            return new NodeSasl(Map.of(), null, null, null);
+        }
+        Sasl sasl = open(setup, client.config(), _ -> null);
+        return new NodeSasl(
+                Map.of(), sasl.login(ClientSecurity.LISTENER, client.mechanism()), null, sasl);
+    }
+
     private static Sasl open(
-            AuthenticationSetup setup, BrokerConfig config, NodePrincipals principals) {
+            AuthenticationSetup setup,
+            BrokerConfig config,
+            Function<String, @Nullable PrincipalBuilder> builders) {
         NodeEnvironment environment = setup.environment();
         return new Sasl(
                 config,
@@ -89,7 +105,7 @@ public record NodeSasl(
                 setup.clusterId(),
                 setup.image(),
                 setup.plugins().sasl(config),
-                principals::builder);
+                builders);
     }
 
     @Override

@@ -257,7 +257,10 @@ public final class Sasl implements AutoCloseable {
                 : new DelegationTokenCredentials(mechanism, secret, image, clock);
     }
 
-    private PeerAuthenticator login(String listener, String mechanism) {
+    /// Returns the SASL client for a mechanism, with the settings of a listener.
+    ///
+    /// @throws InvalidSettingException under the same conditions as [#listener]
+    public PeerAuthenticator login(String listener, String mechanism) {
         if (plugins(listener, mechanism).usesKafkaClient()) {
             return new NodeLogin(
                     mechanism,

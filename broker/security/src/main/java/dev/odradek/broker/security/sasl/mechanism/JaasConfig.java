@@ -1,6 +1,7 @@
 package dev.odradek.broker.security.sasl.mechanism;
 
 import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.ClientSecurity;
 import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.config.setting.Password;
 import dev.odradek.broker.config.table.SaslSettings;
@@ -26,6 +27,10 @@ import org.jspecify.annotations.Nullable;
 public final class JaasConfig {
     private static final String FILE_PROPERTY = "java.security.auth.login.config";
     private static final String FILE_ENTRY = "KafkaServer";
+
+    /// Takes precedence where the node connects as a client.
+    private static final String CLIENT_FILE_ENTRY = "KafkaClient";
+
     private static final String ALLOWED_PROPERTY = "org.apache.kafka.allowed.login.modules";
     private static final String DISALLOWED_PROPERTY = "org.apache.kafka.disallowed.login.modules";
     private static final String DISALLOWED_DEFAULT =
@@ -147,6 +152,9 @@ public final class JaasConfig {
         try {
             Configuration all = Configuration.getConfiguration();
             found = all.getAppConfigurationEntry(listener + "." + FILE_ENTRY);
+            if (listener.equalsIgnoreCase(ClientSecurity.LISTENER)) {
+                found = all.getAppConfigurationEntry(CLIENT_FILE_ENTRY);
+            }
             found = found == null ? all.getAppConfigurationEntry(FILE_ENTRY) : found;
         } catch (SecurityException e) {
             throw new InvalidSettingException(

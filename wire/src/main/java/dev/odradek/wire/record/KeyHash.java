@@ -1,4 +1,4 @@
-package dev.odradek.broker.console.api;
+package dev.odradek.wire.record;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -12,6 +12,11 @@ public final class KeyHash {
     private static final int SHIFT = 24;
 
     private KeyHash() {}
+
+    /// Returns the partition, out of `count`, to which Kafka's producers send a key.
+    public static int partitionOf(byte[] key, int count) {
+        return (murmur2(key) & Integer.MAX_VALUE) % count;
+    }
 
     public static int murmur2(byte[] key) {
         ByteBuffer bytes = ByteBuffer.wrap(key).order(ByteOrder.LITTLE_ENDIAN);

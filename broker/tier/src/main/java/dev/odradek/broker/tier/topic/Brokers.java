@@ -1,0 +1,42 @@
+package dev.odradek.broker.tier.topic;
+
+import dev.odradek.broker.peer.PeerOutcome;
+import dev.odradek.wire.Api;
+import dev.odradek.wire.codec.Message;
+import dev.odradek.wire.message.CreateTopicsRequest;
+import dev.odradek.wire.message.CreateTopicsResponse;
+import java.util.function.Consumer;
+
+/// Sends the catalog's requests to brokers. Must be called on the catalog's queue.
+interface Brokers {
+    /// A connection handles one request at a time, so each kind of wait has its own.
+    enum Lane {
+        /// Requests that wait for replication.
+        WRITE,
+        /// Requests that do not wait.
+        READ,
+        /// Fetches that wait for new records.
+        POLL
+    }
+
+    /// Prepares connections, and runs `onReady` on the queue once requests may be sent.
+    void open(Runnable onReady);
+
+    /// Sends a request, and calls `onDone` once, later, on the queue. The records of a fetch
+    /// response are [dev.odradek.wire.codec.BufferedRecords] on the heap.
+    <Q extends Message, R extends Message> void send(
+            Lane lane, int brokerId, Api<Q, R> api, Q request, Consumer<PeerOutcome<R>> onDone);
+
+    /// Sends a request to the active controller, and calls `onResponse` on the queue.
+    void createTopics(CreateTopicsRequest request, Consumer<CreateTopicsResponse> onResponse);
+
+    /// Abandons the requests in flight. May be called on any thread.
+    void close();
+
+    /// Describes an outcome that has no response.
+    static String reason(PeerOutcome<?> outcome) {
+        return outcome instanceof PeerOutcome.Failed<?> failed
+                ? failed.reason()
+                : "the broker does not support the request";
+    }
+}

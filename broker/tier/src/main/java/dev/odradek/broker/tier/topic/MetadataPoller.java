@@ -1,0 +1,103 @@
+package dev.odradek.broker.tier.topic;
+
+import dev.odradek.base.check.OwnedBy;
+import dev.odradek.broker.peer.PeerOutcome;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.codec.RecordBytes;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.FetchRequest;
+import dev.odradek.wire.message.FetchResponse;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// Keeps synced [MetadataReader]s up to date with one waiting fetch per leader, so that an idle
+/// catalog sends one request per leader and [CatalogSettings#pollMs].
+@OwnedBy("the catalog's queue")
+final class MetadataPoller {
+    /// The minimum interval between polls that return no records.
+    private static final long EMPTY_INTERVAL_MS = 500;
+
+    private final CatalogContext context;
+    private final Supplier<Stream<MetadataReader>> readers;
+
+    /// The brokers with a poll in flight or scheduled.
+    private final Set<Integer> polled = new HashSet<>();
+
+    /// @param readers returns all current readers
+    MetadataPoller(CatalogContext context, Supplier<Stream<MetadataReader>> readers) {
+        this.context = context;
+        this.readers = readers;
+    }
+
+    /// Makes sure that the leader of a reader is polled. If it already is, the reader joins the
+    /// next poll.
+    void include(MetadataReader reader) {
+        int brokerId = reader.leader().brokerId();
+        if (reader.isPollable() && polled.add(brokerId)) {
+            // The delay lets the other partitions of this leader finish their first sync.
+            var _ = context.queue().schedule(EMPTY_INTERVAL_MS, () -> poll(brokerId));
+        }
+    }
+
+    private void poll(int brokerId) {
+        List<MetadataReader> included =
+                readers.get()
+                        .filter(reader ->
+                                reader.isPollable() && reader.leader().brokerId() == brokerId)
+                        .toList();
+        if (included.isEmpty()) {
+            polled.remove(brokerId);
+            return;
+        }
+        FetchRequest request = MetadataReader.fetchRequest(included, context.settings().pollMs());
+        var onData = new HashMap<Integer, Consumer<FetchResponse.PartitionData>>();
+        included.forEach(reader -> onData.put(reader.leader().partition(), reader.beginPoll()));
+        long sentMs = context.clock().monotonicMs();
+        context.brokers()
+                .send(
+                        Brokers.Lane.POLL,
+                        brokerId,
+                        Apis.FETCH,
+                        request,
+                        outcome -> {
+                            boolean hadRecords = false;
+                            if (outcome
+                                            instanceof
+                                            PeerOutcome.Responded<FetchResponse>(var response, _)
+                                    && response.errorCode() == ErrorCode.NONE.code()) {
+                                hadRecords = deliver(response, onData);
+                            } else {
+                                included.forEach(MetadataReader::sync);
+                            }
+                            long elapsedMs = context.clock().monotonicMs() - sentMs;
+                            var _ =
+                                    context.queue()
+                                            .schedule(
+                                                    hadRecords
+                                                            ? 0
+                                                            : Math.max(
+                                                                    0,
+                                                                    EMPTY_INTERVAL_MS - elapsedMs),
+                                                    () -> poll(brokerId));
+                        });
+    }
+
+    private static boolean deliver(
+            FetchResponse response, Map<Integer, Consumer<FetchResponse.PartitionData>> onData) {
+        boolean hadRecords = false;
+        for (var topic : response.responses()) {
+            for (var partition : topic.partitions()) {
+                RecordBytes records = partition.records();
+                hadRecords |= records != null && records.sizeBytes() > 0;
+                onData.getOrDefault(partition.partitionIndex(), _ -> {}).accept(partition);
+            }
+        }
+        return hadRecords;
+    }
+}

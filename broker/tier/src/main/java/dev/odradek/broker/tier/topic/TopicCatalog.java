@@ -1,0 +1,365 @@
+package dev.odradek.broker.tier.topic;
+
+import dev.odradek.base.logging.RateLimitedLog;
+import dev.odradek.base.task.ScheduledTask;
+import dev.odradek.base.task.TaskQueue;
+import dev.odradek.base.task.Tasks;
+import dev.odradek.base.task.WorkerPool;
+import dev.odradek.base.time.Clock;
+import dev.odradek.broker.node.ControllerClient;
+import dev.odradek.broker.node.NodeContext;
+import dev.odradek.broker.tier.store.SegmentCatalog;
+import dev.odradek.broker.tier.store.StoreException;
+import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemoteSegment;
+import dev.odradek.log.remote.RemoteSegments;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.ImageDelta;
+import dev.odradek.metadata.TopicImage;
+import dev.odradek.metadata.TopicsImage;
+import dev.odradek.wire.InternalTopics;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The catalog on `__remote_log_metadata`, which takes the place of Kafka's
+/// `TopicBasedRemoteLogMetadataManager`.
+///
+/// | class | job |
+/// | --- | --- |
+/// | [TopicCatalog] | passes calls to the catalog's queue, and bounds their duration |
+/// | [CatalogState] | decides which partitions are followed, and publishes their segments |
+/// | [MetadataShard] | reads and writes one partition of the topic |
+/// | [CatalogSnapshot] | spares the replay at startup |
+public final class TopicCatalog implements SegmentCatalog {
+    private static final Logger log = LoggerFactory.getLogger(TopicCatalog.class);
+    private static final int QUEUE_CAPACITY = 10_000;
+    private static final int READER_THREADS = 2;
+
+    /// The delay after activity before memory is freed and a snapshot is considered.
+    static final long MAINTENANCE_DELAY_MS = 60_000;
+
+    /// Fewer records are replayed faster than a large snapshot is written.
+    static final int SNAPSHOT_RECORDS_MIN = 5_000;
+
+    /// How long the start waits for a disk that does not deliver the snapshot.
+    private static final long SNAPSHOT_WAIT_MS = 30_000;
+
+    private final TaskQueue queue;
+    private final WorkerPool readers;
+
+    /// Has one thread, so that snapshots are written one at a time.
+    private final WorkerPool snapshots;
+
+    private final CatalogContext context;
+    private final SnapshotFile file;
+    private final CatalogState state;
+    private final TopicCreator creator;
+
+    // Owned by the queue.
+    private final Set<Call> calls = new LinkedHashSet<>();
+    private TopicsImage topics = TopicsImage.EMPTY;
+    private @Nullable CatalogSnapshot snapshot;
+    private boolean isSnapshotPending = true;
+    private boolean isConnected;
+    private boolean isMaintenanceScheduled;
+    private boolean isClosed;
+
+    /// A pending call of [#latest] or [#record].
+    ///
+    /// @param start begins the work on a shard that follows the partition
+    private record Call(
+            PartitionId partition, CompletableFuture<?> result, Consumer<MetadataShard> start) {}
+
+    /// Creates the catalog of a broker, and starts reading its snapshot. Must be called before the
+    /// node starts.
+    ///
+    /// @throws InvalidSettingException if an `rlmm.config.*` setting cannot be used
+    public static TopicCatalog open(NodeContext node, ControllerClient controller) {
+        var settings = CatalogSettings.of(node.config());
+        var catalog =
+                new TopicCatalog(
+                        node.nodeId(),
+                        settings,
+                        node.tasks(),
+                        node.clock(),
+                        new SnapshotFile(
+                                node.environment().disk(), node.config().logDirs().getFirst()),
+                        (queue, workers) ->
+                                new ClusterBrokers(node, controller, settings, queue, workers));
+        node.metadata().publisher().subscribe(catalog::onImage);
+        return catalog;
+    }
+
+    TopicCatalog(
+            int nodeId,
+            CatalogSettings settings,
+            Tasks tasks,
+            Clock clock,
+            SnapshotFile file,
+            BiFunction<TaskQueue, WorkerPool, Brokers> brokers) {
+        this.queue = tasks.queue("remote-log-metadata", QUEUE_CAPACITY);
+        this.readers = tasks.pool("remote-log-metadata-reader", READER_THREADS);
+        this.snapshots = tasks.pool("remote-log-metadata-snapshot", 1);
+        this.context =
+                new CatalogContext(
+                        nodeId,
+                        settings,
+                        brokers.apply(queue, readers),
+                        queue,
+                        clock,
+                        RateLimitedLog.forFailures(log));
+        this.file = file;
+        this.state = new CatalogState(context, this::scheduleMaintenance);
+        this.creator = new TopicCreator(context, () -> isClosed || topic() != null);
+        ScheduledTask deadline = queue.schedule(SNAPSHOT_WAIT_MS, () -> onSnapshot(null));
+        snapshots.execute(() -> {
+            CatalogSnapshot read = file.read();
+            deadline.cancel();
+            queue.tryExecute(() -> onSnapshot(read));
+        });
+    }
+
+    private void onSnapshot(@Nullable CatalogSnapshot read) {
+        if (isSnapshotPending) {
+            isSnapshotPending = false;
+            snapshot = read;
+            refresh(false);
+        }
+    }
+
+    /// Called on the metadata queue.
+    void onImage(ImageDelta delta, ClusterImage image) {
+        if (!delta.topics().isEmpty()) {
+            boolean hasDeletions = !delta.topics().deleted().isEmpty();
+            queue.tryExecute(() -> {
+                topics = image.topics();
+                refresh(hasDeletions);
+            });
+        }
+    }
+
+    private @Nullable TopicImage topic() {
+        return topics.topic(InternalTopics.REMOTE_LOG_METADATA);
+    }
+
+    /// Brings the shards in line with the cluster metadata.
+    private void refresh(boolean hasDeletions) {
+        if (!isConnected || isSnapshotPending || isClosed) {
+            return;
+        }
+        TopicImage topic = topic();
+        if (state.closeIfReplaced(topic)) {
+            failCalls(InternalTopics.REMOTE_LOG_METADATA + " was deleted or given more partitions");
+        }
+        if (topic == null) {
+            creator.create();
+        } else if (state.isOpen()) {
+            state.update(topic, topics, hasDeletions);
+        } else if (!topic.partitions().isEmpty()) {
+            state.open(topic, topics, snapshot);
+            snapshot = null;
+            List.copyOf(calls).forEach(this::begin);
+            scheduleMaintenance();
+        }
+    }
+
+    @Override
+    public void start(Consumer<PartitionId> onChange) {
+        queue.tryExecute(() -> {
+            state.onChange(onChange);
+            context.brokers()
+                    .open(() -> {
+                        isConnected = true;
+                        refresh(false);
+                    });
+        });
+    }
+
+    @Override
+    public void assign(Set<PartitionId> leaders, Set<PartitionId> followers) {
+        forEach(Stream.concat(leaders.stream(), followers.stream()), state::assign);
+    }
+
+    @Override
+    public void release(Set<PartitionId> partitions) {
+        forEach(partitions.stream(), state::release);
+    }
+
+    /// Applies `action` on the queue, in an order that does not depend on the caller's collection.
+    private void forEach(Stream<PartitionId> partitions, Consumer<PartitionId> action) {
+        List<PartitionId> sorted =
+                partitions
+                        .sorted(
+                                Comparator.comparing(PartitionId::topicId)
+                                        .thenComparingInt(PartitionId::partition))
+                        .toList();
+        queue.tryExecute(() -> sorted.forEach(action));
+    }
+
+    @Override
+    public @Nullable RemoteSegments segments(PartitionId partition) {
+        return state.segments(partition);
+    }
+
+    /// Returns only partitions that have segments and whose topic this broker does not know.
+    @Override
+    public Set<PartitionId> custody() {
+        return state.custody();
+    }
+
+    /// Also works for a partition that is not assigned.
+    @Override
+    public CompletableFuture<RemoteSegments> latest(PartitionId partition) {
+        var result = new CompletableFuture<RemoteSegments>();
+        submit(
+                new Call(
+                        partition,
+                        result,
+                        shard -> {
+                            Runnable onSynced =
+                                    () -> {
+                                        if (!result.isDone()) {
+                                            result.complete(
+                                                    Objects.requireNonNull(
+                                                            shard.state().segments(partition)));
+                                        }
+                                    };
+                            shard.reader().sync(onSynced);
+                            var _ =
+                                    result.exceptionally(_ -> {
+                                        queue.tryExecute(() -> shard.reader().cancel(onSynced));
+                                        return RemoteSegments.EMPTY;
+                                    });
+                        }));
+        return result;
+    }
+
+    /// Also works for a partition that is not assigned. Deleting an unknown segment succeeds; any
+    /// other impossible transition fails. Neither writes a record.
+    ///
+    /// @throws IllegalArgumentException if the segment has no epochs or an invalid offset range
+    @Override
+    public CompletableFuture<Void> record(RemoteSegment segment) {
+        var change =
+                new MetadataWriter.Change(
+                        segment, CatalogRecords.encode(segment), new CompletableFuture<>());
+        submit(new Call(segment.partition(), change.done(), shard -> shard.writer().write(change)));
+        return change.done();
+    }
+
+    private void submit(Call call) {
+        if (!queue.tryExecute(() -> register(call))) {
+            fail(call, "The broker is shutting down");
+        }
+    }
+
+    private void register(Call call) {
+        if (isClosed) {
+            fail(call, "The broker is shutting down");
+            return;
+        }
+        calls.add(call);
+        ScheduledTask timeout =
+                queue.schedule(
+                        context.settings().timeoutMs(),
+                        () ->
+                                fail(
+                                        call,
+                                        "The remote log metadata of %s was not available within %d ms. %s"
+                                                .formatted(
+                                                        call.partition(),
+                                                        context.settings().timeoutMs(),
+                                                        problem(call.partition()))));
+        var _ =
+                call.result()
+                        .whenComplete((_, _) -> {
+                            timeout.cancel();
+                            queue.tryExecute(() -> {
+                                calls.remove(call);
+                                scheduleMaintenance();
+                            });
+                        });
+        if (state.isOpen()) {
+            begin(call);
+        }
+    }
+
+    private void begin(Call call) {
+        if (!call.result().isDone()) {
+            MetadataShard shard = state.shardOf(call.partition());
+            shard.state().follow(call.partition());
+            call.start().accept(shard);
+            shard.load(call.partition());
+        }
+    }
+
+    private String problem(PartitionId partition) {
+        if (state.isOpen()) {
+            return state.shardOf(partition).problem();
+        }
+        return isConnected
+                ? InternalTopics.REMOTE_LOG_METADATA + " does not exist: " + creator.problem()
+                : "The broker is not connected to " + InternalTopics.REMOTE_LOG_METADATA + " yet";
+    }
+
+    private void failCalls(String message) {
+        List.copyOf(calls).forEach(call -> fail(call, message));
+    }
+
+    private static void fail(Call call, String message) {
+        call.result()
+                .completeExceptionally(
+                        new StoreException(StoreException.Kind.UNAVAILABLE, message));
+    }
+
+    /// No timer runs while the catalog is idle.
+    private void scheduleMaintenance() {
+        if (isMaintenanceScheduled) {
+            return;
+        }
+        isMaintenanceScheduled = true;
+        var _ =
+                queue.schedule(
+                        MAINTENANCE_DELAY_MS,
+                        () -> {
+                            isMaintenanceScheduled = false;
+                            state.trim(
+                                    calls.stream().map(Call::partition).collect(Collectors.toSet())
+                                            ::contains);
+                            save(SNAPSHOT_RECORDS_MIN);
+                        });
+    }
+
+    private void save(int recordsMin) {
+        CatalogSnapshot saved = state.save(recordsMin);
+        if (saved != null) {
+            snapshots.tryExecute(() -> file.write(saved));
+        }
+    }
+
+    /// Fails the pending calls, and writes the snapshot. Waits for the disk for a limited time.
+    @Override
+    public void close() {
+        context.brokers().close();
+        queue.tryExecute(() -> {
+            isClosed = true;
+            state.close();
+            failCalls("The broker is shutting down");
+            save(1);
+        });
+        queue.close();
+        readers.close(WorkerPool.CLOSE_TIMEOUT_MS);
+        snapshots.close(WorkerPool.CLOSE_TIMEOUT_MS);
+    }
+}
