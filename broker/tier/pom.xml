@@ -13,6 +13,7 @@
 
   <dependencies>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-replication</artifactId></dependency>
+    <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></dependency>
 
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-rpc</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-replication</artifactId><type>test-jar</type></dependency>

@@ -53,6 +53,10 @@ public final class BoundedCache<K, V> {
         return value;
     }
 
+    public void remove(K key) {
+        cache.invalidate(key);
+    }
+
     /// Removes the entries whose values match.
     public void removeIf(Predicate<V> isObsolete) {
         cache.asMap().values().removeIf(isObsolete);

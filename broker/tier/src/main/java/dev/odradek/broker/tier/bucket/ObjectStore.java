@@ -1,6 +1,7 @@
 package dev.odradek.broker.tier.bucket;
 
 import dev.odradek.broker.tier.store.StoreException;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -16,12 +17,33 @@ public interface ObjectStore extends AutoCloseable {
 
         /// Opens a stream over a range, which must lie within the content.
         InputStream open(long position, long sizeBytes) throws IOException;
+
+        /// Wraps an array without copying it.
+        static Content of(byte[] bytes) {
+            return new Content() {
+                @Override
+                public long sizeBytes() {
+                    return bytes.length;
+                }
+
+                @Override
+                public InputStream open(long position, long sizeBytes) {
+                    return new ByteArrayInputStream(bytes, (int) position, (int) sizeBytes);
+                }
+            };
+        }
     }
 
     /// Creates or replaces an object atomically.
     ///
     /// @throws IOException if the content cannot be read
     void put(String key, Content content) throws StoreException, IOException;
+
+    /// Like [#put(String, Content)], for content of unknown size that is read once, to its end. The
+    /// default holds all of it in memory, which suits only stores that do so anyway.
+    default void put(String key, InputStream content) throws StoreException, IOException {
+        put(key, Content.of(content.readAllBytes()));
+    }
 
     /// Opens a stream over a whole object. The stream fails if the transfer is cut short.
     InputStream get(String key) throws StoreException;
@@ -31,6 +53,9 @@ public interface ObjectStore extends AutoCloseable {
 
     /// Deletes objects. Keys that do not exist are ignored.
     void delete(List<String> keys) throws StoreException;
+
+    /// Discards the parts that an interrupted `put` left behind, if [#delete] does not.
+    default void abortUploads(String key) throws StoreException {}
 
     /// Returns up to `limit` keys that start with `prefix` and follow `after`, in ascending order.
     List<String> list(String prefix, String after, int limit) throws StoreException;

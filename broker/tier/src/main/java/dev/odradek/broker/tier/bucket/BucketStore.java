@@ -1,0 +1,236 @@
+package dev.odradek.broker.tier.bucket;
+
+import dev.odradek.broker.config.NodeEnvironment;
+import dev.odradek.broker.tier.store.SegmentStore;
+import dev.odradek.broker.tier.store.StoreException;
+import dev.odradek.broker.tier.store.StoreException.Kind;
+import dev.odradek.log.remote.CustomMetadata;
+import dev.odradek.log.remote.IndexType;
+import dev.odradek.log.remote.RemoteSegment;
+import dev.odradek.log.remote.SegmentSource;
+import dev.odradek.log.remote.SegmentState;
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Stores each segment as three objects: its records, its indexes and a manifest. The layout is
+/// described in `docs/reference/remote-store.md`. [BucketStores] creates instances.
+public final class BucketStore implements SegmentStore {
+    private static final int KEYS_PER_PAGE = 1000;
+
+    private final ObjectStore objects;
+    private final BucketSettings settings;
+    private final SegmentWriter writer;
+    private final SegmentReader reader;
+    private final ManifestCache manifests = new ManifestCache();
+
+    BucketStore(
+            ObjectStore objects,
+            BucketSettings settings,
+            KeyRing keyRing,
+            NodeEnvironment environment) {
+        this.objects = objects;
+        this.settings = settings;
+        this.writer = new SegmentWriter(objects, settings, keyRing, environment);
+        this.reader = new SegmentReader(objects, settings, keyRing);
+    }
+
+    @Override
+    public @Nullable CustomMetadata copy(RemoteSegment segment, SegmentSource source)
+            throws StoreException, IOException {
+        SegmentKeys keys = configuredKeys(segment);
+        try {
+            SegmentWriter.Written written = writer.write(keys, segment, source);
+            manifests.put(segment.id(), written.manifest());
+            return keys.customMetadata(settings.customFields(), written.storedBytes());
+        } catch (StoreException e) {
+            throw masked(e, keys.prefix());
+        }
+    }
+
+    @Override
+    public void read(RemoteSegment segment, int position, int sizeBytes, ByteBuf target)
+            throws StoreException {
+        Objects.checkFromIndexSize(position, sizeBytes, segment.sizeBytes());
+        if (sizeBytes == 0) {
+            return;
+        }
+        SegmentKeys keys = keys(segment);
+        try {
+            reader.records(keys.log(), manifest(segment, keys), position, sizeBytes, target);
+        } catch (StoreException e) {
+            throw readFailure(e, segment, keys);
+        }
+    }
+
+    @Override
+    public int alignmentBytes(RemoteSegment segment) throws StoreException {
+        SegmentKeys keys = keys(segment);
+        try {
+            Manifest manifest = manifest(segment, keys);
+            return manifest.isPlain() ? 1 : manifest.chunks().chunkBytes();
+        } catch (StoreException e) {
+            throw masked(e, keys.prefix());
+        }
+    }
+
+    @Override
+    public byte[] index(RemoteSegment segment, IndexType type) throws StoreException {
+        SegmentKeys keys = keys(segment);
+        try {
+            Manifest manifest = manifest(segment, keys);
+            Manifest.Range range = manifest.indexes().get(type);
+            if (range != null) {
+                return reader.index(keys.indexes(), manifest, range);
+            }
+        } catch (StoreException e) {
+            // Callers take NOT_FOUND to mean that no transaction was aborted in the segment.
+            throw readFailure(
+                    e.kind() == Kind.NOT_FOUND && type == IndexType.TRANSACTION
+                            ? new StoreException(Kind.DAMAGED, String.valueOf(e.getMessage()), e)
+                            : e,
+                    segment,
+                    keys);
+        }
+        throw new StoreException(Kind.NOT_FOUND, segment + " has no transaction index");
+    }
+
+    private Manifest manifest(RemoteSegment segment, SegmentKeys keys) throws StoreException {
+        Manifest cached = manifests.get(segment.id());
+        if (cached != null) {
+            return cached;
+        }
+        Manifest manifest =
+                reader.manifest(
+                        keys.manifest(),
+                        (_, found) -> {
+                            if (found.chunks().segmentBytes() != segment.sizeBytes()) {
+                                throw new IllegalArgumentException(
+                                        "it describes "
+                                                + found.chunks().segmentBytes()
+                                                + " bytes, but the segment has "
+                                                + segment.sizeBytes());
+                            }
+                            return found;
+                        });
+        manifests.put(segment.id(), manifest);
+        return manifest;
+    }
+
+    /// Deletes the manifest first, so that it never describes missing objects.
+    @Override
+    public void delete(RemoteSegment segment) throws StoreException {
+        SegmentKeys keys = keys(segment);
+        manifests.remove(segment.id());
+        try {
+            objects.delete(List.of(keys.manifest()));
+            objects.abortUploads(keys.log());
+            objects.delete(List.of(keys.log(), keys.indexes()));
+        } catch (StoreException e) {
+            throw masked(e, keys.prefix());
+        }
+    }
+
+    @Override
+    public void probe() throws StoreException {
+        list("", 1);
+    }
+
+    /// Lists the segments under the configured prefix: those of each partition together, ordered by
+    /// start offset. Ignores objects that are not in the layout.
+    public void forEachSegment(Consumer<ListedSegment> action) throws StoreException {
+        ListedSegment current = null;
+        List<String> page = list("", KEYS_PER_PAGE);
+        while (!page.isEmpty()) {
+            for (String key : page) {
+                ListedSegment next =
+                        ListedSegment.parse(key.substring(settings.keyPrefix().length()));
+                if (next == null) {
+                    continue;
+                }
+                if (current != null
+                        && current.is(next.partition(), next.startOffset(), next.id())) {
+                    next = next.with(current);
+                } else if (current != null) {
+                    action.accept(current);
+                }
+                current = next;
+            }
+            page = list(page.getLast(), KEYS_PER_PAGE);
+        }
+        if (current != null) {
+            action.accept(current);
+        }
+    }
+
+    /// Reads the metadata of a listed segment from its manifest.
+    ///
+    /// @return the segment in state [SegmentState#COPY_FINISHED], without custom metadata
+    /// @throws StoreException of kind `MISCONFIGURED` if its key pair is not configured, among
+    ///   others
+    public RemoteSegment describe(ListedSegment listed) throws StoreException {
+        var keys =
+                SegmentKeys.of(
+                        settings.keyPrefix(),
+                        listed.partition(),
+                        listed.startOffset(),
+                        listed.id());
+        try {
+            return reader.manifest(
+                    keys.manifest(),
+                    (json, manifest) -> {
+                        RemoteSegment segment = ManifestJson.readSegment(json, manifest);
+                        if (!listed.is(segment.partition(), segment.startOffset(), segment.id())) {
+                            throw new IllegalArgumentException("it describes " + segment);
+                        }
+                        return segment;
+                    });
+        } catch (StoreException e) {
+            throw masked(e, keys.prefix());
+        }
+    }
+
+    private List<String> list(String after, int limit) throws StoreException {
+        try {
+            return objects.list(settings.keyPrefix(), after, limit);
+        } catch (StoreException e) {
+            throw masked(e, settings.keyPrefix());
+        }
+    }
+
+    private SegmentKeys configuredKeys(RemoteSegment segment) {
+        return SegmentKeys.of(
+                settings.keyPrefix(), segment.partition(), segment.startOffset(), segment.id());
+    }
+
+    private SegmentKeys keys(RemoteSegment segment) throws StoreException {
+        return configuredKeys(segment).overriddenBy(segment.customMetadata());
+    }
+
+    /// The damage may be in the manifest, so the next read downloads it again.
+    private StoreException readFailure(StoreException e, RemoteSegment segment, SegmentKeys keys) {
+        if (e.kind() == Kind.DAMAGED) {
+            manifests.remove(segment.id());
+        }
+        return masked(e, keys.prefix());
+    }
+
+    /// Hides the prefix if the settings ask for it. The cause is dropped, because it has the prefix
+    /// too.
+    private StoreException masked(StoreException e, String prefix) {
+        String secret = prefix.replaceAll("/+$", "");
+        return settings.masksPrefix() && !secret.isEmpty()
+                ? new StoreException(
+                        e.kind(), String.valueOf(e.getMessage()).replace(secret, "<prefix>"))
+                : e;
+    }
+
+    @Override
+    public void close() {
+        writer.close();
+        objects.close();
+    }
+}
