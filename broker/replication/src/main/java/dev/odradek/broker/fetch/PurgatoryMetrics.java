@@ -24,8 +24,7 @@ public final class PurgatoryMetrics {
     private static final String SESSIONS = "kafka.server:type=FetchSessionCache,name=";
 
     /// Purgatories that are always empty here, as they are on most Kafka brokers.
-    private static final List<String> ALWAYS_EMPTY =
-            List.of("AlterAcls", "RemoteFetch");
+    private static final List<String> ALWAYS_EMPTY = List.of("AlterAcls", "RemoteFetch");
 
     private PurgatoryMetrics() {}
 
