@@ -118,6 +118,11 @@ public final class LogTiering {
 
     // --- Expiry and reading ----------------------------------------------------------------------
 
+    /// Whether the log starts before its first local segment.
+    public boolean hasRemoteRecords() {
+        return state.isTiered() && state.startOffset < state.segments.first().baseOffset();
+    }
+
     /// Advances the log start offset to at least `offset` and makes it durable, after which remote
     /// segments below `offset` may be deleted. Also works once tiering is disabled. Blocking.
     ///

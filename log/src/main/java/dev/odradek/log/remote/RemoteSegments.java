@@ -4,6 +4,7 @@ import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.wire.codec.Uuid;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -157,6 +158,17 @@ public final class RemoteSegments {
     /// Returns the total size of the finished copies, including those that overlap or do not count.
     public long sizeBytes() {
         return sizeBytes;
+    }
+
+    /// Returns the finished copies that contain `offset` or end just before it, whether or not they
+    /// count, ordered by end offset.
+    public List<RemoteSegment> finishedAt(long offset) {
+        return finished
+                .subMap(End.lowest(offset - 1), End.lowest(offset + maxSpan + 1))
+                .values()
+                .stream()
+                .filter(segment -> segment.startOffset() <= offset)
+                .toList();
     }
 
     /// Returns the counted segment that has `offset`, preferably a complete one. If the offset is

@@ -1,18 +1,14 @@
 package dev.odradek.broker.partition;
 
-import dev.odradek.log.LogFailureException;
 import dev.odradek.log.OffsetForTime;
 import dev.odradek.log.segment.TimestampOffset;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.ListOffsetsRequest;
-import dev.odradek.wire.record.OversizedRecordException;
 import org.jspecify.annotations.Nullable;
 
 /// The result of looking up an offset by timestamp for ListOffsets. The special timestamps are
 /// Kafka's.
 public sealed interface OffsetQuery {
-    byte READ_COMMITTED = 1;
-
     /// The result if no record matches the timestamp.
     Found NO_MATCH = new Found(-1, -1, -1);
 
@@ -20,7 +16,13 @@ public sealed interface OffsetQuery {
     /// @param timestampMs the record's timestamp; -1 for special timestamps that do not refer to a
     ///   record
     /// @param leaderEpoch the epoch in which the record was written; -1 if unknown
-    record Found(long offset, long timestampMs, int leaderEpoch) implements OffsetQuery {}
+    record Found(long offset, long timestampMs, int leaderEpoch) implements OffsetQuery {
+        static Found of(@Nullable TimestampOffset found) {
+            return found == null
+                    ? NO_MATCH
+                    : new Found(found.offset(), found.timestampMs(), found.leaderEpoch());
+        }
+    }
 
     record Failed(ErrorCode error) implements OffsetQuery {}
 
@@ -35,55 +37,26 @@ public sealed interface OffsetQuery {
                 || (timestamp == OffsetForTime.EARLIEST_PENDING_UPLOAD && version >= 11);
     }
 
-    /// Looks up the offset in a partition that this broker leads. May read the log, so it must not
-    /// run on an event loop.
+    /// Whether the timestamp requires an [OffsetSearch] among the records.
+    static boolean isSearch(long timestamp) {
+        return timestamp >= 0 || timestamp == OffsetForTime.MAX_TIMESTAMP;
+    }
+
+    /// Looks up an offset that is known without reading the log. Does not block.
     ///
-    /// @param timestamp epoch milliseconds, or a special timestamp
+    /// @param timestamp a special timestamp for which [#isSearch] is false
     static OffsetQuery lookUp(Partition partition, long timestamp, ListOffsetsRequest request) {
-        boolean committedOnly = request.isolationLevel() == READ_COMMITTED;
-        boolean consumer = request.replicaId() == -1;
-        var log = partition.log();
-        long bound =
-                !consumer
-                        ? log.logEndOffset()
-                        : committedOnly ? log.lastStableOffset() : log.highWatermark();
-        Leadership leadership = partition.leadership();
-        // A new leader does not yet know how far its predecessor had committed (KIP-207).
-        boolean lagging =
-                consumer
-                        && leadership instanceof Leadership.Leading leading
-                        && log.highWatermark() < leading.startOffset();
+        OffsetBound bound = OffsetBound.of(partition, request);
         if (timestamp == OffsetForTime.LATEST) {
-            return lagging
-                    ? new Failed(ErrorCode.OFFSET_NOT_AVAILABLE)
-                    : new Found(bound, -1, leadership.epoch());
+            return bound.latest();
         }
-        if (timestamp == OffsetForTime.LATEST_TIERED
-                || timestamp == OffsetForTime.EARLIEST_PENDING_UPLOAD) {
-            // Without tiered storage, no offset is uploaded or pending upload.
-            return new Found(-1, -1, -1);
-        }
-        try {
-            TimestampOffset found = partition.read(each -> each.offsetForTimestamp(timestamp));
-            if (lagging && found != null && found.offset() >= bound && !isStart(timestamp)) {
-                return new Failed(ErrorCode.OFFSET_NOT_AVAILABLE);
-            }
-            return found(found, timestamp, bound);
-        } catch (LogFailureException e) {
-            return new Failed(ErrorCode.KAFKA_STORAGE_ERROR);
-        } catch (OversizedRecordException e) {
-            return new Failed(ErrorCode.INVALID_RECORD);
-        }
-    }
-
-    private static Found found(@Nullable TimestampOffset found, long timestamp, long bound) {
-        if (found == null || (found.offset() >= bound && !isStart(timestamp))) {
-            return new Found(-1, -1, -1);
-        }
-        return new Found(found.offset(), found.timestampMs(), found.leaderEpoch());
-    }
-
-    private static boolean isStart(long timestamp) {
-        return timestamp == OffsetForTime.EARLIEST || timestamp == OffsetForTime.EARLIEST_LOCAL;
+        Found found = Found.of(partition.log().offsetForTimestamp(timestamp));
+        // A follower must learn the offset pending upload even if it is the log end offset.
+        // Otherwise it could not start while a completely tiered partition is idle.
+        boolean isBounded =
+                timestamp == OffsetForTime.LATEST_TIERED
+                        || (timestamp == OffsetForTime.EARLIEST_PENDING_UPLOAD
+                                && request.replicaId() < 0);
+        return isBounded ? bound.apply(found) : found;
     }
 }

@@ -12,6 +12,7 @@ import dev.odradek.broker.config.setting.Synonym;
 import dev.odradek.broker.config.table.Settings;
 import dev.odradek.broker.partition.BatchAppender;
 import dev.odradek.broker.partition.OffsetQuery;
+import dev.odradek.broker.partition.OffsetSearch;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.TestLogs;
 import dev.odradek.broker.replica.local.TopicLogs;
@@ -371,7 +372,8 @@ class TopicSettingsTest {
     private String lookUp(Partition partition, Runnable change, long timestamp) {
         append(partition, gzipped(2 * KIBIBYTE));
         change.run();
-        return switch (OffsetQuery.lookUp(partition, timestamp, new ListOffsetsRequest())) {
+        return switch (OffsetSearch.start(partition, timestamp, new ListOffsetsRequest())
+                .resultNow()) {
             case OffsetQuery.Found found -> "offset " + found.offset();
             case OffsetQuery.Failed failed -> failed.error().name();
         };

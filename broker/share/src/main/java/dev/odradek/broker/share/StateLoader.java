@@ -1,5 +1,6 @@
 package dev.odradek.broker.share;
 
+import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.broker.partition.OffsetQuery;
@@ -21,6 +22,7 @@ import org.slf4j.LoggerFactory;
 /// Thread-safe.
 final class StateLoader {
     private static final Logger log = LoggerFactory.getLogger(StateLoader.class);
+    private static final BugLog bugs = new BugLog(log);
     private static final RateLimitedLog failures =
             RateLimitedLog.forFailures(
                     LoggerFactory.getLogger("dev.odradek.broker.share.SharePartition"));
@@ -67,16 +69,33 @@ final class StateLoader {
                     .of(owner.partition())
                     .execute(() -> {
                         String reset = context.configs().apply(owner.groupId()).offsetReset();
-                        switch (ShareStartOffset.find(
-                                owner.partition(), reset, context.clock().wallMs())) {
-                            case OffsetQuery.Found found ->
-                                    storeStart(state.startOffset(found.offset()), onLoaded);
-                            case OffsetQuery.Failed(ErrorCode error) -> owner.close(error);
-                        }
+                        var _ =
+                                ShareStartOffset.find(
+                                                owner.partition(),
+                                                reset,
+                                                context.clock().wallMs(),
+                                                context.timers())
+                                        .thenAccept(start -> onStartFound(state, start, onLoaded));
                     });
         } catch (QueueClosedException e) {
             // The node is shutting down.
             owner.close(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+        }
+    }
+
+    private void onStartFound(
+            PartitionResult state,
+            OffsetQuery start,
+            BiConsumer<StoredState, InFlightRecords> onLoaded) {
+        try {
+            switch (start) {
+                case OffsetQuery.Found found ->
+                        storeStart(state.startOffset(found.offset()), onLoaded);
+                case OffsetQuery.Failed(ErrorCode error) -> owner.close(error);
+            }
+        } catch (RuntimeException bug) {
+            bugs.report("storing the start offset of " + owner.partition().topicPartition(), bug);
+            owner.close(ErrorCode.UNKNOWN_SERVER_ERROR);
         }
     }
 

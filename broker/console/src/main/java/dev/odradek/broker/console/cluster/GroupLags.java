@@ -5,7 +5,7 @@ import dev.odradek.broker.console.cluster.GroupOffsets.Position;
 import dev.odradek.broker.console.cluster.GroupOffsets.Source;
 import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.partition.Partition;
-import dev.odradek.log.LogFailureException;
+import dev.odradek.broker.partition.RecordTimestamps;
 import dev.odradek.wire.TopicPartition;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -129,24 +129,12 @@ public record GroupLags(ConsoleNode node, GroupOffsets committed, Offsets offset
                     new PartitionOffset(partition, Math.max(offset, local.log().logStartOffset()));
             Long writtenMs = known.get(position);
             if (writtenMs == null && known.size() < TIMESTAMP_LOOKUPS_MAX) {
-                writtenMs = writtenMs(local, position.offset());
+                writtenMs = RecordTimestamps.at(local, position.offset());
                 known.put(position, writtenMs);
             }
             return writtenMs == null || writtenMs < 0
                     ? null
                     : (Long) Math.max(0, nowMs - writtenMs);
-        }
-
-        private static long writtenMs(Partition local, long offset) {
-            if (local.log().isStalled()) {
-                return -1;
-            }
-            try {
-                return local.read(log -> log.timestampAt(offset)).longValue();
-            } catch (LogFailureException _) {
-                // The partition log has already logged the failure.
-                return -1;
-            }
         }
     }
 }

@@ -1,8 +1,8 @@
 package dev.odradek.broker.metrics.text;
 
 import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.partition.RecordTimestamps;
 import dev.odradek.groups.GroupProgress;
-import dev.odradek.log.LogFailureException;
 import dev.odradek.wire.TopicPartition;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -152,25 +152,12 @@ final class GroupText {
                 new GroupProgress.Position(
                         partition, Math.max(offset, local.log().logStartOffset()));
         Long known = recordTimestamps.getOrDefault(next, previousTimestamps.get(next));
-        if (known == null && local.log().isStalled()) {
-            // Skip the read, because it could block the whole scrape, and the scrape is needed to
-            // report the stalled directory.
+        long writtenMs = known == null ? RecordTimestamps.at(local, next.offset()) : known;
+        if (writtenMs < 0) {
             return UNKNOWN;
         }
-        try {
-            long writtenMs =
-                    known == null
-                            ? local.read(log -> log.timestampAt(next.offset())).longValue()
-                            : known;
-            if (writtenMs < 0) {
-                return UNKNOWN;
-            }
-            recordTimestamps.put(next, writtenMs);
-            return Math.max(0, nowMs - writtenMs);
-        } catch (LogFailureException _) {
-            // The log has already reported the failure.
-            return UNKNOWN;
-        }
+        recordTimestamps.put(next, writtenMs);
+        return Math.max(0, nowMs - writtenMs);
     }
 
     /// The timestamp of the next record to read, for each position at which a group is lagging.

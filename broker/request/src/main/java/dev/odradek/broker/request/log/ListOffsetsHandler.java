@@ -6,9 +6,9 @@ import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.dispatch.WorkerResponses;
 import dev.odradek.broker.partition.DirectoryPools;
 import dev.odradek.broker.partition.OffsetQuery;
+import dev.odradek.broker.partition.OffsetSearch;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
-import dev.odradek.log.OffsetForTime;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
@@ -24,8 +24,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /// Handles ListOffsets, which returns the offset for a timestamp or for one of the special
-/// timestamp values. A timestamp lookup reads the log, so it runs on a worker thread of the
-/// partition's log directory.
+/// timestamp values. A search by timestamp reads the log, so it runs on a worker thread of the
+/// partition's log directory. It may continue in remote storage ([DelayedListOffsets]).
 public final class ListOffsetsHandler
         implements RequestHandler<ListOffsetsRequest, ListOffsetsResponse> {
     /// The replica ID of a tool that compares replicas, and may therefore query followers.
@@ -54,19 +54,25 @@ public final class ListOffsetsHandler
             ListOffsetsRequest request,
             Responder<ListOffsetsResponse> reply) {
         DirectoryPools.Batch batch = workers.batch();
-        ListOffsetsResponse response = prepare(context.apiVersion(), request, batch);
+        var delayed = new DelayedListOffsets();
+        ListOffsetsResponse response = prepare(context.apiVersion(), request, batch, delayed);
         batch.start(bug -> {
             if (bug == null) {
-                reply.send(response);
+                delayed.whenComplete(
+                        context.loop(), request.timeoutMs(), () -> reply.send(response));
             } else {
                 WorkerResponses.fail(this, context, request, reply, bug);
             }
         });
     }
 
-    /// Builds the response. Its partition results are complete once `batch` has run.
+    /// Builds the response. Its partition results are complete once `batch` has run and `delayed`
+    /// has completed.
     private ListOffsetsResponse prepare(
-            short version, ListOffsetsRequest request, DirectoryPools.Batch batch) {
+            short version,
+            ListOffsetsRequest request,
+            DirectoryPools.Batch batch,
+            DelayedListOffsets delayed) {
         Set<TopicPartition> seen = new HashSet<>();
         Set<TopicPartition> repeated = new HashSet<>();
         for (ListOffsetsTopic topic : request.topics()) {
@@ -95,15 +101,16 @@ public final class ListOffsetsHandler
                     switch (lookup.find(Uuid.ZERO, id.topic(), id.partition(), false)) {
                         case PartitionLookup.NotHosted(ErrorCode error) ->
                                 result.errorCode(error.code());
-                        // The latest offset is known without reading the log, so no worker thread
-                        // is needed.
                         case PartitionLookup.Found(var found)
-                                when partition.timestamp() == OffsetForTime.LATEST ->
-                                find(version, request, partition, found, result);
-                        case PartitionLookup.Found(var found) ->
+                                when OffsetQuery.isSearch(partition.timestamp()) ->
                                 batch.add(
                                         found,
-                                        () -> find(version, request, partition, found, result));
+                                        () ->
+                                                find(
+                                                        version, request, partition, found, result,
+                                                        delayed));
+                        case PartitionLookup.Found(var found) ->
+                                find(version, request, partition, found, result, delayed);
                     }
                 }
             }
@@ -116,15 +123,27 @@ public final class ListOffsetsHandler
             ListOffsetsRequest request,
             ListOffsetsPartition requested,
             Partition partition,
-            ListOffsetsPartitionResponse result) {
+            ListOffsetsPartitionResponse result,
+            DelayedListOffsets delayed) {
         ErrorCode replicaError =
                 partition.checkReplica(
                         requested.currentLeaderEpoch(), request.replicaId() == DEBUGGING_CONSUMER);
         if (replicaError != ErrorCode.NONE) {
             result.errorCode(replicaError.code());
-            return;
+        } else if (OffsetQuery.isSearch(requested.timestamp())) {
+            delayed.add(
+                    partition,
+                    OffsetSearch.start(partition, requested.timestamp(), request),
+                    found -> setResult(result, found, version));
+        } else {
+            setResult(
+                    result, OffsetQuery.lookUp(partition, requested.timestamp(), request), version);
         }
-        switch (OffsetQuery.lookUp(partition, requested.timestamp(), request)) {
+    }
+
+    private static void setResult(
+            ListOffsetsPartitionResponse result, OffsetQuery found, short version) {
+        switch (found) {
             case OffsetQuery.Found(long offset, long timestampMs, int leaderEpoch) ->
                     result.offset(offset)
                             .timestamp(timestampMs)
