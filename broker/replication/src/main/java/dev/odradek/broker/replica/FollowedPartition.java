@@ -4,7 +4,9 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.disk.WriteLane;
 import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.partition.RemoteLookups.LogState;
 import dev.odradek.log.AppendOutcome;
+import dev.odradek.log.LogTiering.Restart;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.epoch.EpochEndOffset;
 import dev.odradek.wire.ErrorCode;
@@ -218,9 +220,19 @@ final class FollowedPartition {
                                     leaderEpochEnd.epoch(),
                                     leaderEpochEnd.endOffset(),
                                     followed.highWatermark());
-                            return followed.truncateTo(offset);
+                            return truncateTo(followed, offset);
                         });
         return changed != null && changed;
+    }
+
+    /// The producer state below the local start offset is not on this broker. A log that diverges
+    /// there is emptied at its log start offset, and so starts from remote storage again.
+    private static boolean truncateTo(PartitionLog followed, long offset) {
+        if (followed.tiering().hasRemoteRecords() && offset < followed.localStartOffset()) {
+            followed.truncateFullyAndStartAt(Math.min(offset, followed.logStartOffset()));
+            return true;
+        }
+        return followed.truncateTo(offset);
     }
 
     private static long truncationOffset(PartitionLog followed, EpochEndOffset leaderEpochEnd) {
@@ -258,9 +270,41 @@ final class FollowedPartition {
                                 followed.truncateFullyAndStartAt(leaderStart);
                                 return true;
                             }
-                            return end > leaderEnd && followed.truncateTo(leaderEnd);
+                            return end > leaderEnd && truncateTo(followed, leaderEnd);
                         });
         return changed != null && changed;
+    }
+
+    /// Raises the log start offset to the leader's, which must not exceed this log's end offset.
+    ///
+    /// @return whether the log changed
+    boolean adoptLogStart(long leaderStart) {
+        ErrorCode result =
+                change(
+                        0,
+                        followed -> {
+                            // The leader deletes only committed records.
+                            followed.highWatermark(leaderStart);
+                            return followed.deleteRecordsBefore(leaderStart);
+                        });
+        return result == ErrorCode.NONE;
+    }
+
+    /// Replaces the log with one whose records are all in remote storage. Runs on a worker.
+    ///
+    /// @return false if the leader epoch has ended or tiering was disabled in the meantime
+    boolean restartFrom(long leaderStart, LogState state) {
+        Restart result =
+                change(
+                        0,
+                        followed ->
+                                followed.tiering()
+                                        .restartFrom(
+                                                leaderStart,
+                                                state.nextOffset(),
+                                                state.epochs(),
+                                                state.producerSnapshot()));
+        return result == Restart.RESTARTED;
     }
 
     static ByteBuf records(PartitionData data) {

@@ -4,8 +4,9 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.disk.WriteLane;
 import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.TaskQueue;
-import dev.odradek.broker.peer.PeerChannel;
 import dev.odradek.log.LogFailureException;
+import dev.odradek.log.OffsetForTime;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,7 +19,7 @@ final class PausedPartitions {
     private static final Logger log = LoggerFactory.getLogger(PausedPartitions.class);
     private static final BugLog bugs = new BugLog(log);
 
-    private final PeerChannel channel;
+    private final LeaderOffsetLookup leader;
     private final TaskQueue loop;
     private final FetcherSettings settings;
     private final Fetcher fetcher;
@@ -34,9 +35,10 @@ final class PausedPartitions {
         void resumeFetching(FollowedPartition partition);
     }
 
-    PausedPartitions(PeerChannel channel, FetcherSettings settings, Fetcher fetcher) {
-        this.channel = channel;
-        this.loop = channel.loop();
+    PausedPartitions(
+            TaskQueue loop, LeaderOffsetLookup leader, FetcherSettings settings, Fetcher fetcher) {
+        this.leader = leader;
+        this.loop = loop;
         this.settings = settings;
         this.fetcher = fetcher;
     }
@@ -130,13 +132,17 @@ final class PausedPartitions {
     /// the log to them.
     void resetOutOfRange(FollowedPartition partition) {
         fetcher.exclude(partition);
-        new LeaderOffsetLookup(channel, settings, partition)
-                .query((start, end) -> {
-                    if (start < 0) {
-                        pause(partition);
-                    } else if (fetcher.isFollowed(partition)) {
-                        truncateOnWorker(partition, () -> partition.resetToLeaderRange(start, end));
-                    }
-                });
+        leader.add(partition, List.of(), offsets -> resetToLeaderRange(partition, offsets));
+    }
+
+    /// Resets the log to the leader's log start or end offset if its own end is not between them.
+    void resetToLeaderRange(FollowedPartition partition, LeaderOffsetLookup.Offsets offsets) {
+        long start = offsets.at(OffsetForTime.EARLIEST);
+        long end = offsets.at(OffsetForTime.LATEST);
+        if (start < 0 || end < 0) {
+            pause(partition);
+        } else if (fetcher.isFollowed(partition)) {
+            truncateOnWorker(partition, () -> partition.resetToLeaderRange(start, end));
+        }
     }
 }

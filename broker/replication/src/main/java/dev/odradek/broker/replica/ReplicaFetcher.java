@@ -37,6 +37,7 @@ import org.slf4j.LoggerFactory;
 /// ```
 ///   fetch -> response -> appended -> flushed, if required -> fetch ...
 ///                     -> error, or the logs have diverged: the partition pauses, the others continue
+///                     -> the records are only in remote storage: likewise ([RemoteStarts])
 ///                     -> a log directory is slow: its partitions pause ([BusyDirectories])
 /// ```
 ///
@@ -59,7 +60,9 @@ final class ReplicaFetcher
     private final LongSupplier brokerEpoch;
     private final FetcherMeters meters;
     private final ReplicaFetchSession session;
+    private final LeaderOffsetLookup leader;
     private final PausedPartitions paused;
+    private final RemoteStarts remoteStarts;
     private final BusyDirectories directories;
     private final FetchedAppends appends;
     // Partitions in fetch order. Those served most recently come last, because a leader without a
@@ -87,7 +90,9 @@ final class ReplicaFetcher
         this.brokerEpoch = brokerEpoch;
         this.meters = meters;
         this.session = new ReplicaFetchSession(settings);
-        this.paused = new PausedPartitions(channel, settings, this);
+        this.leader = new LeaderOffsetLookup(channel, settings);
+        this.paused = new PausedPartitions(loop, leader, settings, this);
+        this.remoteStarts = new RemoteStarts(leaderId, loop, leader, settings, paused, this);
         this.directories = new BusyDirectories(loop, this);
         this.appends = new FetchedAppends(loop, directories, this);
     }
@@ -141,6 +146,7 @@ final class ReplicaFetcher
 
     private void drop(FollowedPartition partition) {
         exclude(partition);
+        remoteStarts.cancel(partition);
         if (partition.backoffTask != null) {
             partition.backoffTask.cancel();
         }
@@ -193,6 +199,7 @@ final class ReplicaFetcher
                     inFlight--;
                     if (!closed) {
                         process(outcome, number);
+                        leader.send();
                         appends.submit();
                         fetch();
                     }
@@ -346,10 +353,14 @@ final class ReplicaFetcher
                     process(partition, data);
                 }
             }
-            case OFFSET_OUT_OF_RANGE ->
-                    // The leader's log does not contain the fetch offset.
+            case OFFSET_OUT_OF_RANGE -> {
+                // The leader's log does not contain the fetch offset.
+                if (!remoteStarts.trySkipTieredRecords(partition)) {
                     paused.resetOutOfRange(partition);
-            case OFFSET_MOVED_TO_TIERED_STORAGE -> awaitLocalRecords(partition);
+                }
+            }
+            case OFFSET_MOVED_TO_TIERED_STORAGE ->
+                    remoteStarts.onOffsetMoved(partition, data.logStartOffset());
             default -> {
                 // Usually one of the two brokers has not learned of a leader change yet.
                 log.debug(
@@ -360,23 +371,6 @@ final class ReplicaFetcher
                 paused.pause(partition);
             }
         }
-    }
-
-    /// Handles OFFSET_MOVED_TO_TIERED_STORAGE by pausing the partition, which keeps this replica
-    /// out of the ISR. If the replica skipped the remote records and later became the leader, it
-    /// would advance the log start offset, and the other brokers would delete those records.
-    private void awaitLocalRecords(FollowedPartition partition) {
-        if (!partition.hasFailed) {
-            log.error(
-                    "Cannot replicate {}: broker {} has offset {} only in remote storage, and tiered"
-                            + " storage is not supported yet. Reassign the replica to a broker that"
-                            + " runs Apache Kafka",
-                    partition,
-                    leaderId,
-                    partition.endOffset());
-        }
-        partition.hasFailed = true;
-        paused.pause(partition);
     }
 
     private void process(FollowedPartition partition, PartitionData data) {
