@@ -7,5 +7,14 @@ public enum ReadBound {
     /// The high watermark. Used by `read_uncommitted` consumers.
     HIGH_WATERMARK,
     /// The last stable offset. Used by `read_committed` consumers.
-    LAST_STABLE
+    LAST_STABLE;
+
+    /// Returns the offset below which a read returns records.
+    public long offset(LogOffsets offsets) {
+        return switch (this) {
+            case LOG_END -> offsets.logEndOffset();
+            case HIGH_WATERMARK -> offsets.highWatermark();
+            case LAST_STABLE -> offsets.lastStableOffset();
+        };
+    }
 }

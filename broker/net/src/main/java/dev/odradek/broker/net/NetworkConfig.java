@@ -32,15 +32,17 @@ public record NetworkConfig(
                 102_400,
                 50,
                 104_857_600,
-                requestMemoryBytes(-1),
+                requestMemoryBytes(-1, false),
                 600_000,
                 true);
     }
 
-    /// Returns the memory budget for requests: `queued.max.request.bytes`, or half of the process's
-    /// direct memory limit if it is not set (-1).
-    public static long requestMemoryBytes(long queuedMaxRequestBytes) {
-        return queuedMaxRequestBytes > 0 ? queuedMaxRequestBytes : DirectMemory.requestBytes();
+    /// Returns the memory budget for requests: `queued.max.request.bytes`, or a share of the
+    /// process's direct memory limit if it is not set (-1).
+    public static long requestMemoryBytes(long queuedMaxRequestBytes, boolean hasTieredStorage) {
+        return queuedMaxRequestBytes > 0
+                ? queuedMaxRequestBytes
+                : DirectMemory.requestBytes(hasTieredStorage);
     }
 
     /// Returns a copy with different event loop counts.

@@ -5,6 +5,7 @@ import dev.odradek.broker.config.Listener;
 import dev.odradek.broker.config.ThreadCounts;
 import dev.odradek.broker.config.setting.Setting;
 import dev.odradek.broker.config.table.NetworkSettings;
+import dev.odradek.broker.config.table.TieredStorageSettings;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.net.listener.ConnectionLimits;
 import dev.odradek.broker.net.listener.ListenerBinding;
@@ -51,7 +52,8 @@ public final class NodeListeners {
                 config.get(NetworkSettings.SOCKET_LISTEN_BACKLOG_SIZE),
                 config.get(NetworkSettings.SOCKET_REQUEST_MAX_BYTES),
                 NetworkConfig.requestMemoryBytes(
-                        config.get(NetworkSettings.QUEUED_MAX_REQUEST_BYTES)),
+                        config.get(NetworkSettings.QUEUED_MAX_REQUEST_BYTES),
+                        config.get(TieredStorageSettings.REMOTE_LOG_STORAGE_SYSTEM_ENABLE)),
                 config.get(NetworkSettings.CONNECTIONS_MAX_IDLE_MS),
                 true);
     }

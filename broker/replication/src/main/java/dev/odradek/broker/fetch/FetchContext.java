@@ -3,8 +3,9 @@ package dev.odradek.broker.fetch;
 import dev.odradek.broker.dispatch.FetchKey;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionListener;
-import dev.odradek.log.LogSlice;
+import dev.odradek.broker.partition.RemoteRead;
 import dev.odradek.log.ReadBound;
+import dev.odradek.log.ReleasableRecords;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.RecordBytes;
 import dev.odradek.wire.message.FetchRequest;
@@ -111,8 +112,16 @@ sealed interface FetchContext {
     /// The result of reading one partition.
     ///
     /// @param source the partition that was read, or null if this broker does not host it
+    /// @param remote set if the records are not available from remote storage yet
     record PartitionRead(
-            SessionPartition partition, PartitionData data, @Nullable Partition source) {
+            SessionPartition partition,
+            PartitionData data,
+            @Nullable Partition source,
+            RemoteRead.@Nullable Waiting remote) {
+        PartitionRead(SessionPartition partition, PartitionData data, @Nullable Partition source) {
+            this(partition, data, source, null);
+        }
+
         boolean hasRecords() {
             return sizeBytes() > 0;
         }
@@ -131,10 +140,11 @@ sealed interface FetchContext {
                     || data.errorCode() == ErrorCode.UNKNOWN_TOPIC_ID.code();
         }
 
-        /// Releases the segment file that holds the records. The result must not be used afterward.
+        /// Releases the file or memory that holds the records. The result must not be used
+        /// afterward.
         void release() {
-            if (data.records() instanceof LogSlice slice) {
-                slice.release();
+            if (data.records() instanceof ReleasableRecords records) {
+                records.release();
             }
         }
     }

@@ -9,6 +9,7 @@ import dev.odradek.broker.dispatch.FetchAuthorization;
 import dev.odradek.broker.fetch.FetchContext.PartitionRead;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionListener;
+import dev.odradek.broker.partition.RemoteRead;
 import dev.odradek.log.LogOffsets;
 import dev.odradek.log.ReadBound;
 import dev.odradek.wire.ErrorCode;
@@ -37,6 +38,10 @@ import org.jspecify.annotations.Nullable;
 /// loop. The same applies to a blocking authorizer call, and to a custom replica selector. If a
 /// disk is too slow and the fetch has partitions in other log directories, it continues without the
 /// slow directory.
+///
+/// A partition whose records are in remote storage starts a download, whose arrival wakes the
+/// fetch. A fetch that has enough other records does not wait for it; a later fetch gets those
+/// records.
 ///
 /// Appending threads only count bytes. Once enough have arrived, the fetch is woken up on its event
 /// loop, once.
@@ -72,6 +77,7 @@ final class FetchInProgress implements PartitionListener {
     private boolean completed;
     private @Nullable ColdPass coldPass;
     private @Nullable ScheduledTask diskTimer;
+    private @Nullable RemoteWaits remoteWaits;
     // Log directories in which a read of this fetch has taken longer than DISK_WAIT_MS. Also read
     // by worker threads.
     private volatile Set<Path> overdue = Set.of();
@@ -260,7 +266,9 @@ final class FetchInProgress implements PartitionListener {
                 isReadOffloaded = false;
                 wake();
             });
-        } else if (params.waitMsMax() == 0 || isExpired || canComplete(reads)) {
+        } else if (reads.isRemote()
+                ? canCompleteRemote(reads)
+                : isOverTime() || canComplete(reads)) {
             FetchResponse response = context.buildResponse(reads.reads(), params.bound());
             if (response.errorCode() == 0) {
                 context.countFetch();
@@ -269,16 +277,30 @@ final class FetchInProgress implements PartitionListener {
             finish(response);
         } else {
             park(reads.reads(), reads.bytes());
+            if (reads.isRemote()) {
+                awaitRemote(RemoteWaits.of(reads.reads()));
+            }
         }
     }
 
+    private boolean isOverTime() {
+        return params.waitMsMax() == 0 || isExpired;
+    }
+
+    private void awaitRemote(List<RemoteRead.Waiting> waiting) {
+        if (remoteWaits == null) {
+            remoteWaits = new RemoteWaits(waiting, meters, loop, this::onChange, this::wake);
+        }
+        remoteWaits.watch(waiting);
+    }
+
     private void park(List<PartitionRead> reads, int found) {
-        missingBytes.set((long) params.bytesMin() - found);
+        missingBytes.set(Math.max(1, (long) params.bytesMin() - found));
         if (!context.watch(this, reads, params.bound())) {
             watched = sources(reads);
             watched.forEach(source -> source.watch(this, params.bound()));
         }
-        if (timer == null) {
+        if (timer == null && params.waitMsMax() > 0) {
             initiallyUnknown = unknown(reads);
             timer = loop.schedule(params.waitMsMax(), this::onTimeout);
             initialWatchCount = context.size();
@@ -350,18 +372,38 @@ final class FetchInProgress implements PartitionListener {
         context.unwatch(this);
         watched.forEach(partition -> partition.unwatch(this));
         watched = List.of();
+        if (remoteWaits != null) {
+            remoteWaits.unwatch();
+        }
     }
 
     private boolean canComplete(PartitionReads reads) {
-        if (context.isSuperseded() || reads.bytes() >= params.bytesMin()) {
+        return context.isSuperseded()
+                || reads.bytes() >= params.bytesMin()
+                || hasUrgentResult(reads);
+    }
+
+    /// A fetch without records waits for remote storage even beyond the client's maximum wait, as
+    /// in Kafka. One with remote records completes once no download is pending, because appends
+    /// would not add to them.
+    private boolean canCompleteRemote(PartitionReads reads) {
+        if (RemoteWaits.of(reads.reads()).isEmpty()
+                || (remoteWaits != null && remoteWaits.isExpired())) {
             return true;
         }
+        return reads.bytes() > 0
+                ? isOverTime() || canComplete(reads)
+                : context.isSuperseded() || hasUrgentResult(reads);
+    }
+
+    /// Whether the fetcher must act on an error or another result without records.
+    private boolean hasUrgentResult(PartitionReads reads) {
         int unknown = 0;
         for (PartitionRead read : reads.reads()) {
             PartitionData data = read.data();
             if (canWaitDespiteError(read)) {
                 unknown++;
-            } else if (data.errorCode() != 0
+            } else if ((data.errorCode() != 0 && read.remote() == null)
                     || data.divergingEpoch().epoch() >= 0
                     || data.preferredReadReplica() >= 0
                     || followerMustAdvanceLogStart(read)) {
@@ -392,6 +434,9 @@ final class FetchInProgress implements PartitionListener {
         if (timer != null) {
             timer.cancel();
             meters.waiting().end(initialWatchCount);
+        }
+        if (remoteWaits != null) {
+            remoteWaits.end();
         }
         onResponse.accept(response);
     }

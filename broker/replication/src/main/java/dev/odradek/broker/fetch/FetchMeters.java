@@ -18,12 +18,15 @@ public final class FetchMeters {
 
     private final Clock clock;
     private final DelayedRequestCounter waiting = new DelayedRequestCounter();
+    private final DelayedRequestCounter remoteWaiting = new DelayedRequestCounter();
+    private final Meter remoteExpirations;
     private final Meter consumerExpirations;
     private final Meter followerExpirations;
     private final Meter evictedSessions;
 
     FetchMeters(Clock clock) {
         this.clock = clock;
+        remoteExpirations = new Meter("requests", clock);
         consumerExpirations = new Meter("requests", clock);
         followerExpirations = new Meter("requests", clock);
         evictedSessions = new Meter("evictions", clock);
@@ -32,6 +35,16 @@ public final class FetchMeters {
     /// The fetches that are waiting for more data.
     public DelayedRequestCounter waiting() {
         return waiting;
+    }
+
+    /// The fetches that are waiting for remote storage.
+    public DelayedRequestCounter remoteWaiting() {
+        return remoteWaiting;
+    }
+
+    /// The rate of fetches that waited for remote storage in vain.
+    public Meter remoteExpirations() {
+        return remoteExpirations;
     }
 
     /// The rate of consumer fetches that expired before reaching their minimum bytes.

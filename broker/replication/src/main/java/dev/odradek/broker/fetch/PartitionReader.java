@@ -8,6 +8,8 @@ import dev.odradek.broker.partition.FollowerFetch;
 import dev.odradek.broker.partition.Leadership;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
+import dev.odradek.broker.partition.RemoteRead;
+import dev.odradek.broker.partition.RemoteReader;
 import dev.odradek.broker.partition.ReplicationThrottle;
 import dev.odradek.broker.partition.Traffic;
 import dev.odradek.log.LogFailureException;
@@ -15,6 +17,7 @@ import dev.odradek.log.LogOffsets;
 import dev.odradek.log.LogRead;
 import dev.odradek.log.LogSlice;
 import dev.odradek.log.ReadBound;
+import dev.odradek.log.ReleasableRecords;
 import dev.odradek.log.epoch.EpochEndOffset;
 import dev.odradek.log.index.AbortedTransaction;
 import dev.odradek.wire.ErrorCode;
@@ -160,34 +163,14 @@ final class PartitionReader {
                     return redirect(requested, partition, preferred);
                 }
             }
-            int limit = Math.min(position.bytesMax(), bytesMax);
-            boolean skips = isSkipped.test(partition.log().directory());
-            LogRead read;
-            try {
-                read =
-                        partition.read(log ->
-                                log.read(
-                                        position.fetchOffset(),
-                                        Math.max(limit, 0),
-                                        params.bound(),
-                                        atLeastOneBatch));
-            } catch (NotResidentException e) {
-                if (!skips) {
-                    throw e;
-                }
-                return withheld(requested, partition.log().offsets());
-            }
-            return switch (read) {
-                case LogSlice slice
-                        when (skips && !isResident(slice))
-                                || isThrottled(partition, slice, fetcher) -> {
-                    slice.release();
-                    yield withheld(requested, slice.offsets());
-                }
-                case LogSlice slice -> found(requested, partition, slice, params);
-                case LogRead.OutOfRange _ -> failed(requested, ErrorCode.OFFSET_OUT_OF_RANGE);
-                case LogRead.Remote _ -> failed(requested, ErrorCode.REPLICA_NOT_AVAILABLE);
-            };
+            return readAt(
+                    position.fetchOffset(),
+                    requested,
+                    partition,
+                    params,
+                    bytesMax,
+                    atLeastOneBatch,
+                    isSkipped.test(partition.log().directory()));
         } catch (LogFailureException e) {
             log.error(
                     "Failed to read partition {}, returning KAFKA_STORAGE_ERROR: {}",
@@ -203,6 +186,71 @@ final class PartitionReader {
             bugs.report("reading " + partition.topicPartition(), bug);
             partition.meters().markNow(Traffic.FAILED_FETCH_REQUESTS, 1);
             return failed(requested, ErrorCode.UNKNOWN_SERVER_ERROR);
+        }
+    }
+
+    /// Reads the records from `offset` on, from the tier that has them.
+    ///
+    /// @param skips whether the partition's directory is too slow to wait for
+    private PartitionRead readAt(
+            long offset,
+            SessionPartition requested,
+            Partition partition,
+            FetchParams params,
+            int bytesMax,
+            boolean atLeastOneBatch,
+            boolean skips) {
+        Fetcher fetcher = params.fetcher();
+        int limit = Math.max(0, Math.min(requested.position().bytesMax(), bytesMax));
+        try {
+            return switch (partition.read(
+                    log -> log.read(offset, limit, params.bound(), atLeastOneBatch))) {
+                case LogSlice slice
+                        when (skips && !isResident(slice))
+                                || isThrottled(partition, slice, fetcher) -> {
+                    slice.release();
+                    yield withheld(requested, slice.offsets());
+                }
+                case LogSlice slice -> found(requested, partition, slice, params);
+                case LogRead.OutOfRange _ -> failed(requested, ErrorCode.OFFSET_OUT_OF_RANGE);
+                case LogRead.Remote(LogOffsets offsets) when fetcher.isFollower() ->
+                        movedToTieredStorage(requested, offsets);
+                case LogRead.Remote(LogOffsets offsets) -> {
+                    RemoteReader remote = partition.remote().reader();
+                    int room = remote.responseBytesMax() - (params.bytesMax() - bytesMax);
+                    yield switch (remote.read(
+                            partition,
+                            offset,
+                            Math.clamp(room, 0, limit),
+                            params.bound(),
+                            atLeastOneBatch)) {
+                        case RemoteRead.Found found ->
+                                found(
+                                        requested,
+                                        partition,
+                                        offsets,
+                                        found.records(),
+                                        found.aborted(),
+                                        params);
+                        case RemoteRead.Empty _ -> withheld(requested, offsets);
+                        case RemoteRead.Waiting waiting -> waiting(requested, offsets, waiting);
+                        case RemoteRead.Local(long next) ->
+                                readAt(
+                                        next,
+                                        requested,
+                                        partition,
+                                        params,
+                                        bytesMax,
+                                        atLeastOneBatch,
+                                        skips);
+                    };
+                }
+            };
+        } catch (NotResidentException e) {
+            if (!skips) {
+                throw e;
+            }
+            return withheld(requested, partition.log().offsets());
         }
     }
 
@@ -240,9 +288,9 @@ final class PartitionReader {
         return false;
     }
 
-    /// Returns a result without records, for a partition that is throttled, on a slow disk or
-    /// waiting for a replica selection. The result has no source partition, so the fetch does not
-    /// watch it: new records would be withheld too.
+    /// Returns a result without records, for a partition that is throttled, on a slow disk, remote
+    /// or waiting for a replica selection. The result has no source partition, so the fetch does
+    /// not watch it: new records would be withheld too.
     private static PartitionRead withheld(SessionPartition requested, LogOffsets offsets) {
         PartitionData data = data(requested, offsets).records(BufferedRecords.EMPTY);
         data.abortedTransactions(null);
@@ -271,19 +319,49 @@ final class PartitionReader {
 
     private static PartitionRead found(
             SessionPartition requested, Partition partition, LogSlice slice, FetchParams params) {
-        PartitionData data = data(requested, slice.offsets());
+        return found(
+                requested, partition, slice.offsets(), slice, slice.abortedTransactions(), params);
+    }
+
+    private static PartitionRead found(
+            SessionPartition requested,
+            Partition partition,
+            LogOffsets offsets,
+            ReleasableRecords records,
+            List<AbortedTransaction> aborted,
+            FetchParams params) {
+        PartitionData data = data(requested, offsets);
         if (params.bound() == ReadBound.LAST_STABLE) {
-            data.abortedTransactions(aborted(slice.abortedTransactions()));
+            data.abortedTransactions(aborted(aborted));
         } else {
             data.abortedTransactions(null);
         }
-        if (slice.isEmpty()) {
-            slice.release();
+        if (records.sizeBytes() == 0) {
+            records.release();
             data.records(BufferedRecords.EMPTY);
         } else {
-            data.records(slice);
+            data.records(records);
         }
         return new PartitionRead(requested, data, partition);
+    }
+
+    /// Returns the result for a partition whose records have not arrived from remote storage.
+    private static PartitionRead waiting(
+            SessionPartition requested, LogOffsets offsets, RemoteRead.Waiting waiting) {
+        PartitionRead read =
+                waiting.error() == ErrorCode.NONE
+                        ? withheld(requested, offsets)
+                        : failed(requested, waiting.error());
+        return new PartitionRead(requested, read.data(), null, waiting);
+    }
+
+    /// Returns the error that makes a follower restart from the remote tier (KIP-405). Unlike other
+    /// errors it has the offsets, because the follower takes its log start offset from it.
+    private static PartitionRead movedToTieredStorage(
+            SessionPartition requested, LogOffsets offsets) {
+        PartitionRead read = withheld(requested, offsets);
+        read.data().errorCode(ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE.code());
+        return read;
     }
 
     private static List<FetchResponse.AbortedTransaction> aborted(

@@ -2,6 +2,7 @@ package dev.odradek.broker.fetch;
 
 import dev.odradek.broker.dispatch.FetchKey;
 import dev.odradek.broker.fetch.FetchContext.PartitionRead;
+import dev.odradek.log.LogSlice;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +20,7 @@ final class PartitionReads implements Runnable {
     private final boolean omitsPartitions;
     private final List<PartitionRead> reads;
     private int bytes;
+    private boolean isRemote;
 
     // Whether the partitions span several log directories. Computed lazily, once a directory is
     // slow. Racing threads compute the same value.
@@ -96,7 +98,16 @@ final class PartitionReads implements Runnable {
     /// Adds the result of the next read.
     void add(PartitionRead read) {
         reads.add(read);
-        bytes += read.sizeBytes();
+        int sizeBytes = read.sizeBytes();
+        bytes += sizeBytes;
+        isRemote |=
+                read.remote() != null
+                        || (sizeBytes > 0 && !(read.data().records() instanceof LogSlice));
+    }
+
+    /// Whether a partition has records from remote storage, or waits for them.
+    boolean isRemote() {
+        return isRemote;
     }
 
     /// Whether waiting for one log directory may delay partitions of another. Thread-safe.

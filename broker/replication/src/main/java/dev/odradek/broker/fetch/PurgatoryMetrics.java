@@ -19,12 +19,11 @@ public final class PurgatoryMetrics {
             "kafka.server:type=DelayedProduceMetrics,name=ExpiresPerSec";
     private static final String EXPIRED_REMOTE_SEARCHES =
             "kafka.server:type=DelayedRemoteListOffsetsMetrics,name=ExpiresPerSec";
+    private static final String EXPIRED_REMOTE_FETCHES =
+            "kafka.server:type=DelayedRemoteFetchMetrics,name=ExpiresPerSec";
     private static final String EXPIRED_FETCHES =
             "kafka.server:type=DelayedFetchMetrics,name=ExpiresPerSec,fetcherType=";
     private static final String SESSIONS = "kafka.server:type=FetchSessionCache,name=";
-
-    /// Purgatories that are always empty here, as they are on most Kafka brokers.
-    private static final List<String> ALWAYS_EMPTY = List.of("AlterAcls", "RemoteFetch");
 
     private PurgatoryMetrics() {}
 
@@ -34,7 +33,9 @@ public final class PurgatoryMetrics {
         addPurgatory(metrics, "DeleteRecords", meters.deletions());
         addPurgatory(metrics, "Fetch", fetched.waiting());
         addPurgatory(metrics, "RemoteListOffsets", meters.remoteSearches());
-        ALWAYS_EMPTY.forEach(each -> addPurgatory(metrics, each, new DelayedRequestCounter()));
+        addPurgatory(metrics, "RemoteFetch", fetched.remoteWaiting());
+        // This purgatory is always empty here, as it is on most Kafka brokers.
+        addPurgatory(metrics, "AlterAcls", new DelayedRequestCounter());
 
         addExpired(metrics, EXPIRED_PRODUCES, meters.expiredProduces());
         metrics.add(EXPIRED_FETCHES + "consumer", fetched.consumerExpirations());
@@ -47,8 +48,9 @@ public final class PurgatoryMetrics {
     }
 
     /// Adds the metrics that exist only on a broker with tiered storage.
-    public static void addTiered(Metrics metrics, BrokerMeters meters) {
+    public static void addTiered(Metrics metrics, BrokerMeters meters, FetchService fetches) {
         addExpired(metrics, EXPIRED_REMOTE_SEARCHES, meters.expiredRemoteSearches());
+        metrics.add(EXPIRED_REMOTE_FETCHES, fetches.meters().remoteExpirations());
     }
 
     /// Adds the gauges of one purgatory.

@@ -53,7 +53,7 @@ final class SessionPartition {
                     && source.log() == log
                     && log.highWatermark() == offsets.highWatermark()
                     && log.logStartOffset() == offsets.logStartOffset()
-                    && end(log, bound) == end(offsets, bound);
+                    && end(log, bound) == bound.offset(offsets);
         }
     }
 
@@ -165,7 +165,7 @@ final class SessionPartition {
         FetchPosition requested = position;
         var state = new Quiet(source, leadership, log, offsets, bound);
         boolean isUnchanged =
-                requested.fetchOffset() >= end(offsets, bound)
+                requested.fetchOffset() >= bound.offset(offsets)
                         && offsets.highWatermark() == sentHighWatermark
                         && offsets.logStartOffset() == sentLogStartOffset
                         && source.checkReplica(requested.currentLeaderEpoch(), true)
@@ -184,14 +184,6 @@ final class SessionPartition {
             case HIGH_WATERMARK -> log.highWatermark();
             case LAST_STABLE -> log.lastStableOffset();
             case LOG_END -> log.logEndOffset();
-        };
-    }
-
-    private static long end(LogOffsets offsets, ReadBound bound) {
-        return switch (bound) {
-            case HIGH_WATERMARK -> offsets.highWatermark();
-            case LAST_STABLE -> offsets.lastStableOffset();
-            case LOG_END -> offsets.logEndOffset();
         };
     }
 

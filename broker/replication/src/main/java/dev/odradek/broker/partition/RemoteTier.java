@@ -1,7 +1,8 @@
 package dev.odradek.broker.partition;
 
 /// The services of tiered storage that partitions and their readers use.
-public record RemoteTier(RemoteStatus status, RemoteLookups lookups) {
+public record RemoteTier(RemoteStatus status, RemoteLookups lookups, RemoteReader reader) {
     /// The services of a broker without tiered storage.
-    public static final RemoteTier NONE = new RemoteTier(RemoteStatus.NONE, RemoteLookups.NONE);
+    public static final RemoteTier NONE =
+            new RemoteTier(RemoteStatus.NONE, RemoteLookups.NONE, RemoteReader.NONE);
 }

@@ -17,6 +17,11 @@ public enum Traffic {
     SHARE_ACKNOWLEDGEMENTS("TotalShareAcknowledgementRequestsPerSec", Scope.REPLICA),
     FAILED_SHARE_ACKNOWLEDGEMENTS("FailedShareAcknowledgementRequestsPerSec", Scope.REPLICA),
 
+    /// Reads that returned records from remote storage.
+    REMOTE_FETCHES("RemoteFetchRequestsPerSec", Scope.TIERED),
+    REMOTE_FETCH_BYTES("RemoteFetchBytesPerSec", "bytes", Scope.TIERED),
+    FAILED_REMOTE_FETCHES("RemoteFetchErrorsPerSec", Scope.TIERED),
+
     /// Attempts of followers to download their state from remote storage.
     REMOTE_STATE_BUILDS("BuildRemoteLogAuxStateRequestsPerSec", Scope.TIERED),
     FAILED_REMOTE_STATE_BUILDS("BuildRemoteLogAuxStateErrorsPerSec", Scope.TIERED),

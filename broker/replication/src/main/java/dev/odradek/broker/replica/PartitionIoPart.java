@@ -39,6 +39,7 @@ public final class PartitionIoPart implements NodePart {
     private static final long FETCH_WAIT_MS_MAX = 5 * 60_000;
 
     private final BrokerMeters meters;
+    private final boolean hasTieredStorage;
     private final DirectoryPools directoryPools;
     private final WorkerPool requestWorkers;
     private final BatchAppender appender;
@@ -55,6 +56,7 @@ public final class PartitionIoPart implements NodePart {
         LiveConfig live = node.live();
         IntSupplier threads = node.threads(ThreadCounts::blockingHandlerWork);
         this.meters = replicas.meters();
+        this.hasTieredStorage = replicas.replication().context().remote().lookups().isEnabled();
         this.directoryPools = new DirectoryPools(node.tasks(), threads);
         this.requestWorkers = node.tasks().pool("request-worker", threads);
         this.appender =
@@ -137,6 +139,9 @@ public final class PartitionIoPart implements NodePart {
     public void addMetrics(Metrics metrics) {
         TrafficMetrics.addConversions(metrics, appender);
         PurgatoryMetrics.add(metrics, meters, fetches);
+        if (hasTieredStorage) {
+            PurgatoryMetrics.addTiered(metrics, meters, fetches);
+        }
     }
 
     @Override

@@ -3,7 +3,6 @@ package dev.odradek.broker.replica;
 import dev.odradek.base.measure.Metrics;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.config.table.TransactionSettings;
-import dev.odradek.broker.fetch.PurgatoryMetrics;
 import dev.odradek.broker.metadata.BrokerLifecycle;
 import dev.odradek.broker.metadata.MetadataPublisher;
 import dev.odradek.broker.node.DirectoryStalls;
@@ -170,7 +169,6 @@ public final class ReplicationPart implements NodePart {
         TrafficMetrics.add(metrics, meters());
         if (replication.context().remote().lookups().isEnabled()) {
             TrafficMetrics.addTiered(metrics, meters());
-            PurgatoryMetrics.addTiered(metrics, meters());
         }
         FetcherMetrics.add(metrics, replication.fetchers(), logs());
         PartitionGauges.add(

@@ -7,8 +7,10 @@ import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.partition.DelayedRequestCounter;
 import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.partition.RemoteWait;
 import dev.odradek.wire.ErrorCode;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -27,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A read that would block on disk I/O is handed to a worker thread, after which the fetch resumes
 /// on its event loop. Partitions in a stalled log directory are skipped if the fetch also has
-/// partitions in other directories.
+/// partitions in other directories. While records are downloaded from remote storage, the fetch
+/// waits without the turn, and their arrival wakes it.
 @OwnedBy("the event loop of its connection, or a worker thread during a read from disk")
 final class ShareFetchInProgress implements ShareReader {
     private static final Path NO_DIRECTORY = Path.of("");
@@ -40,6 +43,10 @@ final class ShareFetchInProgress implements ShareReader {
     private final long startNanos;
     private final TaskQueue loop;
     private final Consumer<List<SharePartitionRead>> callback;
+
+    // The downloads from remote storage that the fetch is waiting for.
+    private final List<RemoteWait> downloads = new ArrayList<>();
+    private final Runnable onDownload;
 
     // The index of the next partition to read in this pass.
     private int next;
@@ -85,6 +92,7 @@ final class ShareFetchInProgress implements ShareReader {
         this.startNanos = meters.nanoTime();
         this.loop = loop;
         this.callback = callback;
+        this.onDownload = () -> loop.tryExecute(this::wake);
     }
 
     /// Starts the fetch. Must be called on the event loop.
@@ -132,6 +140,7 @@ final class ShareFetchInProgress implements ShareReader {
     }
 
     private void read() {
+        unwatchDownloads();
         next = 0;
         foundRecords = 0;
         foundBytes = 0;
@@ -312,10 +321,24 @@ final class ShareFetchInProgress implements ShareReader {
             timer = loop.schedule(limits.waitMsMax(), this::onTimeout);
             waiting.begin(reads.size());
         }
-        reads.forEach(each -> each.await(this));
+        for (SharePartitionRead each : reads) {
+            each.await(this);
+            RemoteWait arrival = each.takeArrival();
+            if (arrival != null) {
+                downloads.add(arrival);
+                arrival.watch(onDownload);
+            }
+        }
+    }
+
+    private void unwatchDownloads() {
+        while (!downloads.isEmpty()) {
+            downloads.removeLast().unwatch(onDownload);
+        }
     }
 
     private void endWait() {
+        unwatchDownloads();
         if (timer != null) {
             timer.cancel();
             waiting.end(reads.size());

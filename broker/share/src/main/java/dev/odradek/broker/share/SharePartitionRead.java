@@ -2,6 +2,10 @@ package dev.odradek.broker.share;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.partition.RemoteRead;
+import dev.odradek.broker.partition.RemoteReader;
+import dev.odradek.broker.partition.RemoteRecords;
+import dev.odradek.broker.partition.RemoteWait;
 import dev.odradek.broker.partition.Traffic;
 import dev.odradek.broker.share.Admission.Progress;
 import dev.odradek.broker.share.Admission.Turn;
@@ -9,6 +13,7 @@ import dev.odradek.broker.share.ShareSession.PartitionId;
 import dev.odradek.log.LogFailureException;
 import dev.odradek.log.LogRead;
 import dev.odradek.log.LogSlice;
+import dev.odradek.log.ReleasableRecords;
 import dev.odradek.log.index.AbortedTransaction;
 import dev.odradek.log.segment.BatchFileScan;
 import dev.odradek.wire.ErrorCode;
@@ -16,6 +21,7 @@ import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.message.ShareFetchResponse.AcquiredRecords;
 import dev.odradek.wire.message.ShareFetchResponse.PartitionData;
 import dev.odradek.wire.record.BatchLayout;
+import dev.odradek.wire.record.BatchScanner;
 import dev.odradek.wire.record.RecordBatchView;
 import java.io.IOException;
 import java.util.List;
@@ -36,7 +42,10 @@ final class SharePartitionRead {
     private @Nullable Turn turn;
     private boolean isClosed;
     private boolean isSkipped;
-    private @Nullable LogSlice slice;
+    // A LogSlice or RemoteRecords.
+    private @Nullable ReleasableRecords slice;
+    // Set if the last read found that its records have not arrived from remote storage.
+    private RemoteRead.@Nullable Waiting remote;
     private FetchedBatches batches = new FetchedBatches();
     private List<AcquiredRecords> acquired = List.of();
 
@@ -79,6 +88,15 @@ final class SharePartitionRead {
         return source == null ? null : source.partition();
     }
 
+    /// Returns the signal of the download that the last read is waiting for, or null. It is
+    /// returned only once, because the next pass of the fetch may end before it reads this
+    /// partition.
+    @Nullable RemoteWait takeArrival() {
+        RemoteRead.Waiting waiting = remote;
+        remote = null;
+        return waiting == null ? null : waiting.arrival();
+    }
+
     /// Returns the number of bytes read.
     int sizeBytes() {
         return slice == null ? 0 : slice.sizeBytes();
@@ -107,6 +125,7 @@ final class SharePartitionRead {
     void read(ShareReader reader, AcquireLimits limits, int bytesMax, boolean atLeastOneBatch) {
         SharePartition shared = source;
         isSkipped = false;
+        remote = null;
         if (shared == null || error != ErrorCode.NONE) {
             return;
         }
@@ -120,7 +139,7 @@ final class SharePartitionRead {
                 return;
             }
             try {
-                again = !read(shared, turn, limits, bytesMax, atLeastOneBatch);
+                again = !read(shared, turn, turn.offset(), limits, bytesMax, atLeastOneBatch);
             } catch (LogFailureException | IOException e) {
                 log.error(
                         "Failed to read {} for a share fetch: {}",
@@ -142,20 +161,35 @@ final class SharePartitionRead {
     private boolean read(
             SharePartition shared,
             Turn turn,
+            long offset,
             AcquireLimits limits,
             int bytesMax,
             boolean atLeastOneBatch)
             throws IOException {
         LogRead read =
                 shared.partition()
-                        .read(each ->
-                                each.read(turn.offset(), bytesMax, turn.bound(), atLeastOneBatch));
+                        .read(each -> each.read(offset, bytesMax, turn.bound(), atLeastOneBatch));
         switch (read) {
             case LogRead.OutOfRange range -> {
                 shared.onLogStart(range.logStartOffset());
                 return false;
             }
-            case LogRead.Remote _ -> {}
+            case LogRead.Remote _ -> {
+                RemoteReader reader = shared.partition().remote().reader();
+                int limit = Math.min(bytesMax, reader.responseBytesMax());
+                switch (reader.read(
+                        shared.partition(), offset, limit, turn.bound(), atLeastOneBatch)) {
+                    case RemoteRead.Found found -> {
+                        slice = found.records();
+                        batches = scan(found, turn, limits);
+                    }
+                    case RemoteRead.Empty _ -> {}
+                    case RemoteRead.Waiting waiting -> remote = waiting;
+                    case RemoteRead.Local(long next) -> {
+                        return read(shared, turn, next, limits, bytesMax, atLeastOneBatch);
+                    }
+                }
+            }
             case LogSlice found when found.isEmpty() -> found.release();
             case LogSlice found -> {
                 boolean isKept = false;
@@ -177,22 +211,39 @@ final class SharePartitionRead {
     private static FetchedBatches scan(LogSlice slice, Turn turn, AcquireLimits limits)
             throws IOException {
         var found = new FetchedBatches();
-        long until = Math.max(turn.offset(), turn.inFlightUntil()) + limits.recordsMax();
         try (BatchFileScan scan = slice.scan(BatchFileScan.LOOKUP_CHUNK_BYTES)) {
-            while (scan.next()) {
-                RecordBatchView batch = scan.batch();
-                long last = batch.lastOffset();
-                found.add(
-                        firstOffset(batch, found, turn),
-                        last,
-                        batch.sizeBytes(),
-                        isAborted(batch, slice.abortedTransactions()));
-                if (last >= until) {
-                    break;
-                }
+            boolean wantsMore = true;
+            while (wantsMore && scan.next()) {
+                wantsMore = add(scan.batch(), slice.abortedTransactions(), found, turn, limits);
             }
         }
         return found;
+    }
+
+    private static FetchedBatches scan(RemoteRead.Found read, Turn turn, AcquireLimits limits) {
+        var found = new FetchedBatches();
+        BatchScanner scan = new BatchScanner().over(read.records().view());
+        boolean wantsMore = true;
+        while (wantsMore && scan.next()) {
+            wantsMore = add(scan.batch(), read.aborted(), found, turn, limits);
+        }
+        return found;
+    }
+
+    /// Adds a batch to `found`, and returns whether records after it could still be acquired.
+    private static boolean add(
+            RecordBatchView batch,
+            List<AbortedTransaction> aborted,
+            FetchedBatches found,
+            Turn turn,
+            AcquireLimits limits) {
+        long last = batch.lastOffset();
+        found.add(
+                firstOffset(batch, found, turn),
+                last,
+                batch.sizeBytes(),
+                isAborted(batch, aborted));
+        return last < Math.max(turn.offset(), turn.inFlightUntil()) + limits.recordsMax();
     }
 
     /// Returns the first offset of a batch. The header of a legacy batch has only the last offset.
@@ -274,13 +325,18 @@ final class SharePartitionRead {
     ///
     /// @param reportsEmpty whether a loaded partition is included even without records
     @Nullable PartitionData toResponse(boolean reportsEmpty) {
-        LogSlice found = slice;
-        boolean isEmpty = error == ErrorCode.NONE && (acquired.isEmpty() || found == null);
+        ReleasableRecords found = slice;
+        // A failure of remote storage does not end the wait, because the client would retry at
+        // once.
+        ErrorCode result = error == ErrorCode.NONE && remote != null ? remote.error() : error;
+        boolean isEmpty = result == ErrorCode.NONE && (acquired.isEmpty() || found == null);
         if (isEmpty && !(reportsEmpty && isReady())) {
             return null;
         }
         var data =
-                new PartitionData().partitionIndex(partitionId.partition()).errorCode(error.code());
+                new PartitionData()
+                        .partitionIndex(partitionId.partition())
+                        .errorCode(result.code());
         if (found == null || acquired.isEmpty()) {
             return data.records(BufferedRecords.EMPTY);
         }
@@ -291,6 +347,10 @@ final class SharePartitionRead {
             source.partition().meters().markNow(Traffic.BYTES_OUT, until - from);
             source.partition().meters().markNow(Traffic.FETCH_REQUESTS, 1);
         }
-        return data.records(new AcquiredSlice(found, from, until - from)).acquiredRecords(acquired);
+        ReleasableRecords part =
+                found instanceof RemoteRecords downloaded
+                        ? downloaded.narrow(from, until - from)
+                        : new AcquiredSlice((LogSlice) found, from, until - from);
+        return data.records(part).acquiredRecords(acquired);
     }
 }

@@ -5,6 +5,7 @@ import dev.odradek.broker.node.ControllerClient;
 import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.partition.RemoteLookups;
 import dev.odradek.broker.partition.RemoteTier;
+import dev.odradek.broker.tier.read.RemoteReads;
 import dev.odradek.broker.tier.store.SegmentCatalog;
 import dev.odradek.broker.tier.store.SegmentStore;
 import dev.odradek.broker.tier.store.StoreHealth;
@@ -16,6 +17,7 @@ public final class TierServices {
     private final SegmentStore store;
     private final SegmentCatalog catalog;
     private final StoreHealth health;
+    private final RemoteReads reads;
     private final RemoteTier remote;
 
     public TierServices(NodeContext node, TierBackends backends, ControllerClient controller) {
@@ -27,7 +29,12 @@ public final class TierServices {
             throw e;
         }
         this.health = new StoreHealth(node.clock());
-        this.remote = new RemoteTier(new CatalogStatus(catalog, health), RemoteLookups.NONE);
+        this.reads =
+                new RemoteReads(
+                        node.tasks(), node.clock(), node.live()::current, store, catalog, health);
+        this.remote =
+                new RemoteTier(
+                        new CatalogStatus(catalog, health), RemoteLookups.NONE, reads.reader());
     }
 
     /// Returns the view of tiered storage that partitions have.
@@ -47,10 +54,13 @@ public final class TierServices {
         return health;
     }
 
-    void addMetrics(Metrics metrics) {}
+    void addMetrics(Metrics metrics) {
+        reads.addMetrics(metrics);
+    }
 
     /// Stops the calls to the store, and then closes the catalog and the store.
     void close() {
+        reads.close();
         catalog.close();
         store.close();
     }

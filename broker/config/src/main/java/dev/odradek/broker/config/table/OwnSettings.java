@@ -72,6 +72,16 @@ public final class OwnSettings {
                                     + " the built-in store replaces Aiven's plug-in even if it is"
                                     + " installed.");
 
+    public static final Setting<Long> REMOTE_READ_BUFFER_BYTES =
+            TABLE.longOf("odradek.remote.read.buffer.bytes", 128 * 1024 * 1024)
+                    .atLeast(4 * 1024 * 1024)
+                    .in(Unit.BYTES)
+                    .internal()
+                    .doc(
+                            "The direct memory for records that are downloaded from remote storage,"
+                                    + " including read-ahead. It is taken on demand, and limited to a"
+                                    + " quarter of -XX:MaxDirectMemorySize.");
+
     public static final Setting<Long> SLOW_REQUEST_MS =
             TABLE.longOf("odradek.slow.request.ms", 1_000)
                     .atLeast(0)

@@ -30,6 +30,7 @@ final class FetchedRecords {
     private final long bytesMax;
     private final boolean isLast;
     private final List<Item> items = new ArrayList<>();
+    private final long fromOffset;
     private long nextOffset;
     private long start;
     private long end = -1;
@@ -51,6 +52,7 @@ final class FetchedRecords {
             boolean isLast) {
         this.topic = topic;
         this.partition = partition;
+        this.fromOffset = fromOffset;
         this.nextOffset = fromOffset;
         this.limit = limit;
         this.bytesMax = bytesMax;
@@ -82,6 +84,11 @@ final class FetchedRecords {
         return !isFull() && (end < 0 || nextOffset < end);
     }
 
+    /// Whether records are available, but none has been received.
+    boolean isWaiting() {
+        return needsMore() && nextOffset == fromOffset;
+    }
+
     private boolean isFull() {
         return !isLast && (items.size() >= limit || shownBytes >= bytesMax);
     }
@@ -109,6 +116,12 @@ final class FetchedRecords {
                             + " of "
                             + topic
                             + "; read from the earliest or the latest offset");
+        }
+        if (error == ErrorCode.KAFKA_STORAGE_ERROR) {
+            throw ConsoleException.of(
+                    error,
+                    "Offset %d of partition %d of %s cannot be read from the disk or from remote storage; see the log of its leader"
+                            .formatted(nextOffset, partition, topic));
         }
         ConsoleException.check(data.errorCode(), null);
         start = data.logStartOffset();

@@ -42,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +65,10 @@ public final class RecordsApi {
 
     /// The maximum number of fetches per partition to fill one response.
     private static final int FETCHES_MAX = 8;
+
+    /// The number of fetches without a result after which a download from remote storage is no
+    /// longer awaited. Each waits for `remote.fetch.max.wait.ms`.
+    private static final int EMPTY_FETCHES_MAX = 20;
 
     private static final short ACKS_ALL = -1;
     private static final int PRODUCE_MS_MAX = 10_000;
@@ -117,9 +122,12 @@ public final class RecordsApi {
                                 isLast)));
         return fetchAsync(user, topic, reads, waitMs)
                 .thenApply(_ -> {
-                    for (int i = 1; i < FETCHES_MAX && fetch(user, topic, reads); i++) {
+                    for (int i = 1;
+                            i < FETCHES_MAX && fetch(user, topic, reads, FetchedRecords::needsMore);
+                            i++) {
                         // Fetch until the response is full or no records remain.
                     }
+                    awaitDownloads(user, topic, reads);
                     if (isSinglePartition) {
                         return singlePartitionResponse(reads.firstEntry().getValue());
                     }
@@ -216,15 +224,39 @@ public final class RecordsApi {
         return CompletableFuture.allOf(fetches.toArray(CompletableFuture[]::new));
     }
 
-    /// Fetches again for the partitions that need more records.
+    /// Fetches until every partition has its first records. A fetch does not wait for remote
+    /// storage while other partitions have records, and the merged view would then omit a
+    /// partition.
+    private void awaitDownloads(
+            ConsoleUser user, TopicImage topic, Map<Integer, FetchedRecords> reads) {
+        long waiting = countWaiting(reads);
+        int emptyFetches = 0;
+        while (fetch(user, topic, reads, FetchedRecords::isWaiting)) {
+            long stillWaiting = countWaiting(reads);
+            if (stillWaiting == waiting && ++emptyFetches == EMPTY_FETCHES_MAX) {
+                throw ConsoleException.of(
+                        ErrorCode.REQUEST_TIMED_OUT,
+                        "The records of %s have not arrived from remote storage yet; try again"
+                                .formatted(topic.name()));
+            }
+            waiting = stillWaiting;
+        }
+    }
+
+    private static long countWaiting(Map<Integer, FetchedRecords> reads) {
+        return reads.values().stream().filter(FetchedRecords::isWaiting).count();
+    }
+
+    /// Fetches again for the partitions that match.
     ///
-    /// @return whether any partition needed more
-    private boolean fetch(ConsoleUser user, TopicImage topic, Map<Integer, FetchedRecords> reads) {
+    /// @return whether any partition matched
+    private boolean fetch(
+            ConsoleUser user,
+            TopicImage topic,
+            Map<Integer, FetchedRecords> reads,
+            Predicate<FetchedRecords> isOpen) {
         List<Integer> open =
-                reads.values().stream()
-                        .filter(FetchedRecords::needsMore)
-                        .map(FetchedRecords::partition)
-                        .toList();
+                reads.values().stream().filter(isOpen).map(FetchedRecords::partition).toList();
         Offsets.byLeader(topic, open)
                 .forEach((leader, partitions) ->
                         addResponse(

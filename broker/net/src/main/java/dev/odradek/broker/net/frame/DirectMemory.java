@@ -12,6 +12,7 @@ import io.netty.util.internal.PlatformDependent;
 /// | --- | --- |
 /// | 1/2 | requests ([FrameBudget]) |
 /// | 1/8 | responses (`ResponseBudget`) |
+/// | 1/4 | reads from remote storage, on a broker with tiered storage; requests then get 3/8 |
 /// | the rest | a few KiB for each busy connection, one request above the budget, the allocator |
 public final class DirectMemory {
     private static final long LIMIT_BYTES = PlatformDependent.maxDirectMemory();
@@ -27,8 +28,8 @@ public final class DirectMemory {
 
     private DirectMemory() {}
 
-    public static long requestBytes() {
-        return LIMIT_BYTES / 2;
+    public static long requestBytes(boolean hasTieredStorage) {
+        return hasTieredStorage ? LIMIT_BYTES / 8 * 3 : LIMIT_BYTES / 2;
     }
 
     public static long responseBytes() {

@@ -3,6 +3,7 @@ package dev.odradek.broker.net.response;
 import dev.odradek.broker.dispatch.OutgoingResponse;
 import dev.odradek.log.FileRecords;
 import dev.odradek.log.LogSlice;
+import dev.odradek.log.PooledRecords;
 import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.codec.FramePart;
 import dev.odradek.wire.codec.RecordBytes;
@@ -43,6 +44,11 @@ public final class InMemoryResponse {
         switch (records) {
             case BufferedRecords(ByteBuf buffer) ->
                     frame.writeBytes(buffer, buffer.readerIndex(), buffer.readableBytes());
+            case PooledRecords pooled ->
+                    pooled.buffers()
+                            .forEach(each ->
+                                    frame.writeBytes(
+                                            each, each.readerIndex(), each.readableBytes()));
             case LogSlice slice -> slice.readInto(frame);
             case FileRecords inFile -> {
                 var bytes = ByteBuffer.allocate(inFile.sizeBytes());

@@ -4,6 +4,7 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.disk.ColdReads;
 import dev.odradek.broker.dispatch.OutgoingResponse;
 import dev.odradek.log.FileRecords;
+import dev.odradek.log.PooledRecords;
 import dev.odradek.wire.codec.FramePart;
 import dev.odradek.wire.codec.RecordBytes;
 import io.netty.buffer.ByteBuf;
@@ -44,6 +45,8 @@ public final class ResponseStream {
     private final LongSupplier nanoTime;
     private final ArrayDeque<FramePart> waiting = new ArrayDeque<>();
     private @Nullable FileRangeSender range;
+    // The sender of the first waiting part, if that part has pooled records and is being sent.
+    private @Nullable PooledSender pooled;
     private @Nullable Runnable onAllWritten;
     private boolean loading;
     private boolean awaitsDrain;
@@ -126,12 +129,19 @@ public final class ResponseStream {
         if (range != null) {
             return range.remainingBytes();
         }
+        if (pooled != null) {
+            return pooled.remainingBytes();
+        }
         return waiting.peek() instanceof FramePart.Bytes(ByteBuf bytes) ? bytes.readableBytes() : 0;
     }
 
     /// Whether the responses hold memory that other connections need.
     public boolean holdsScarceMemory() {
-        return window.holdsScarceMemory();
+        return window.holdsScarceMemory()
+                || waiting.stream()
+                        .anyMatch(part ->
+                                part instanceof FramePart.Records(PooledRecords records)
+                                        && records.isScarce());
     }
 
     /// Writes as much as possible now, without flushing.
@@ -213,6 +223,9 @@ public final class ResponseStream {
                     return false;
                 }
             }
+            case FramePart.Records(PooledRecords records) -> {
+                return send(context, records);
+            }
             case FramePart.Records(RecordBytes records) -> {
                 waiting.remove();
                 range = new FileRangeSender(inFile(records));
@@ -221,7 +234,30 @@ public final class ResponseStream {
         return true;
     }
 
-    /// Casts the records to [FileRecords]. Records in memory never get here, because they are
+    /// Writes the next chunk of the first waiting part.
+    ///
+    /// @return false if the write batch is full
+    private boolean send(ChannelHandlerContext context, PooledRecords records) {
+        if (pooled == null) {
+            pooled = new PooledSender(records);
+        }
+        int room = window.reserve(pooled.remainingBytes());
+        if (room == 0) {
+            return false;
+        }
+        ByteBuf chunk = pooled.next(room);
+        window.written(chunk.readableBytes());
+        if (pooled.remainingBytes() == 0) {
+            pooled = null;
+            waiting.remove();
+            written++;
+            records.release();
+        }
+        write(context, chunk);
+        return true;
+    }
+
+    /// Casts the records to [FileRecords]. Other records in memory never get here, because they are
     /// encoded with the response instead of forming a separate part.
     private static FileRecords inFile(RecordBytes records) {
         if (records instanceof FileRecords inFile) {
@@ -235,6 +271,7 @@ public final class ResponseStream {
         closed = true;
         waiting.forEach(OutgoingResponse::release);
         waiting.clear();
+        pooled = null;
         window.close();
         if (!loading) {
             releaseRange();

@@ -34,6 +34,7 @@ record DeadLetterBatch(ByteBuf bytes, int recordCount, boolean hasCopies) {
     ///
     /// @param ranges in offset order, and not empty
     /// @param nowMs the timestamp of the records, in epoch ms
+    /// @throws NotDownloadedException if the first record has yet to arrive from remote storage
     static DeadLetterBatch build(
             DeadLetterSource source, List<DeadLetterRange> ranges, Limits limits, long nowMs)
             throws IOException {
@@ -48,7 +49,15 @@ record DeadLetterBatch(ByteBuf bytes, int recordCount, boolean hasCopies) {
                     if (builder.recordCount() == limits.recordsMax()) {
                         break filling;
                     }
-                    RecordCursor original = limits.copiesRecords() ? originals.find(offset) : null;
+                    RecordCursor original;
+                    try {
+                        original = limits.copiesRecords() ? originals.find(offset) : null;
+                    } catch (NotDownloadedException e) {
+                        if (builder.recordCount() == 0) {
+                            throw e;
+                        }
+                        break filling;
+                    }
                     ByteBuf key = original == null ? null : original.key();
                     ByteBuf value = original == null ? null : original.value();
                     List<RecordHeader> headers = headers(source, range, offset);

@@ -180,11 +180,21 @@ final class DeadLetterJob {
                             batch.bytes(),
                             (error, message) ->
                                     slot.end(() -> onProduced(destination, batch, error, message)));
+        } catch (NotDownloadedException e) {
+            slot.end(() -> onNotDownloaded(e));
         } catch (IOException | LogFailureException e) {
             slot.end(() -> retry("Reading the original records failed with " + e));
         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
             bugs.report("writing dead-letter records of ", source.toString(), bug);
             slot.end(() -> retry(bug.toString()));
+        }
+    }
+
+    private void onNotDownloaded(NotDownloadedException cause) {
+        if (cause.hasFailed()) {
+            retry(String.valueOf(cause.getMessage()));
+        } else {
+            context.queue().schedule(RETRY_INITIAL_MS, this::attempt);
         }
     }
 

@@ -1,6 +1,9 @@
 package dev.odradek.broker.share.deadletter;
 
 import dev.odradek.base.logging.RateLimitedLog;
+import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.partition.RemoteRead;
+import dev.odradek.broker.partition.RemoteRecords;
 import dev.odradek.log.LogRead;
 import dev.odradek.log.LogSlice;
 import dev.odradek.log.MessageConfig;
@@ -53,6 +56,7 @@ final class OriginalRecords implements AutoCloseable {
     ///
     /// @return a cursor on the record, valid until the next call; null if the record was deleted or
     ///   compacted, is a control record, or cannot be decoded
+    /// @throws NotDownloadedException if the record has yet to arrive from remote storage
     @Nullable RecordCursor find(long offset) throws IOException {
         try {
             if (offset > readUntil) {
@@ -80,26 +84,49 @@ final class OriginalRecords implements AutoCloseable {
     private void read(long offset) throws IOException {
         cursorOffset = EXHAUSTED;
         readUntil = offset;
-        // The record was delivered and is therefore committed, even if the high watermark of a new
-        // leader has not reached it yet.
-        LogRead read = source.partition().read(log -> log.read(offset, 1, ReadBound.LOG_END, true));
-        if (!(read instanceof LogSlice slice)) {
-            return;
-        }
-        ByteBuf bytes;
-        try {
-            if (slice.isEmpty()) {
-                return;
-            }
-            bytes = Unpooled.buffer(slice.sizeBytes());
-            slice.readInto(bytes);
-        } finally {
-            slice.release();
-        }
-        var batches = new BatchScanner().over(bytes);
+        var batches = new BatchScanner().over(copyBatch(offset));
         if (batches.next()) {
             open(batches.batch());
         }
+    }
+
+    /// Returns the first batch that ends at or after `offset`, or an empty buffer if there is none.
+    private ByteBuf copyBatch(long offset) throws IOException {
+        // The record was delivered and is therefore committed, even if the high watermark of a new
+        // leader has not reached it yet.
+        return switch (source.partition()
+                .read(log -> log.read(offset, 1, ReadBound.LOG_END, true))) {
+            case LogRead.OutOfRange _ -> Unpooled.EMPTY_BUFFER;
+            case LogRead.Remote _ -> copyRemoteBatch(offset);
+            case LogSlice slice -> {
+                try {
+                    ByteBuf bytes = Unpooled.buffer(slice.sizeBytes());
+                    slice.readInto(bytes);
+                    yield bytes;
+                } finally {
+                    slice.release();
+                }
+            }
+        };
+    }
+
+    private ByteBuf copyRemoteBatch(long offset) throws IOException {
+        Partition partition = source.partition();
+        return switch (partition
+                .remote()
+                .reader()
+                .read(partition, offset, 1, ReadBound.LOG_END, true)) {
+            case RemoteRead.Empty _ -> Unpooled.EMPTY_BUFFER;
+            case RemoteRead.Local(long next) -> copyBatch(next);
+            case RemoteRead.Waiting waiting -> throw new NotDownloadedException(waiting.error());
+            case RemoteRead.Found(RemoteRecords records, _) -> {
+                try {
+                    yield Unpooled.buffer(records.sizeBytes()).writeBytes(records.view());
+                } finally {
+                    records.release();
+                }
+            }
+        };
     }
 
     private void open(RecordBatchView batch) {

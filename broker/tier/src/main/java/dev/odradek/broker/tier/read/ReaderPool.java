@@ -49,7 +49,7 @@ public final class ReaderPool implements AutoCloseable {
     /// @return a future that fails only with a [StoreException]; of kind `UNAVAILABLE` if the queue
     ///   is full or the pool is closed
     public <T extends @Nullable Object> CompletableFuture<T> submit(Read<T> read) {
-        if (queued.get() >= queuedMax) {
+        if (isFull()) {
             return CompletableFuture.failedFuture(
                     new StoreException(
                             Kind.UNAVAILABLE,
@@ -114,6 +114,11 @@ public final class ReaderPool implements AutoCloseable {
     int tasksMax() {
         int count = threads.getAsInt();
         return count + Math.min(count, queuedMax / 2);
+    }
+
+    /// Whether the queue has reached its limit.
+    boolean isFull() {
+        return queued.get() >= queuedMax;
     }
 
     /// Returns the number of tasks that wait for a thread.

@@ -6,6 +6,7 @@ import dev.odradek.broker.tier.store.StoreException;
 import dev.odradek.broker.tier.store.StoreException.Kind;
 import dev.odradek.log.index.AbortedTransaction;
 import dev.odradek.log.index.TransactionIndex;
+import dev.odradek.log.producer.SnapshotTransactions;
 import dev.odradek.log.remote.IndexType;
 import dev.odradek.log.remote.RemoteOffsetIndex;
 import dev.odradek.log.remote.RemoteSegment;
@@ -94,6 +95,27 @@ public final class RemoteIndexes {
         return transactions == null ? null : new Aborted(transactions);
     }
 
+    /// Returns an offset below which every transaction has ended by the end of the segment, or 0 if
+    /// the segment has no usable producer snapshot.
+    long decidedBelow(RemoteSegment segment) throws StoreException {
+        try {
+            return load(
+                    segment,
+                    IndexType.PRODUCER_SNAPSHOT,
+                    Long.class,
+                    SnapshotTransactions::decidedBelow);
+        } catch (StoreException e) {
+            if (isUnusable(e)) {
+                return 0;
+            }
+            throw e;
+        }
+    }
+
+    private static boolean isUnusable(StoreException e) {
+        return e.kind() == Kind.NOT_FOUND || e.kind() == Kind.DAMAGED;
+    }
+
     /// Removes the segment's indexes from the cache, because one of them proved to be wrong.
     public void invalidate(RemoteSegment segment) {
         for (IndexType type : IndexType.values()) {
@@ -111,7 +133,7 @@ public final class RemoteIndexes {
         try {
             return load(segment, type, parsed, parser);
         } catch (StoreException e) {
-            if (e.kind() != Kind.NOT_FOUND && e.kind() != Kind.DAMAGED) {
+            if (!isUnusable(e)) {
                 throw e;
             }
             unusable.warn(
@@ -139,7 +161,8 @@ public final class RemoteIndexes {
             byte[] content = store.index(segment, type);
             T index = parser.apply(content);
             if (index != null) {
-                cache.put(key, index, content.length);
+                // Only one number is kept of a producer snapshot.
+                cache.put(key, index, type == IndexType.PRODUCER_SNAPSHOT ? 0 : content.length);
                 return index;
             }
         }

@@ -1,0 +1,23 @@
+package dev.odradek.broker.tier.read;
+
+import dev.odradek.log.remote.CountedSegment;
+
+/// The start of the next batch to verify.
+///
+/// @param position its byte position in the segment
+/// @param sizeBytes its size, or 0 if its header has not been seen
+record ScanPoint(CountedSegment segment, int position, int sizeBytes, Origin origin) {
+    /// The evidence that a batch starts at the position.
+    enum Origin {
+        /// The start of the segment, or the end of a valid batch.
+        CERTAIN,
+        /// An entry of the offset index, which has no checksum.
+        INDEX,
+        /// The length of a damaged batch that precedes the requested offset.
+        DAMAGED_BATCH
+    }
+
+    static ScanPoint startOf(CountedSegment segment) {
+        return new ScanPoint(segment, 0, 0, Origin.CERTAIN);
+    }
+}
