@@ -98,9 +98,16 @@ public record Peer(String key, String title, Node.Kind kind, List<String> jvm, P
     ///
     /// @param name the name of the directory in the benchmark's work directory
     public Node node(String name, Map<String, String> settings) {
+        return node(name, settings, List.of());
+    }
+
+    /// Like [#node(String, Map)], with additional arguments for the storage tool.
+    public Node node(String name, Map<String, String> settings, List<String> formatArguments) {
         Node node = Node.create(name, settings).kafkaJvm(jvm).odradekHome(home);
         // The storage format is the same, and Odradek's tool is faster.
-        return node.format(Node.Kind.ODRADEK);
+        return node.format(
+                Node.Kind.ODRADEK,
+                Stream.concat(Stream.of("--standalone"), formatArguments.stream()).toList());
     }
 
     /// Like [#node], with a Prometheus endpoint. Apache Kafka runs the JMX exporter as a Java

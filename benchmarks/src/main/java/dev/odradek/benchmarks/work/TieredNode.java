@@ -37,7 +37,8 @@ record TieredNode(S3Proxy store, Node node) implements AutoCloseable {
             settings.put("log.segment.delete.delay.ms", "0");
             settings.put("log.initial.task.delay.ms", "1000");
             settings.put("log.retention.check.interval.ms", "1000");
-            Node node = S3Proxy.withoutInstanceMetadata(peer.node("bench-" + peer.key(), settings));
+            Node node = peer.node("bench-" + peer.key(), settings, AivenPlugin.FORMAT_ARGUMENTS);
+            AivenPlugin.installKafkaOn(S3Proxy.withoutInstanceMetadata(node));
             try {
                 return new TieredNode(store, node.start(peer.kind()));
             } catch (RuntimeException | AssertionError e) {

@@ -3,10 +3,12 @@ package dev.odradek.compat.store;
 import dev.odradek.compat.harness.Downloads;
 import dev.odradek.compat.harness.Folders;
 import dev.odradek.compat.harness.Home;
+import dev.odradek.compat.harness.Node;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import javax.tools.ToolProvider;
@@ -14,6 +16,12 @@ import javax.tools.ToolProvider;
 /// Aiven's tiered storage plug-in, with which Apache Kafka uses S3. Its S3 back end is not
 /// published in Maven Central, so a small one is compiled from `compat-tests/store/S3Storage.java`.
 public final class AivenPlugin {
+    /// The storage tool's arguments for a cluster that [#KAFKA_VERSION] can join.
+    public static final List<String> FORMAT_ARGUMENTS = List.of("--release-version", "4.3");
+
+    /// The newest release that can load the plug-in, which uses a class that Kafka 4.4 has moved.
+    private static final String KAFKA_VERSION = "4.3.2";
+
     private static final String PACKAGE = "io.aiven.kafka.tieredstorage.";
     private static final int MIB = 1024 * 1024;
 
@@ -38,6 +46,16 @@ public final class AivenPlugin {
         settings.put("rsm.config.storage.backend.class", PACKAGE + "storage.s3.S3Storage");
         settings.put("rsm.config.chunk.size", Integer.toString(4 * MIB));
         return settings;
+    }
+
+    /// Makes the node run a release that can load the plug-in whenever it runs Apache Kafka.
+    public static Node installKafkaOn(Node node) {
+        Path jars =
+                Downloads.dependencies(
+                        Home.remoteStore().resolve(KAFKA_VERSION),
+                        "compat-tests/kafka/pom.xml",
+                        "-Dkafka.version=" + KAFKA_VERSION);
+        return node.kafkaInstallation(Path.of(Home.java()), jars);
     }
 
     /// Returns the settings of the plug-in's chunk cache and prefetching, which are off by default.

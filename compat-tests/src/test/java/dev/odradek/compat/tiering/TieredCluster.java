@@ -9,6 +9,7 @@ import dev.odradek.compat.harness.Folders;
 import dev.odradek.compat.harness.Member;
 import dev.odradek.compat.harness.Node.Kind;
 import dev.odradek.compat.harness.Shape;
+import dev.odradek.compat.store.AivenPlugin;
 import dev.odradek.compat.store.S3Proxy;
 import dev.odradek.compat.traffic.Topics;
 import dev.odradek.compat.traffic.Traffic;
@@ -76,7 +77,14 @@ final class TieredCluster implements AutoCloseable {
         var cluster = Cluster.create(name, Shape.combined(3), settings);
         try {
             cluster.members().forEach(member -> S3Proxy.withoutInstanceMetadata(member.node()));
-            cluster.of(Kind.ODRADEK).format().of(kinds).start();
+            cluster.of(Kind.ODRADEK);
+            if (List.of(kinds).contains(Kind.KAFKA)) {
+                cluster.members().forEach(member -> AivenPlugin.installKafkaOn(member.node()));
+                cluster.format(AivenPlugin.FORMAT_ARGUMENTS.toArray(String[]::new));
+            } else {
+                cluster.format();
+            }
+            cluster.of(kinds).start();
             return new TieredCluster(store, cluster);
         } catch (RuntimeException | AssertionError e) {
             cluster.close();
