@@ -68,6 +68,11 @@ final class BrokerConsole implements AutoCloseable {
         return logs.paths().stream().filter(logs::isOffline).toList();
     }
 
+    /// Safe to call from any thread.
+    boolean isRemoteStorageFailing() {
+        return replication.remote().status().failure() != null;
+    }
+
     /// Returns the console's pages, creating them on first use. Called on the event loop of the
     /// HTTP port.
     ConsolePages pages(Access access, HttpHost host) {

@@ -152,13 +152,17 @@ public final class ConsolePart implements NodePart {
     private StorageHealth storageHealth() {
         BrokerConfig config = node.config();
         BrokerConsole broker = state().broker();
-        return StorageHealth.of(
-                node.stalls().directories(),
-                node.stalls().metadata(),
-                config.isBroker()
-                        ? config.logDirs().stream().map(Path::toAbsolutePath).toList()
-                        : List.of(),
-                broker == null ? List.of() : broker.offlineDirectories());
+        var directories =
+                StorageHealth.of(
+                        node.stalls().directories(),
+                        node.stalls().metadata(),
+                        config.isBroker()
+                                ? config.logDirs().stream().map(Path::toAbsolutePath).toList()
+                                : List.of(),
+                        broker == null ? List.of() : broker.offlineDirectories());
+        return broker != null && broker.isRemoteStorageFailing()
+                ? directories.withFailingRemoteStorage()
+                : directories;
     }
 
     private @Nullable MetricsText metrics(Access access) {

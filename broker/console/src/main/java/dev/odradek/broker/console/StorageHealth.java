@@ -6,10 +6,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The state of the node's directories, for the health checks. Health checks need no
-/// authentication, so problems name only directories. File paths would reveal topic names.
+/// The state of the node's storage, for the health checks. Health checks need no authentication, so
+/// problems name only directories. File paths would reveal topic names.
 ///
-/// @param problems a line for each directory that is stalled or offline
+/// @param problems a line for each directory that is stalled or offline, and for failing remote
+///   storage
 /// @param isUsable false while the metadata directory is stalled, or while every log directory is
 ///   stalled or offline
 public record StorageHealth(List<String> problems, boolean isUsable) {
@@ -41,6 +42,14 @@ public record StorageHealth(List<String> problems, boolean isUsable) {
         return new StorageHealth(
                 problems,
                 metadata.stall() == null && (logDirectories.isEmpty() || !responding.isEmpty()));
+    }
+
+    /// Adds a problem that leaves the node usable, because local records are still served. The
+    /// cause is omitted, because it names objects.
+    StorageHealth withFailingRemoteStorage() {
+        var all = new ArrayList<>(problems);
+        all.add("remote storage is failing");
+        return new StorageHealth(all, isUsable);
     }
 
     /// Returns the response body: the status, followed by a line for each problem.

@@ -132,6 +132,9 @@ public final class OverviewApi {
                 .with("offline", counts.offline)
                 .with("groups", groups.count(user))
                 .with("self", seesAll ? self() : null)
+                .with(
+                        "remoteFailure",
+                        seesAll ? node.replication().remote().status().failure() : null)
                 .with("disks", seesAll ? disks() : List.of());
     }
 

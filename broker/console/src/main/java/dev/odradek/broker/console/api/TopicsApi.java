@@ -29,6 +29,7 @@ import dev.odradek.broker.console.json.Input;
 import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.broker.console.json.Listing;
 import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.partition.RemoteStatus.Usage;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.PartitionRegistration;
@@ -47,6 +48,7 @@ import dev.odradek.wire.message.DeleteTopicsRequest.DeleteTopicState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -127,6 +129,7 @@ public final class TopicsApi {
 
     private JsonObject summary(ClusterImage image, TopicImage topic) {
         Counts counts = ClusterCounts.of(List.of(topic));
+        List<Partition> replicas = localReplicas(topic);
         return new JsonObject()
                 .with("name", topic.name())
                 .with("internal", InternalTopics.isInternal(topic.name()))
@@ -134,7 +137,8 @@ public final class TopicsApi {
                 .with("replicationFactor", replicationFactor(topic))
                 .with("underReplicated", counts.underReplicated)
                 .with("offline", counts.offline)
-                .with("size", sizeBytes(topic))
+                .with("size", replicas.isEmpty() ? null : sizeBytes(replicas))
+                .with("remote", remoteUsage(replicas))
                 .with("cleanupPolicy", cleanupPolicy(image, topic.name()));
     }
 
@@ -154,16 +158,33 @@ public final class TopicsApi {
                 : topic.partitions().values().iterator().next().replicas().size();
     }
 
-    /// Returns the total size of the topic's replicas on this broker, or null if it has none.
-    private @Nullable Long sizeBytes(TopicImage topic) {
-        Long sum = null;
+    private List<Partition> localReplicas(TopicImage topic) {
+        var replicas = new ArrayList<Partition>();
         for (int partition : topic.partitions().keySet()) {
             Partition local = node.partitions().get(new TopicPartition(topic.name(), partition));
             if (local != null) {
-                sum = (sum == null ? 0 : sum) + local.log().sizeBytes();
+                replicas.add(local);
             }
         }
-        return sum;
+        return replicas;
+    }
+
+    private static long sizeBytes(List<Partition> replicas) {
+        return replicas.stream().mapToLong(replica -> replica.log().sizeBytes()).sum();
+    }
+
+    /// Returns the total remote size and upload lag of the replicas, or null if none is tiered.
+    private static @Nullable JsonObject remoteUsage(List<Partition> replicas) {
+        List<Usage> usages =
+                replicas.stream()
+                        .map(replica -> replica.remote().status().usage(replica))
+                        .filter(Objects::nonNull)
+                        .toList();
+        return usages.isEmpty()
+                ? null
+                : new JsonObject()
+                        .with("size", usages.stream().mapToLong(Usage::remoteBytes).sum())
+                        .with("lag", usages.stream().mapToLong(Usage::lagBytes).sum());
     }
 
     private JsonObject show(ConsoleUser user, Input input) {
@@ -217,7 +238,8 @@ public final class TopicsApi {
                 .with("isr", partition.isr())
                 .with("start", range.start())
                 .with("end", range.end())
-                .with("size", local == null ? null : local.log().sizeBytes());
+                .with("size", local == null ? null : local.log().sizeBytes())
+                .with("remote", local == null ? null : remoteUsage(List.of(local)));
     }
 
     private JsonObject create(ConsoleUser user, Input input) {

@@ -131,6 +131,7 @@ function Problems({ data }) {
     ...data.disks
       .filter(isStalled)
       .map(disk => ['bad', `Log directory ${disk.path} is stalled: the disk is not responding.`]),
+    data.remoteFailure != null && ['bad', data.remoteFailure],
     data.underReplicated > 0 && [
       'warn',
       `${pluralize(data.underReplicated, 'partition')} under-replicated: at least one replica is not in the ISR.`,

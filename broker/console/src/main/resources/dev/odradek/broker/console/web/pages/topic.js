@@ -2,6 +2,7 @@ import { h } from '../ui/dom.js'
 import { DialogButton, Field, FormDialog, postAction } from '../ui/form.js'
 import { DetailPage, Pager } from '../ui/layout.js'
 import { bytes, count, minus, offset } from '../ui/numbers.js'
+import { remoteColumns } from '../ui/remote.js'
 import { navigate, routeUrl } from '../ui/route.js'
 import { usePrefetch, useServer } from '../ui/server.js'
 import { Settings, settingsRequest } from '../ui/settings.js'
@@ -72,7 +73,8 @@ function Partitions({ topic, route, reload }) {
         { name: 'Start offset', cell: partition => offset(partition.start), isNumber: true },
         { name: 'End offset', cell: partition => offset(partition.end), isNumber: true },
         { name: 'Records', cell: recordCount, isNumber: true },
-        { name: 'Size on this node', cell: partition => bytes(partition.size), isNumber: true }
+        { name: 'Size on this node', cell: partition => bytes(partition.size), isNumber: true },
+        ...remoteColumns(partitions.items)
       ]
     }),
     (after || partitions.next != null) &&

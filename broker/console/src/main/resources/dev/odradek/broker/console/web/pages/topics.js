@@ -2,6 +2,7 @@ import { h } from '../ui/dom.js'
 import { Checkbox, DialogButton, Field, FormDialog, postAction } from '../ui/form.js'
 import { NameLink, Page } from '../ui/layout.js'
 import { bytes, count } from '../ui/numbers.js'
+import { remoteColumns } from '../ui/remote.js'
 import { navigate, routeUrl } from '../ui/route.js'
 import { parseSettings } from '../ui/settings.js'
 import { Badge } from '../ui/states.js'
@@ -19,12 +20,13 @@ export function Topics({ route, me }) {
       query: { internal, troubled },
       keyOf: topic => topic.name,
       empty: emptyText(troubled, me),
-      columns: () => [
+      columns: (_reload, items) => [
         { name: 'Name', cell: topic => h(NameLink, { section: 'topics', name: topic.name }) },
         { name: 'State', cell: topic => h(State, { topic }) },
         { name: 'Partitions', cell: topic => count(topic.partitions), isNumber: true },
         { name: 'Replication factor', cell: topic => count(topic.replicationFactor), isNumber: true },
         { name: 'Size on this node', cell: topic => bytes(topic.size), isNumber: true },
+        ...remoteColumns(items),
         { name: 'Cleanup policy', cell: topic => topic.cleanupPolicy }
       ],
       toolbar: () => [

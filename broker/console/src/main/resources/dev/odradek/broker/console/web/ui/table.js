@@ -110,7 +110,7 @@ export function Search({ label, value, onSearch }) {
  * @param path the API path
  * @param noun the singular name of an item
  * @param parts the path segments of this page
- * @param columns returns the columns, given a callback that reloads the list
+ * @param columns returns the columns, given a callback that reloads the list, and the rows
  * @param toolbar renders the controls next to the search field, given the same callback
  * @param renderHeader renders the content above the table, given the response
  */
@@ -152,7 +152,7 @@ export function List({
       children: data => [
         renderHeader(data),
         data.items.length > 0
-          ? h(Table, { key: 'table', caption: `${noun}s`, columns: columns(result.reload), rows: data.items, keyOf })
+          ? h(Table, { key: 'table', caption: `${noun}s`, columns: columns(result.reload, data.items), rows: data.items, keyOf })
           : h(Empty, { key: 'empty' }, search ? `No ${noun}s match “${search}”.` : empty),
         (after || data.next != null) &&
           h(ListPager, { key: 'pager', urlWith, page: shown.current, after, next: data.next })
