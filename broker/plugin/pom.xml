@@ -15,10 +15,13 @@
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-security</artifactId></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-monitoring</artifactId></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-tier</artifactId></dependency>
+    <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId></dependency>
     <!-- The plug-in interfaces. They are shipped with Kafka's tools, not with the broker. -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-metadata</artifactId><version>${kafka.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-server</artifactId><version>${kafka.version}</version><scope>provided</scope></dependency>
+    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-storage-api</artifactId><version>${kafka.version}</version><scope>provided</scope></dependency>
+    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-storage</artifactId><version>${kafka.version}</version><scope>provided</scope></dependency>
     <!-- For Kafka metrics reporters: Kafka's broker keeps its metrics in the first library, and the second defines a reporter
          interface. -->
     <dependency><groupId>com.yammer.metrics</groupId><artifactId>metrics-core</artifactId><version>2.2.0</version><scope>provided</scope></dependency>

@@ -3,6 +3,7 @@ package dev.odradek.broker.check;
 import dev.odradek.broker.StartFailure;
 import dev.odradek.broker.check.Finding.Area;
 import dev.odradek.broker.check.Finding.Kind;
+import dev.odradek.broker.config.Secrets;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

@@ -10,6 +10,8 @@ import dev.odradek.broker.security.quota.QuotaCallbackPlugin;
 import dev.odradek.broker.security.sasl.CustomSasl;
 import dev.odradek.broker.security.tls.TlsEnginePlugin;
 import dev.odradek.broker.security.tls.TlsSettings;
+import dev.odradek.broker.tier.store.SegmentCatalog;
+import dev.odradek.broker.tier.store.SegmentStore;
 import dev.odradek.controller.spi.ConfigPolicy;
 import dev.odradek.controller.spi.TopicPolicy;
 import dev.odradek.groups.assignor.Assignor;
@@ -18,6 +20,7 @@ import dev.odradek.groups.streams.TaskAssignor;
 import dev.odradek.groups.streams.TopologyDescriptionStore;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /// Adapts plug-ins to the node's interfaces. The only implementation links against Kafka's
 /// interfaces, so it is loaded by [PluginLoader]. This interface is public so that a class from
@@ -59,6 +62,17 @@ public interface Adapters extends AutoCloseable {
     TopologyDescriptionStore topologyDescriptions(
             PluginClass pluginClass, Map<String, String> settings);
 
+    /// Creates a `RemoteStorageManager`. The caller closes it.
+    ///
+    /// @param alignmentBytes see [SegmentStore#alignmentBytes]
+    SegmentStore segmentStore(ManagerClass manager, ManagerContext context, int alignmentBytes);
+
+    /// Creates a `RemoteLogMetadataManager`. The caller closes it.
+    ///
+    /// @param config supplies the current configuration of the broker
+    SegmentCatalog segmentCatalog(
+            ManagerClass manager, ManagerContext context, Supplier<BrokerConfig> config);
+
     /// Returns the metrics reporters, which are not started yet.
     ReporterPlugins reporters(ReportedNode node);
 
@@ -80,7 +94,7 @@ public interface Adapters extends AutoCloseable {
     /// Passes a dynamic config update to the reconfigurable plug-ins, except reporters.
     void settings(BrokerConfig changed);
 
-    /// Closes all created plug-ins, except value sources.
+    /// Closes all created plug-ins, except those that their callers close.
     @Override
     void close();
 }

@@ -69,6 +69,11 @@ public final class PluginGuard {
         enabled = true;
     }
 
+    /// Whether this process only rehearses a startup.
+    public static boolean isEnabled() {
+        return enabled;
+    }
+
     /// Called before a plug-in is instantiated.
     ///
     /// @throws SkippedException if the guard is enabled and the class has side effects

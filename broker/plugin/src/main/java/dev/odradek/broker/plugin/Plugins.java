@@ -29,6 +29,8 @@ import dev.odradek.broker.security.sasl.mechanism.ServerMechanism;
 import dev.odradek.broker.security.tls.TlsEnginePlugin;
 import dev.odradek.broker.security.tls.TlsSettings;
 import dev.odradek.broker.telemetry.ReceiverPlugins;
+import dev.odradek.broker.tier.store.SegmentCatalog;
+import dev.odradek.broker.tier.store.SegmentStore;
 import dev.odradek.broker.tier.store.TierBackends;
 import dev.odradek.controller.spi.ConfigPolicy;
 import dev.odradek.controller.spi.TopicPolicy;
@@ -40,6 +42,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Loads and owns the plug-ins of a node. If a class cannot be used for the setting that names it,
@@ -231,6 +234,34 @@ public final class Plugins implements SecurityPlugins, AutoCloseable {
     public TierBackends tierBackends() {
         throw new PluginClass("remote.log.storage.system.enable", "true")
                 .invalid("this build has no remote store");
+    }
+
+    /// Locates a plug-in of tiered storage without loading it.
+    ///
+    /// @param pathSetting the setting with the plug-in's own class path
+    public ManagerClass managerClass(
+            PluginClass pluginClass, Setting<@Nullable String> pathSetting, BrokerConfig config) {
+        String path = config.get(pathSetting);
+        return new ManagerClass(
+                pluginClass,
+                pathSetting.name(),
+                path == null || path.isBlank()
+                        ? loader()
+                        : ChildFirstLoader.of(pathSetting.name(), path, loader()));
+    }
+
+    /// See [Adapters#segmentStore].
+    public SegmentStore segmentStore(
+            ManagerClass manager, ManagerContext context, int alignmentBytes) {
+        manager.requireInstalled();
+        return adapters(manager.pluginClass()).segmentStore(manager, context, alignmentBytes);
+    }
+
+    /// See [Adapters#segmentCatalog].
+    public SegmentCatalog segmentCatalog(
+            ManagerClass manager, ManagerContext context, Supplier<BrokerConfig> config) {
+        manager.requireInstalled();
+        return adapters(manager.pluginClass()).segmentCatalog(manager, context, config);
     }
 
     /// Registers the classes of `security.providers` in this JVM.

@@ -8,6 +8,8 @@ import dev.odradek.broker.dispatch.PrincipalBuilder;
 import dev.odradek.broker.dispatch.ReplicaSelectorPlugin;
 import dev.odradek.broker.plugin.Adapters;
 import dev.odradek.broker.plugin.ClusterClient;
+import dev.odradek.broker.plugin.ManagerClass;
+import dev.odradek.broker.plugin.ManagerContext;
 import dev.odradek.broker.plugin.PluginClass;
 import dev.odradek.broker.plugin.ReportedNode;
 import dev.odradek.broker.plugin.ReporterPlugins;
@@ -16,6 +18,8 @@ import dev.odradek.broker.security.quota.QuotaCallbackPlugin;
 import dev.odradek.broker.security.sasl.CustomSasl;
 import dev.odradek.broker.security.tls.TlsEnginePlugin;
 import dev.odradek.broker.security.tls.TlsSettings;
+import dev.odradek.broker.tier.store.SegmentCatalog;
+import dev.odradek.broker.tier.store.SegmentStore;
 import dev.odradek.controller.spi.ConfigPolicy;
 import dev.odradek.controller.spi.TopicPolicy;
 import dev.odradek.groups.assignor.Assignor;
@@ -30,6 +34,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import org.apache.kafka.common.config.provider.ConfigProvider;
 import org.apache.kafka.common.metrics.MetricsReporter;
 import org.apache.kafka.common.metrics.Monitorable;
@@ -40,6 +45,8 @@ import org.apache.kafka.coordinator.group.api.assignor.ConsumerGroupPartitionAss
 import org.apache.kafka.coordinator.group.api.assignor.ShareGroupPartitionAssignor;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescriptionPlugin;
 import org.apache.kafka.server.authorizer.Authorizer;
+import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
+import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
 import org.apache.kafka.server.policy.AlterConfigPolicy;
 import org.apache.kafka.server.policy.CreateTopicPolicy;
 import org.apache.kafka.server.quota.ClientQuotaCallback;
@@ -149,6 +156,22 @@ public final class KafkaAdapters implements Adapters {
     }
 
     @Override
+    public SegmentStore segmentStore(
+            ManagerClass manager, ManagerContext context, int alignmentBytes) {
+        return new KafkaSegmentStore(
+                ManagerPlugin.open(manager, RemoteStorageManager.class, context, this::meter),
+                alignmentBytes);
+    }
+
+    @Override
+    public SegmentCatalog segmentCatalog(
+            ManagerClass manager, ManagerContext context, Supplier<BrokerConfig> config) {
+        ManagerPlugin<RemoteLogMetadataManager> plugin =
+                ManagerPlugin.open(manager, RemoteLogMetadataManager.class, context, this::meter);
+        return new KafkaSegmentCatalog(new MetadataManagerCalls(plugin), context.tasks(), config);
+    }
+
+    @Override
     public ReporterPlugins reporters(ReportedNode node) {
         var reporters = new KafkaReporters(node, metering().metrics());
         closeActions.add(reporters::close);
@@ -187,6 +210,12 @@ public final class KafkaAdapters implements Adapters {
     private void meter(Plugin<?> plugin, ListenerRole role) {
         if (plugin.is(Monitorable.class)) {
             plugin.registerMetrics(metering(), role.name().toLowerCase(Locale.ROOT));
+        }
+    }
+
+    private void meter(Plugin<?> plugin) {
+        if (plugin.is(Monitorable.class)) {
+            plugin.registerMetrics(metering(), null);
         }
     }
 

@@ -95,17 +95,8 @@ final class KafkaAssignor implements Assignor, ShareAssignor {
         return partitions.entrySet().stream()
                 .collect(
                         Collectors.toMap(
-                                each -> fromKafka(each.getKey()),
+                                each -> Uuids.fromKafka(each.getKey()),
                                 each -> Set.copyOf(each.getValue())));
-    }
-
-    private static dev.odradek.wire.codec.Uuid fromKafka(Uuid id) {
-        return new dev.odradek.wire.codec.Uuid(
-                id.getMostSignificantBits(), id.getLeastSignificantBits());
-    }
-
-    private static Uuid toKafka(dev.odradek.wire.codec.Uuid id) {
-        return new Uuid(id.mostSignificantBits(), id.leastSignificantBits());
     }
 
     /// @param ids the IDs of the subscribed topics, all of which exist
@@ -119,15 +110,15 @@ final class KafkaAssignor implements Assignor, ShareAssignor {
 
         @Override
         public int numPartitions(Uuid topicId) {
-            return ids.contains(fromKafka(topicId))
-                    ? group.partitionCount().applyAsInt(fromKafka(topicId))
+            return ids.contains(Uuids.fromKafka(topicId))
+                    ? group.partitionCount().applyAsInt(Uuids.fromKafka(topicId))
                     : -1;
         }
 
         @Override
         public Set<String> racksForPartition(Uuid topicId, int partition) {
-            return ids.contains(fromKafka(topicId))
-                    ? new HashSet<>(group.racks().ofReplicas(fromKafka(topicId), partition))
+            return ids.contains(Uuids.fromKafka(topicId))
+                    ? new HashSet<>(group.racks().ofReplicas(Uuids.fromKafka(topicId), partition))
                     : Set.of();
         }
     }
@@ -166,13 +157,15 @@ final class KafkaAssignor implements Assignor, ShareAssignor {
 
         @Override
         public boolean isPartitionAssigned(Uuid topicId, int partition) {
-            return assigned.getOrDefault(fromKafka(topicId), Set.of()).contains(partition);
+            return assigned.getOrDefault(Uuids.fromKafka(topicId), Set.of()).contains(partition);
         }
 
         @Override
         public boolean isPartitionAssignable(Uuid topicId, int partition) {
             return assignable == null
-                    || assignable.getOrDefault(fromKafka(topicId), Set.of()).contains(partition);
+                    || assignable
+                            .getOrDefault(Uuids.fromKafka(topicId), Set.of())
+                            .contains(partition);
         }
 
         @Override
@@ -189,7 +182,8 @@ final class KafkaAssignor implements Assignor, ShareAssignor {
             MemberSpec member = group.members().get(memberId);
             Map<Uuid, Set<Integer>> partitions = new HashMap<>();
             if (member != null) {
-                member.assigned().forEach((id, assigned) -> partitions.put(toKafka(id), assigned));
+                member.assigned()
+                        .forEach((id, assigned) -> partitions.put(Uuids.toKafka(id), assigned));
             }
             return () -> partitions;
         }
@@ -204,9 +198,7 @@ final class KafkaAssignor implements Assignor, ShareAssignor {
 
         @Override
         public Set<Uuid> subscribedTopicIds() {
-            return member.topicIds().stream()
-                    .map(KafkaAssignor::toKafka)
-                    .collect(Collectors.toSet());
+            return member.topicIds().stream().map(Uuids::toKafka).collect(Collectors.toSet());
         }
     }
 }

@@ -83,8 +83,7 @@ final class KafkaReceivers implements ReceiverPlugins {
     private record Payload(Push push) implements ClientTelemetryPayload {
         @Override
         public Uuid clientInstanceId() {
-            var id = push.clientInstanceId();
-            return new Uuid(id.mostSignificantBits(), id.leastSignificantBits());
+            return Uuids.toKafka(push.clientInstanceId());
         }
 
         @Override

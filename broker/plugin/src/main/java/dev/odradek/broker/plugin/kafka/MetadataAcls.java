@@ -59,7 +59,7 @@ final class MetadataAcls {
 
     private static boolean load(ClusterMetadataAuthorizer authorizer, ClusterImage image) {
         Map<org.apache.kafka.common.Uuid, StandardAcl> all = new HashMap<>();
-        image.acls().forEach((id, entry) -> all.put(id(id), Acls.standard(entry)));
+        image.acls().forEach((id, entry) -> all.put(Uuids.toKafka(id), Acls.standard(entry)));
         authorizer.loadSnapshot(all);
         authorizer.completeInitialLoad();
         return true;
@@ -73,14 +73,14 @@ final class MetadataAcls {
             delta.acls()
                     .forEach((id, now) -> {
                         if (now.isPresent() && isDenial(now.get()) == denials) {
-                            authorizer.addAcl(id(id), Acls.standard(now.get()));
+                            authorizer.addAcl(Uuids.toKafka(id), Acls.standard(now.get()));
                         }
                     });
             delta.acls()
                     .forEach((id, now) -> {
                         AclEntry removed = before.get(id);
                         if (now.isEmpty() && removed != null && isDenial(removed) != denials) {
-                            authorizer.removeAcl(id(id));
+                            authorizer.removeAcl(Uuids.toKafka(id));
                         }
                     });
         }
@@ -89,11 +89,6 @@ final class MetadataAcls {
 
     private static boolean isDenial(AclEntry entry) {
         return AclEntry.PermissionType.of(entry.permissionType()) == AclEntry.PermissionType.DENY;
-    }
-
-    private static org.apache.kafka.common.Uuid id(Uuid id) {
-        return new org.apache.kafka.common.Uuid(
-                id.mostSignificantBits(), id.leastSignificantBits());
     }
 
     private <R> R call(java.util.function.Function<ClusterMetadataAuthorizer, R> invocation) {

@@ -15,6 +15,7 @@ import org.apache.kafka.common.Configurable;
 import org.apache.kafka.common.Reconfigurable;
 import org.apache.kafka.common.config.provider.ConfigProvider;
 import org.apache.kafka.common.security.auth.SecurityProviderCreator;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,38 +30,60 @@ final class Plugin<T> implements AutoCloseable {
 
     private final PluginClass pluginClass;
     private final T instance;
+    private final ClassLoader loader;
     private Runnable removeMetrics = () -> {};
 
     /// The settings last passed to the instance.
-    private Map<String, ?> settings;
+    private Map<String, ?> settings = Map.of();
 
-    private Plugin(PluginClass pluginClass, T instance, Map<String, ?> settings) {
+    /// A call that may throw checked exceptions.
+    interface Call<T, R extends @Nullable Object> {
+        R apply(T instance) throws Exception;
+    }
+
+    private Plugin(PluginClass pluginClass, T instance, ClassLoader loader) {
         this.pluginClass = pluginClass;
         this.instance = instance;
-        this.settings = settings;
+        this.loader = loader;
     }
 
     /// Creates an instance, and configures it if it is `Configurable`.
     ///
     /// @throws InvalidSettingException if the class is missing, has the wrong type, or fails
     static <T> Plugin<T> create(PluginClass pluginClass, Class<T> type, Map<String, ?> settings) {
-        return withPluginClassLoader(() -> {
-            var plugin =
-                    new Plugin<>(pluginClass, type.cast(instantiate(pluginClass, type)), settings);
-            if (plugin.instance instanceof Configurable configurable) {
-                try {
-                    configurable.configure(new HashMap<>(settings));
-                } catch (RuntimeException | LinkageError e) {
-                    plugin.close();
-                    throw pluginClass.invalid("its configure() failed: " + describe(e));
-                }
-            }
+        Plugin<T> plugin = unconfigured(pluginClass, type, Plugin.class.getClassLoader());
+        try {
+            plugin.configure(settings);
             return plugin;
-        });
+        } catch (RuntimeException | LinkageError e) {
+            plugin.close();
+            throw pluginClass.invalid("its configure() failed: " + describe(e));
+        }
     }
 
-    private static Object instantiate(PluginClass pluginClass, Class<?> type) {
-        Class<?> found = find(pluginClass, type);
+    /// Creates an instance of a class from `loader`, which is its context class loader from then
+    /// on.
+    ///
+    /// @throws InvalidSettingException if the class is missing, has the wrong type, or fails
+    static <T> Plugin<T> unconfigured(PluginClass pluginClass, Class<T> type, ClassLoader loader) {
+        Object instance = withClassLoader(loader, () -> instantiate(pluginClass, type, loader));
+        return new Plugin<>(pluginClass, type.cast(instance), loader);
+    }
+
+    /// Passes the settings to the instance if it is `Configurable`. Called at most once.
+    void configure(Map<String, ?> initial) {
+        settings = initial;
+        if (instance instanceof Configurable configurable) {
+            var _ =
+                    call(_ -> {
+                        configurable.configure(new HashMap<>(initial));
+                        return true;
+                    });
+        }
+    }
+
+    private static Object instantiate(PluginClass pluginClass, Class<?> type, ClassLoader loader) {
+        Class<?> found = find(pluginClass, type, loader);
         try {
             Constructor<?> constructor = found.getConstructor();
             // The settings cannot be read or used without these two kinds, so they always run.
@@ -83,9 +106,12 @@ final class Plugin<T> implements AutoCloseable {
     /// @throws InvalidSettingException if the class is missing, has the wrong type, or cannot be
     ///   loaded
     static Class<?> find(PluginClass pluginClass, Class<?> type) {
+        return find(pluginClass, type, Plugin.class.getClassLoader());
+    }
+
+    private static Class<?> find(PluginClass pluginClass, Class<?> type, ClassLoader loader) {
         try {
-            Class<?> found =
-                    Class.forName(pluginClass.name(), false, Plugin.class.getClassLoader());
+            Class<?> found = Class.forName(pluginClass.name(), false, loader);
             if (!type.isAssignableFrom(found)) {
                 throw pluginClass.invalid("must implement " + type.getName());
             }
@@ -127,7 +153,19 @@ final class Plugin<T> implements AutoCloseable {
 
     /// Calls the instance with the plug-in class loader as the context class loader.
     <R> R call(Function<T, R> invocation) {
-        return withPluginClassLoader(() -> invocation.apply(instance));
+        return withClassLoader(loader, () -> invocation.apply(instance));
+    }
+
+    /// Like [#call], for methods with checked exceptions.
+    <R extends @Nullable Object> R callChecked(Call<T, R> invocation) throws Exception {
+        Thread thread = Thread.currentThread();
+        ClassLoader before = thread.getContextClassLoader();
+        thread.setContextClassLoader(loader);
+        try {
+            return invocation.apply(instance);
+        } finally {
+            thread.setContextClassLoader(before);
+        }
     }
 
     /// Returns the name that the instance reports for itself.
@@ -151,7 +189,7 @@ final class Plugin<T> implements AutoCloseable {
     }
 
     /// Lets the instance register its metrics. Called at most once.
-    void registerMetrics(PluginMetricsRegistry metering, String role) {
+    void registerMetrics(PluginMetricsRegistry metering, @Nullable String role) {
         removeMetrics =
                 call(target -> {
                     try {
@@ -202,9 +240,13 @@ final class Plugin<T> implements AutoCloseable {
 
     /// Runs `work` with the plug-in class loader as the thread's context class loader.
     static <R> R withPluginClassLoader(Supplier<R> work) {
+        return withClassLoader(Plugin.class.getClassLoader(), work);
+    }
+
+    private static <R> R withClassLoader(ClassLoader loader, Supplier<R> work) {
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
-        thread.setContextClassLoader(Plugin.class.getClassLoader());
+        thread.setContextClassLoader(loader);
         try {
             return work.get();
         } finally {

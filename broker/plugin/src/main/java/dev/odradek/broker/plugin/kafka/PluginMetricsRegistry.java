@@ -14,6 +14,7 @@ import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.metrics.Monitorable;
 import org.apache.kafka.common.metrics.internals.PluginMetricsImpl;
 import org.apache.kafka.common.utils.Time;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,16 +51,18 @@ final class PluginMetricsRegistry implements AutoCloseable {
 
     /// Lets a plug-in register its metrics, if it is `Monitorable`.
     ///
-    /// @param role `broker` or `controller`
+    /// @param role `broker` or `controller`; null if the metrics have no such tag
     /// @return a task that removes the metrics
-    Runnable register(PluginClass pluginClass, Object object, String role) {
+    Runnable register(PluginClass pluginClass, Object object, @Nullable String role) {
         if (!(object instanceof Monitorable monitorable)) {
             return () -> {};
         }
         Map<String, String> tags = new LinkedHashMap<>();
         tags.put("config", pluginClass.setting());
         tags.put("class", object.getClass().getSimpleName());
-        tags.put("role", role);
+        if (role != null) {
+            tags.put("role", role);
+        }
         var own = new PluginMetricsImpl(metrics, tags);
         monitorable.withPluginMetrics(own);
         return () -> {

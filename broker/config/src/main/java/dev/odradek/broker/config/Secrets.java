@@ -1,6 +1,5 @@
-package dev.odradek.broker.check;
+package dev.odradek.broker.config;
 
-import dev.odradek.broker.config.BrokerSynonyms;
 import dev.odradek.broker.config.setting.Password;
 import dev.odradek.broker.config.setting.Scope;
 import dev.odradek.broker.config.setting.Setting;
@@ -16,12 +15,12 @@ import java.util.stream.Stream;
 
 /// Removes secrets from messages. The node's own messages quote no passwords, but those of
 /// plug-ins, libraries and the JVM may, and any message may quote a value from a config provider.
-final class Secrets {
+public final class Secrets {
     /// Matches the names of plug-in settings, system properties and JAAS options that hold secrets.
     private static final Pattern SECRET_NAME =
             Pattern.compile(
                     "(?i).*(passw(or)?d|secret|passphrase|credentials?|token|[._-]key|apikey"
-                            + "|user\\.info)|user_.*");
+                            + "|user\\.info|key\\.id|credentials\\.json|connection\\.string)|user_.*");
 
     private static final Pattern JAAS_OPTION =
             Pattern.compile("([\\w.-]+)\\s*=\\s*(?:\"([^\"]*)\"|'([^']*)'|([^\\s;]+))");
@@ -34,7 +33,7 @@ final class Secrets {
                             .thenComparing(Comparator.naturalOrder()));
 
     /// Adds the values of the password settings, and of other names that suggest a secret.
-    void addAll(Map<String, String> values) {
+    public void addAll(Map<String, String> values) {
         values.forEach((name, value) -> {
             Setting<?> setting = Settings.find(Scope.BROKER, BrokerSynonyms.baseName(name));
             if (setting == null ? SECRET_NAME.matcher(name).matches() : setting.isSensitive()) {
@@ -57,7 +56,7 @@ final class Secrets {
     }
 
     /// Adds the values that came from config providers. They are shown as their variables.
-    void addVariables(Map<String, String> written, Map<String, String> resolved) {
+    public void addVariables(Map<String, String> written, Map<String, String> resolved) {
         written.forEach((name, text) -> {
             String value = resolved.getOrDefault(name, text);
             // Small numbers and booleans are no secrets, and occur in unrelated messages.
@@ -75,7 +74,7 @@ final class Secrets {
 
     /// Returns the message on one line. Secrets are compared in that form too, because the lines of
     /// a message that quotes a PEM key may already have been joined.
-    String hide(String message) {
+    public String hide(String message) {
         String hidden = onOneLine(message);
         for (Map.Entry<String, String> each : replacements.entrySet()) {
             if (hidden.contains(each.getKey())) {

@@ -1,4 +1,4 @@
-package dev.odradek.broker.check;
+package dev.odradek.broker.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,0 +1,23 @@
+package dev.odradek.broker.plugin;
+
+/// The class of a remote storage manager or of a remote log metadata manager.
+///
+/// @param pathSetting the setting with the plug-in's own class path
+/// @param loader searches that class path first
+public record ManagerClass(PluginClass pluginClass, String pathSetting, ClassLoader loader) {
+    /// Whether the class file exists. The class is not loaded, so this needs none of Kafka's jars.
+    public boolean isInstalled() {
+        return loader.getResource(pluginClass.name().replace('.', '/') + ".class") != null;
+    }
+
+    /// @throws dev.odradek.broker.config.setting.InvalidSettingException if the class file does not
+    ///   exist
+    void requireInstalled() {
+        if (!isInstalled()) {
+            throw pluginClass.invalid(
+                    "the class was not found; add its jar to "
+                            + pathSetting
+                            + ", where a directory of jars is written as directory/*");
+        }
+    }
+}
