@@ -54,7 +54,8 @@ public final class UserManagers {
         }
 
         String report(String call) {
-            if (!Objects.equals(Thread.currentThread().getContextClassLoader(), getClass().getClassLoader())) {
+            if (!Objects.equals(
+                    Thread.currentThread().getContextClassLoader(), getClass().getClassLoader())) {
                 throw new AssertionError("Wrong context class loader in " + call);
             }
             return script.apply(call);

@@ -312,9 +312,7 @@ final class Server {
                 broker == null
                         ? node.config().listeners().advertisedController()
                         : core.connections().listeners().advertised();
-        Listener first = AdvertisedListeners.resolve(advertised, node.listeners()).getFirst();
-        String host = String.valueOf(first.host());
-        return (host.contains(":") ? "[" + host + "]" : host) + ":" + first.port();
+        return AdvertisedListeners.resolve(advertised, node.listeners()).getFirst().address();
     }
 
     /// Returns the port that a listener is bound to.

@@ -213,15 +213,21 @@ final class Rehearsal {
         }
     }
 
+    /// Returns an environment whose writes to files stay in memory.
+    NodeEnvironment environment() {
+        return environment(newDisk());
+    }
+
+    private NodeEnvironment environment(Disk disk) {
+        return new NodeEnvironment(clock, tasks, new HandleCache(disk, OPEN_FILES_MAX), random);
+    }
+
     /// Returns the cluster metadata in the node's metadata directory.
     ClusterImage readMetadata(BrokerConfig config) throws IOException {
         for (int attempt = 1; ; attempt++) {
             DryRunDisk disk = newDisk();
             try {
-                return StoredImage.read(
-                        config,
-                        new NodeEnvironment(
-                                clock, tasks, new HandleCache(disk, OPEN_FILES_MAX), random));
+                return StoredImage.read(config, environment(disk));
             } catch (IOException | RuntimeException e) {
                 if (attempt == ATTEMPTS_MAX || !disk.isOutdated()) {
                     throw e;

@@ -11,9 +11,14 @@ import org.jspecify.annotations.Nullable;
 /// @param port the port; 0 binds any free port and advertises the port that was bound
 public record Listener(String name, SecurityProtocol protocol, @Nullable String host, int port) {
 
+    /// Returns `host:port`, with an IPv6 address in brackets.
+    public String address() {
+        String shown = host == null ? "" : host.contains(":") ? "[" + host + "]" : host;
+        return shown + ":" + port;
+    }
+
     @Override
     public String toString() {
-        String shown = host == null ? "" : host.contains(":") ? "[" + host + "]" : host;
-        return name + "://" + shown + ":" + port;
+        return name + "://" + address();
     }
 }

@@ -70,7 +70,7 @@ public final class PluginGuard {
     }
 
     /// Whether this process only rehearses a startup.
-    public static boolean isEnabled() {
+    static boolean isEnabled() {
         return enabled;
     }
 

@@ -232,14 +232,14 @@ public final class Plugins implements SecurityPlugins, AutoCloseable {
 
     /// Returns the factory of the remote store and of its catalog.
     public TierBackends tierBackends() {
-        throw new PluginClass("remote.log.storage.system.enable", "true")
-                .invalid("this build has no remote store");
+        var configured = new ConfiguredBackends(this);
+        return PluginGuard.isEnabled() ? new RehearsedBackends(configured) : configured;
     }
 
     /// Locates a plug-in of tiered storage without loading it.
     ///
     /// @param pathSetting the setting with the plug-in's own class path
-    public ManagerClass managerClass(
+    ManagerClass managerClass(
             PluginClass pluginClass, Setting<@Nullable String> pathSetting, BrokerConfig config) {
         String path = config.get(pathSetting);
         return new ManagerClass(
@@ -251,14 +251,13 @@ public final class Plugins implements SecurityPlugins, AutoCloseable {
     }
 
     /// See [Adapters#segmentStore].
-    public SegmentStore segmentStore(
-            ManagerClass manager, ManagerContext context, int alignmentBytes) {
+    SegmentStore segmentStore(ManagerClass manager, ManagerContext context, int alignmentBytes) {
         manager.requireInstalled();
         return adapters(manager.pluginClass()).segmentStore(manager, context, alignmentBytes);
     }
 
     /// See [Adapters#segmentCatalog].
-    public SegmentCatalog segmentCatalog(
+    SegmentCatalog segmentCatalog(
             ManagerClass manager, ManagerContext context, Supplier<BrokerConfig> config) {
         manager.requireInstalled();
         return adapters(manager.pluginClass()).segmentCatalog(manager, context, config);

@@ -69,8 +69,7 @@ public final class OwnSettings {
                             "The store of tiered storage. With auto, the plug-in of"
                                     + " remote.log.storage.manager.class.name runs, unless none is"
                                     + " named, or Aiven's is named but not installed. With builtin,"
-                                    + " the built-in store replaces Aiven's plug-in even if it is"
-                                    + " installed.");
+                                    + " the built-in store always runs.");
 
     public static final Setting<Long> REMOTE_READ_BUFFER_BYTES =
             TABLE.longOf("odradek.remote.read.buffer.bytes", 128 * 1024 * 1024)

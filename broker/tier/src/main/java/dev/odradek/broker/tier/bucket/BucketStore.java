@@ -11,6 +11,7 @@ import dev.odradek.log.remote.SegmentSource;
 import dev.odradek.log.remote.SegmentState;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -134,9 +135,29 @@ public final class BucketStore implements SegmentStore {
         }
     }
 
+    /// Also reads one byte of a segment if there is one, because that is a separate permission.
     @Override
     public void probe() throws StoreException {
-        list("", 1);
+        for (String key : list("", 1)) {
+            if (ListedSegment.parse(key.substring(settings.keyPrefix().length())) != null) {
+                readFirstByte(key);
+            }
+        }
+    }
+
+    private void readFirstByte(String key) throws StoreException {
+        try (InputStream content = objects.get(key, 0, 1)) {
+            var _ = content.read();
+        } catch (IOException e) {
+            throw masked(
+                    new StoreException(Kind.UNAVAILABLE, "Reading " + key + " failed: " + e),
+                    settings.keyPrefix());
+        } catch (StoreException e) {
+            // Another broker may have deleted the segment since it was listed.
+            if (e.kind() != Kind.NOT_FOUND) {
+                throw masked(e, settings.keyPrefix());
+            }
+        }
     }
 
     /// Lists the segments under the configured prefix: those of each partition together, ordered by
