@@ -3,8 +3,8 @@ package dev.odradek.broker.tier;
 import dev.odradek.base.measure.Metrics;
 import dev.odradek.broker.node.ControllerClient;
 import dev.odradek.broker.node.NodeContext;
-import dev.odradek.broker.partition.RemoteLookups;
 import dev.odradek.broker.partition.RemoteTier;
+import dev.odradek.broker.tier.lookup.TierLookups;
 import dev.odradek.broker.tier.read.RemoteReads;
 import dev.odradek.broker.tier.store.SegmentCatalog;
 import dev.odradek.broker.tier.store.SegmentStore;
@@ -32,9 +32,16 @@ public final class TierServices {
         this.reads =
                 new RemoteReads(
                         node.tasks(), node.clock(), node.live()::current, store, catalog, health);
-        this.remote =
-                new RemoteTier(
-                        new CatalogStatus(catalog, health), RemoteLookups.NONE, reads.reader());
+        var lookups =
+                new TierLookups(
+                        store,
+                        catalog,
+                        reads.pool(),
+                        reads.indexes(),
+                        health,
+                        node.environment().disk(),
+                        TierLookups.Settings.of(node.live()));
+        this.remote = new RemoteTier(new CatalogStatus(catalog, health), lookups, reads.reader());
     }
 
     /// Returns the view of tiered storage that partitions have.
