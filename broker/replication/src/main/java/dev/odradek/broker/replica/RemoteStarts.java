@@ -26,7 +26,6 @@ import org.slf4j.LoggerFactory;
 @OwnedBy("the fetcher's event loop")
 final class RemoteStarts {
     private static final Logger log = LoggerFactory.getLogger(RemoteStarts.class);
-    private static final RateLimitedLog failures = RateLimitedLog.forFailures(log);
 
     // Longer than the backoff of fetches, because each attempt sends requests to the store.
     private static final long INITIAL_BACKOFF_MS = 100;
@@ -38,21 +37,30 @@ final class RemoteStarts {
     private final FetcherSettings settings;
     private final PausedPartitions paused;
     private final PausedPartitions.Fetcher fetcher;
+    private final RateLimitedLog failures;
     private final Map<FollowedPartition, RemoteStateDownload> downloads = new HashMap<>();
 
+    /// @param failures from [#newFailureLog]
     RemoteStarts(
             int leaderId,
             TaskQueue loop,
             LeaderOffsetLookup leader,
             FetcherSettings settings,
             PausedPartitions paused,
-            PausedPartitions.Fetcher fetcher) {
+            PausedPartitions.Fetcher fetcher,
+            RateLimitedLog failures) {
         this.leaderId = leaderId;
         this.loop = loop;
         this.leader = leader;
         this.settings = settings;
         this.paused = paused;
         this.fetcher = fetcher;
+        this.failures = failures;
+    }
+
+    /// Creates the log that all fetchers of a node share, because an outage affects them alike.
+    static RateLimitedLog newFailureLog() {
+        return RateLimitedLog.forFailures(log);
     }
 
     /// Handles OFFSET_MOVED_TO_TIERED_STORAGE.
@@ -109,7 +117,7 @@ final class RemoteStarts {
     /// brokers would delete those records.
     private void awaitLocalRecords(FollowedPartition partition) {
         failures.error(
-                leaderId,
+                "disabled",
                 () ->
                         ("Cannot replicate %s: broker %d has offset %d only in remote storage, and"
                                         + " tiered storage is disabled on this broker. Restart it with"
@@ -181,7 +189,6 @@ final class RemoteStarts {
     }
 
     private void onFailure(FollowedPartition partition, String reason) {
-        // One line is enough, because an outage affects all partitions alike.
         failures.warn(() ->
                 "Failed to start replicating %s from remote storage: %s. The replica stays out of the ISR. Retrying"
                         .formatted(partition, reason));

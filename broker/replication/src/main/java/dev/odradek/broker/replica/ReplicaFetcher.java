@@ -2,6 +2,7 @@ package dev.odradek.broker.replica;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.logging.BugLog;
+import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.partition.BrokerMeters;
@@ -81,7 +82,8 @@ final class ReplicaFetcher
             ReplicationThrottle throttle,
             FetcherSettings settings,
             LongSupplier brokerEpoch,
-            FetcherMeters meters) {
+            FetcherMeters meters,
+            RateLimitedLog remoteFailures) {
         this.leaderId = leaderId;
         this.channel = channel;
         this.loop = channel.loop();
@@ -92,7 +94,8 @@ final class ReplicaFetcher
         this.session = new ReplicaFetchSession(settings);
         this.leader = new LeaderOffsetLookup(channel, settings);
         this.paused = new PausedPartitions(loop, leader, settings, this);
-        this.remoteStarts = new RemoteStarts(leaderId, loop, leader, settings, paused, this);
+        this.remoteStarts =
+                new RemoteStarts(leaderId, loop, leader, settings, paused, this, remoteFailures);
         this.directories = new BusyDirectories(loop, this);
         this.appends = new FetchedAppends(loop, directories, this);
     }

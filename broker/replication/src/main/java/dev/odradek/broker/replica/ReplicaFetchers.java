@@ -1,6 +1,7 @@
 package dev.odradek.broker.replica;
 
 import dev.odradek.base.check.OwnedBy;
+import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.partition.Leadership;
@@ -36,6 +37,7 @@ public final class ReplicaFetchers implements Replicator {
     // These two maps are read by any thread.
     private final Map<TopicPartition, Followed> followed = new ConcurrentHashMap<>();
     private final Map<FetcherId, FetcherMeters> meters = new ConcurrentHashMap<>();
+    private final RateLimitedLog remoteFailures = RemoteStarts.newFailureLog();
     private int perLeader;
 
     /// Opens a dedicated channel for a fetcher.
@@ -186,7 +188,8 @@ public final class ReplicaFetchers implements Replicator {
                             throttle,
                             settings,
                             brokerEpoch,
-                            fetcherMeters);
+                            fetcherMeters,
+                            remoteFailures);
         }
         assignment.fetcher.add(List.copyOf(assignment.added.values()));
         assignment.added.clear();

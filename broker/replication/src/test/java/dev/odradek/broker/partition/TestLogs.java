@@ -109,6 +109,23 @@ public final class TestLogs implements AutoCloseable {
         return new Partition(context, log);
     }
 
+    /// Like [#led], for a partition with [TestTiering#CONFIG] on a broker with these lookups.
+    public Partition tiered(int index, RemoteLookups lookups) {
+        var tiered =
+                new ReplicaContext(
+                        BROKER,
+                        clock,
+                        context.brokers(),
+                        context.proposals(),
+                        context.lagMsMax(),
+                        context.meters(),
+                        TestTiering.tier(lookups));
+        var id = new TopicPartition(TOPIC, index);
+        var partition = new Partition(tiered, logs.create(id, TOPIC_ID, TestTiering.CONFIG));
+        partition.apply(registration(BROKER, 0, List.of(BROKER), List.of(BROKER)));
+        return partition;
+    }
+
     /// Creates a partition that this broker leads in epoch 0 as the only replica.
     public Partition led(int index) {
         Partition partition = partition(index);

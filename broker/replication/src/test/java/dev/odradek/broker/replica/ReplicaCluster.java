@@ -4,6 +4,7 @@ import static dev.odradek.broker.partition.TestLogs.batch;
 
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.partition.RemoteTier;
 import dev.odradek.broker.peer.PeerChannel;
 import dev.odradek.log.AppendOutcome;
 import dev.odradek.log.LogRead;
@@ -26,6 +27,7 @@ import dev.odradek.wire.message.AlterPartitionRequest;
 import dev.odradek.wire.message.AlterPartitionResponse;
 import dev.odradek.wire.message.AssignReplicasToDirsRequest;
 import dev.odradek.wire.message.AssignReplicasToDirsResponse;
+import dev.odradek.wire.message.ListOffsetsRequest;
 import dev.odradek.wire.metadata.ConfigRecord;
 import dev.odradek.wire.metadata.PartitionChangeRecord;
 import dev.odradek.wire.metadata.PartitionRecord;
@@ -45,6 +47,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 
 /// Brokers 1 to 3, which replicate one topic in virtual time. The test drives the controller.
 final class ReplicaCluster {
@@ -63,6 +66,12 @@ final class ReplicaCluster {
     /// one, as Kafka does.
     boolean oneRequestAtATime;
 
+    /// The highest version of ListOffsets that leaders support.
+    short listOffsetsVersion = 9;
+
+    /// The ListOffsets requests that leaders have received.
+    final List<ListOffsetsRequest> listOffsetsRequests = new ArrayList<>();
+
     /// Corrupts the records that leaders send.
     Consumer<ByteBuf> corruption = _ -> {};
 
@@ -72,9 +81,14 @@ final class ReplicaCluster {
     private Uuid topicId = TOPIC_ID;
 
     ReplicaCluster(long seed) throws IOException {
+        this(seed, _ -> RemoteTier.NONE);
+    }
+
+    /// @param tiers returns the tiered storage of a broker
+    ReplicaCluster(long seed, IntFunction<RemoteTier> tiers) throws IOException {
         tasks = new SimTasks(clock, new Random(seed));
         for (int id = 1; id <= 3; id++) {
-            nodes.put(id, new ReplicaNode(id, clock, tasks, this));
+            nodes.put(id, new ReplicaNode(id, clock, tasks, this, tiers.apply(id)));
         }
         publish(broker(1), broker(2), broker(3), new TopicRecord().name(TOPIC).topicId(TOPIC_ID));
     }

@@ -53,7 +53,8 @@ class ReplicaFetcherTest {
                         throttle,
                         new FetcherSettings(2, 1, 500, 1, 10_000_000, 1_000_000, 1_000, 30_000),
                         () -> brokerEpoch,
-                        new FetcherMeters("test", new PeerAddress("127.0.0.1", 1), cluster.clock));
+                        new FetcherMeters("test", new PeerAddress("127.0.0.1", 1), cluster.clock),
+                        RemoteStarts.newFailureLog());
     }
 
     private void follow(Partition... partitions) {

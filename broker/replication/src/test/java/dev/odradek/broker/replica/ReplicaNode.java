@@ -14,6 +14,7 @@ import dev.odradek.broker.replica.local.DirectoryAssignments;
 import dev.odradek.broker.replica.local.DirectoryHandover;
 import dev.odradek.broker.replica.local.ReplicaApplier;
 import dev.odradek.log.LogConfig;
+import dev.odradek.log.PartitionLog;
 import dev.odradek.log.checkpoint.MetaProperties;
 import dev.odradek.log.node.LogDirectories;
 import dev.odradek.log.node.LogDirectorySettings;
@@ -43,6 +44,8 @@ final class ReplicaNode {
     final Partitions partitions = new Partitions();
     final FetchService fetches;
     final Replication replication;
+    private final SimClock clock;
+    private final SimTasks tasks;
     private final ReplicaApplier applier;
     private ClusterImage image = ClusterImage.EMPTY;
 
@@ -52,8 +55,11 @@ final class ReplicaNode {
     /// The config of logs that are created from now on.
     LogConfig config = LogConfig.defaults();
 
-    ReplicaNode(int id, SimClock clock, SimTasks tasks, ReplicaCluster cluster) throws IOException {
+    ReplicaNode(int id, SimClock clock, SimTasks tasks, ReplicaCluster cluster, RemoteTier remote)
+            throws IOException {
         this.id = id;
+        this.clock = clock;
+        this.tasks = tasks;
         disk = new SimDisk(new Random(id), clock, MetadataOrder.JOURNALLED);
         disk.mount().createDirectories(DATA);
         MetaProperties.of("cluster", id, new Uuid(31, id)).write(disk.mount(), DATA);
@@ -61,14 +67,7 @@ final class ReplicaNode {
         metadata = tasks.queue("metadata-" + id, 10_000);
         disk.forbidWaits(loop::isOwner);
         WorkerPool workers = tasks.pool("worker-" + id, 2);
-        var logs =
-                LogDirectories.open(
-                        clock,
-                        tasks,
-                        new HandleCache(disk.mount(), 1_000),
-                        new Random(5),
-                        LogDirectorySettings.defaults(List.of(DATA), null, -1),
-                        _ -> config);
+        LogDirectories logs = openLogs(DATA);
         replication =
                 new Replication(
                         new FetcherSettings(id, 1, 500, 1, 10_000_000, 1_000_000, 1_000, 30_000),
@@ -83,7 +82,7 @@ final class ReplicaNode {
                         address -> cluster.channel(this, address),
                         cluster::alter,
                         () -> cluster.epoch(id),
-                        RemoteTier.NONE);
+                        remote);
         fetches =
                 new FetchService(
                         (topicId, _, index, _) -> {
@@ -123,6 +122,21 @@ final class ReplicaNode {
                         assignments,
                         () -> cluster.epoch(id));
         scheduleDirectoryCheck(handover);
+    }
+
+    private LogDirectories openLogs(Path directory) {
+        return LogDirectories.open(
+                clock,
+                tasks,
+                new HandleCache(disk.mount(), 1_000),
+                new Random(5),
+                LogDirectorySettings.defaults(List.of(directory), null, -1),
+                _ -> config);
+    }
+
+    /// Creates an empty log of the same partition, as the destination of a replica move.
+    PartitionLog logInOtherDirectory(PartitionLog log) {
+        return openLogs(Path.of("/other")).create(log.topicPartition(), log.topicId(), config);
     }
 
     private void scheduleDirectoryCheck(DirectoryHandover directories) {

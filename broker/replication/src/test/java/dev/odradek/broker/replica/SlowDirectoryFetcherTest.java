@@ -85,7 +85,8 @@ class SlowDirectoryFetcherTest {
                         new ReplicationThrottle(clock, () -> Long.MAX_VALUE),
                         new FetcherSettings(2, 1, 500, 1, 10_000_000, 1_000_000, 1_000, 30_000),
                         () -> 102,
-                        new FetcherMeters("test", new PeerAddress("127.0.0.1", 1), clock));
+                        new FetcherMeters("test", new PeerAddress("127.0.0.1", 1), clock),
+                        RemoteStarts.newFailureLog());
     }
 
     @AfterEach

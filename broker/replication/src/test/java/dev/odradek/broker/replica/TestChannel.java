@@ -7,6 +7,7 @@ import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.peer.PeerChannel;
 import dev.odradek.broker.peer.PeerOutcome;
 import dev.odradek.log.LogSlice;
+import dev.odradek.log.epoch.EpochEndOffset;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.BufferedRecords;
@@ -15,6 +16,9 @@ import dev.odradek.wire.message.FetchRequest;
 import dev.odradek.wire.message.FetchResponse;
 import dev.odradek.wire.message.ListOffsetsRequest;
 import dev.odradek.wire.message.ListOffsetsResponse;
+import dev.odradek.wire.message.ListOffsetsResponse.ListOffsetsPartitionResponse;
+import dev.odradek.wire.message.OffsetForLeaderEpochRequest;
+import dev.odradek.wire.message.OffsetForLeaderEpochResponse;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -26,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// each.
 final class TestChannel implements PeerChannel {
     private static final short FETCH_VERSION = 17;
-    private static final short LIST_VERSION = 9;
+    private static final short EPOCH_VERSION = 4;
 
     private final ReplicaCluster cluster;
     private final ReplicaNode from;
@@ -69,7 +73,12 @@ final class TestChannel implements PeerChannel {
             RequestBuilder<Q> request,
             int timeoutMs,
             Consumer<PeerOutcome<R>> onDone) {
-        short version = api.key() == dev.odradek.wire.ApiKey.FETCH ? FETCH_VERSION : LIST_VERSION;
+        short version =
+                switch (api.key()) {
+                    case FETCH -> FETCH_VERSION;
+                    case LIST_OFFSETS -> cluster.listOffsetsVersion;
+                    default -> EPOCH_VERSION;
+                };
         var exchange =
                 new Exchange(
                         request.build(version),
@@ -126,6 +135,8 @@ final class TestChannel implements PeerChannel {
                             });
         } else if (exchange.request instanceof ListOffsetsRequest list) {
             respond(exchange, list(list));
+        } else if (exchange.request instanceof OffsetForLeaderEpochRequest epoch) {
+            respond(exchange, endOfEpoch(epoch));
         }
     }
 
@@ -162,21 +173,45 @@ final class TestChannel implements PeerChannel {
     }
 
     private ListOffsetsResponse list(ListOffsetsRequest request) {
-        var requested = request.topics().getFirst().partitions().getFirst();
+        cluster.listOffsetsRequests.add(request);
+        var response = new ListOffsetsResponse();
+        for (var requested : request.topics()) {
+            var topic = new ListOffsetsResponse.ListOffsetsTopicResponse().name(requested.name());
+            requested.partitions().forEach(each -> topic.partitions().add(list(request, each)));
+            response.topics().add(topic);
+        }
+        return response;
+    }
+
+    private ListOffsetsPartitionResponse list(
+            ListOffsetsRequest request, ListOffsetsRequest.ListOffsetsPartition requested) {
         Partition partition = to.partition(requested.partitionIndex());
-        var result =
-                new ListOffsetsResponse.ListOffsetsPartitionResponse()
-                        .partitionIndex(requested.partitionIndex());
+        var result = new ListOffsetsPartitionResponse().partitionIndex(requested.partitionIndex());
         ErrorCode error = partition.checkLeader(requested.currentLeaderEpoch());
         if (error != ErrorCode.NONE) {
             result.errorCode(error.code());
+        } else if (!OffsetQuery.isSupported(requested.timestamp(), cluster.listOffsetsVersion)) {
+            result.errorCode(ErrorCode.UNSUPPORTED_VERSION.code());
         } else if (OffsetQuery.lookUp(partition, requested.timestamp(), request)
                 instanceof OffsetQuery.Found found) {
             result.offset(found.offset());
         }
-        var topic = new ListOffsetsResponse.ListOffsetsTopicResponse().name(ReplicaCluster.TOPIC);
+        return result;
+    }
+
+    private OffsetForLeaderEpochResponse endOfEpoch(OffsetForLeaderEpochRequest request) {
+        var requested = request.topics().getFirst().partitions().getFirst();
+        Partition partition = to.partition(requested.partition());
+        var result =
+                new OffsetForLeaderEpochResponse.EpochEndOffset()
+                        .errorCode(partition.checkLeader(requested.currentLeaderEpoch()).code());
+        EpochEndOffset end = partition.log().endOffsetForEpoch(requested.leaderEpoch());
+        if (end != null) {
+            result.leaderEpoch(end.epoch()).endOffset(end.endOffset());
+        }
+        var topic = new OffsetForLeaderEpochResponse.OffsetForLeaderTopicResult();
         topic.partitions().add(result);
-        var response = new ListOffsetsResponse();
+        var response = new OffsetForLeaderEpochResponse();
         response.topics().add(topic);
         return response;
     }
