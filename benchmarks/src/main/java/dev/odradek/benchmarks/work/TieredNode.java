@@ -26,14 +26,14 @@ record TieredNode(S3Proxy store, Node node) implements AutoCloseable {
             Map.of(
                     "remote.storage.enable", "true",
                     "remote.log.copy.disable", "false",
-                    "local.retention.bytes", "1");
+                    "local.retention.ms", "1");
 
-    static TieredNode start(Peer peer, int segmentBytes) {
+    static TieredNode start(Peer peer, Map<String, String> overrides) {
         S3Proxy store = S3Proxy.start("bench-store", STORE_LATENCY);
         try {
             Map<String, String> settings = AivenPlugin.settings(store, 1);
             settings.putAll(AivenPlugin.cacheSettings());
-            settings.put("log.segment.bytes", Integer.toString(segmentBytes));
+            settings.putAll(overrides);
             settings.put("log.segment.delete.delay.ms", "0");
             settings.put("log.initial.task.delay.ms", "1000");
             settings.put("log.retention.check.interval.ms", "1000");

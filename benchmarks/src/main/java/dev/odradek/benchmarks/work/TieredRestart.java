@@ -33,7 +33,8 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 public record TieredRestart(String name, Producers writers, int segments) implements Stage {
     private static final String METADATA_TOPIC = "__remote_log_metadata";
     private static final int PARTITIONS = 10;
-    private static final int SEGMENT_BYTES = 1 << 20;
+    private static final Map<String, String> SETTINGS =
+            Map.of("log.segment.bytes", Integer.toString(1 << 20));
     private static final int BYTES_PER_SEGMENT = 500;
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
@@ -42,7 +43,7 @@ public record TieredRestart(String name, Producers writers, int segments) implem
             throws MeasurementRejectedException {
         progress.stepStarted(name);
         int perPartition = (int) pace.scaled(segments, 10_000) / PARTITIONS;
-        try (var tiered = TieredNode.start(peer, SEGMENT_BYTES)) {
+        try (var tiered = TieredNode.start(peer, SETTINGS)) {
             Node node = tiered.node();
             Topic topic;
             try (var broker = new MeasuredBroker(peer, round, pace, findings, node)) {

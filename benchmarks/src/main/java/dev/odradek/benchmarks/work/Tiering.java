@@ -13,6 +13,7 @@ import dev.odradek.benchmarks.result.Findings;
 import dev.odradek.compat.store.S3Proxy;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /// Measures tiered storage: copying a backlog to S3, one consumer that reads it back, and produce
 /// latency beside that consumer.
@@ -22,7 +23,13 @@ import java.util.List;
 /// @param live the produce workload that runs beside the consumer
 public record Tiering(String name, Producers writers, int partitions, long bytes, FixedRate live)
         implements Stage {
-    private static final int SEGMENT_BYTES = 256 << 20;
+    // By default, Kafka looks for segments to copy only every 30 seconds.
+    private static final Map<String, String> SETTINGS =
+            Map.of(
+                    "log.segment.bytes",
+                    Integer.toString(256 << 20),
+                    "remote.log.manager.task.interval.ms",
+                    "3000");
     private static final double GIB = 1 << 30;
     private static final Duration POLL = Duration.ofMillis(5);
     private static final Duration READ_TIMEOUT = Duration.ofMinutes(5);
@@ -36,7 +43,7 @@ public record Tiering(String name, Producers writers, int partitions, long bytes
     public void run(Peer peer, int round, Pace pace, Findings findings, Progress progress)
             throws MeasurementRejectedException {
         progress.stepStarted(name);
-        try (var tiered = TieredNode.start(peer, SEGMENT_BYTES);
+        try (var tiered = TieredNode.start(peer, SETTINGS);
                 var broker = new MeasuredBroker(peer, round, pace, findings, tiered.node())) {
             Topic backlog = broker.createForLoad("backlog", partitions);
             var _ = TopicFiller.fill(broker, backlog, writers, pace.scaled(bytes, 100_000_000));

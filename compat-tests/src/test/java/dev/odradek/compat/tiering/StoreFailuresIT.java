@@ -148,7 +148,7 @@ class StoreFailuresIT {
                 .create(
                         TOPIC,
                         1,
-                        Map.of("remote.storage.enable", "true", "local.retention.bytes", "1"));
+                        Map.of("remote.storage.enable", "true", "local.retention.ms", "1"));
         var topic = new NumberedTopic(node.bootstrap(), TOPIC, 1, RECORDS);
         topic.write();
         return topic;

@@ -152,7 +152,13 @@ export function List({
       children: data => [
         renderHeader(data),
         data.items.length > 0
-          ? h(Table, { key: 'table', caption: `${noun}s`, columns: columns(result.reload, data.items), rows: data.items, keyOf })
+          ? h(Table, {
+              key: 'table',
+              caption: `${noun}s`,
+              columns: columns(result.reload, data.items),
+              rows: data.items,
+              keyOf
+            })
           : h(Empty, { key: 'empty' }, search ? `No ${noun}s match “${search}”.` : empty),
         (after || data.next != null) &&
           h(ListPager, { key: 'pager', urlWith, page: shown.current, after, next: data.next })
