@@ -176,7 +176,12 @@ public final class TierLookups implements RemoteLookups {
 
     @Override
     public CompletableFuture<List<RemoteSegment>> segmentsAt(PartitionId partition, long offset) {
-        return catalog.latest(partition).thenApply(segments -> segments.finishedAt(offset));
+        RemoteSegments loaded = catalog.segments(partition);
+        List<RemoteSegment> known = loaded == null ? List.of() : loaded.finishedAt(offset);
+        // The leader may have read the record of a copy before this broker has.
+        return known.isEmpty()
+                ? catalog.latest(partition).thenApply(latest -> latest.finishedAt(offset))
+                : CompletableFuture.completedFuture(known);
     }
 
     @Override

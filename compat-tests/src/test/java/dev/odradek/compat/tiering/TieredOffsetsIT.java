@@ -1,0 +1,159 @@
+package dev.odradek.compat.tiering;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.compat.harness.Await;
+import dev.odradek.compat.harness.Cluster;
+import dev.odradek.compat.harness.Node.Kind;
+import dev.odradek.compat.harness.Shape;
+import dev.odradek.compat.store.AivenPlugin;
+import dev.odradek.compat.store.S3Proxy;
+import dev.odradek.compat.traffic.Topics;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Lists the offsets of a tiered partition, before and after it is reassigned to a broker that
+/// starts at the last tiered offset.
+class TieredOffsetsIT {
+    private static final TopicPartition PARTITION = new TopicPartition("events", 0);
+
+    /// Two records fill a segment, and three exceed the local retention.
+    private static final int VALUE_BYTES = 400_000;
+
+    private static final Map<String, String> TOPIC_CONFIGS =
+            Map.of(
+                    "remote.storage.enable", "true",
+                    "segment.bytes", "1048576",
+                    "local.retention.bytes", "1100000");
+
+    /// The timestamps of offsets 0 to 6, relative to [#startMs].
+    private static final List<Integer> TIMESTAMPS_MS = List.of(0, 10, 20, 99, 40, 50, 60);
+
+    private final long startMs = System.currentTimeMillis() - 1_000;
+
+    @Test
+    void offsetsSurviveReassignment() {
+        run(Kind.ODRADEK, Kind.ODRADEK);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({"KAFKA, ODRADEK", "ODRADEK, KAFKA"})
+    void offsetsSurviveReassignmentBesideKafka(Kind source, Kind target) {
+        run(source, target);
+    }
+
+    private void run(Kind source, Kind target) {
+        String name = "tiered-offsets-" + source + "-" + target;
+        boolean hasKafka = source == Kind.KAFKA || target == Kind.KAFKA;
+        try (var store = S3Proxy.start(name + "-store");
+                var cluster = Cluster.create(name, Shape.combined(2), settings(store, hasKafka))) {
+            cluster.members().forEach(member -> S3Proxy.withoutInstanceMetadata(member.node()));
+            cluster.of(Kind.ODRADEK);
+            if (hasKafka) {
+                cluster.members().forEach(member -> AivenPlugin.installKafkaOn(member.node()));
+                cluster.format(AivenPlugin.FORMAT_ARGUMENTS.toArray(String[]::new));
+            } else {
+                cluster.format();
+            }
+            cluster.of(source, target).start();
+            try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
+                fill(admin, cluster.bootstrap());
+                checkOffsets(admin, source, 4);
+
+                var toTarget = Optional.of(new NewPartitionReassignment(List.of(2)));
+                join(admin.alterPartitionReassignments(Map.of(PARTITION, toTarget)).all());
+                var topics = new Topics(cluster.bootstrap());
+                var _ =
+                        Await.until(
+                                "the new leader",
+                                () -> topics.leaders(PARTITION.topic()),
+                                Set.of(2)::equals);
+                checkOffsets(admin, target, 6);
+
+                var deletion =
+                        admin.deleteRecords(Map.of(PARTITION, RecordsToDelete.beforeOffset(1)));
+                join(deletion.all());
+                assertThat(offset(admin, OffsetSpec.forTimestamp(startMs))).isOne();
+            }
+        }
+    }
+
+    private static Map<String, String> settings(S3Proxy store, boolean hasKafka) {
+        Map<String, String> settings = hasKafka ? AivenPlugin.settings(store, 1) : store.settings();
+        settings.put("follower.fetch.last.tiered.offset.enable", "true");
+        settings.put("rlmm.config.remote.log.metadata.topic.num.partitions", "1");
+        settings.put("rlmm.config.remote.log.metadata.topic.replication.factor", "1");
+        settings.put("remote.log.manager.task.interval.ms", "200");
+        settings.put("log.initial.task.delay.ms", "100");
+        settings.put("log.retention.check.interval.ms", "100");
+        return settings;
+    }
+
+    private void fill(Admin admin, String bootstrap) {
+        var topic = new NewTopic(PARTITION.topic(), Map.of(0, List.of(1))).configs(TOPIC_CONFIGS);
+        join(admin.createTopics(List.of(topic)).all());
+        var bytes = new ByteArraySerializer();
+        try (var producer =
+                new KafkaProducer<>(Map.of("bootstrap.servers", bootstrap), bytes, bytes)) {
+            for (int timestampMs : TIMESTAMPS_MS) {
+                var _ =
+                        producer.send(
+                                new ProducerRecord<>(
+                                        PARTITION.topic(),
+                                        0,
+                                        startMs + timestampMs,
+                                        null,
+                                        new byte[VALUE_BYTES]));
+                producer.flush();
+            }
+        }
+    }
+
+    private void checkOffsets(Admin admin, Kind leader, long localStart) {
+        var _ =
+                Await.until(
+                        "the last tiered offset",
+                        () -> offset(admin, OffsetSpec.latestTiered()),
+                        offset -> offset == 5);
+        var _ =
+                Await.until(
+                        "the local start offset",
+                        () -> offset(admin, OffsetSpec.earliestLocal()),
+                        offset -> offset == localStart);
+        assertThat(offset(admin, OffsetSpec.earliest())).isZero();
+        assertThat(offset(admin, OffsetSpec.earliestPendingUpload())).isEqualTo(6);
+        assertThat(offset(admin, OffsetSpec.latest())).isEqualTo(7);
+        assertThat(offset(admin, OffsetSpec.forTimestamp(startMs + 5))).isOne();
+        assertThat(offset(admin, OffsetSpec.forTimestamp(startMs + 55))).isEqualTo(3);
+        assertThat(offset(admin, OffsetSpec.forTimestamp(startMs + 100))).isEqualTo(-1);
+        // KAFKA-17552: Kafka looks for the largest timestamp only among the local records.
+        assertThat(offset(admin, OffsetSpec.maxTimestamp()))
+                .isEqualTo(leader == Kind.KAFKA ? 6 : 3);
+    }
+
+    private static long offset(Admin admin, OffsetSpec spec) {
+        return join(admin.listOffsets(Map.of(PARTITION, spec)).partitionResult(PARTITION)).offset();
+    }
+
+    /// The admin client's own timeout bounds the wait.
+    private static <T> T join(KafkaFuture<T> result) {
+        return result.toCompletionStage().toCompletableFuture().join();
+    }
+}
