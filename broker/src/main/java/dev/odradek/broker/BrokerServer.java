@@ -129,7 +129,9 @@ final class BrokerServer {
                         coordinators, // Load the partitions that replication has applied.
                         membership,
                         io,
-                        tier == null ? NodeParts.of() : new TierPart(tier),
+                        tier == null
+                                ? NodeParts.of()
+                                : new TierPart(node, tier, membership, replication),
                         telemetry,
                         NodePart.subscribing(
                                 new FencedBrokerDisconnector(

@@ -286,6 +286,7 @@ public final class LogMaintenance {
     private void copyTieringFrom(LogState source) {
         state.tieredUpTo(source.tieredOffset);
         state.onRoll = source.onRoll;
+        state.onLogStartRaised = source.onLogStartRaised;
     }
 
     void reconfigure(LogConfig config) {

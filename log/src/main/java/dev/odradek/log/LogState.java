@@ -67,6 +67,7 @@ final class LogState {
     final AtomicInteger segmentsPendingDeletion = new AtomicInteger();
     volatile TieredOffset tieredOffset = TieredOffset.NONE;
     volatile @Nullable Runnable onRoll;
+    volatile @Nullable Runnable onLogStartRaised;
     // Guarded by the state lock.
     private boolean isTruncating;
 
@@ -140,8 +141,12 @@ final class LogState {
             epochs = epochs.truncateFromStart(offset);
             producers.logStartOffset(offset);
             updateFirstUnstableOffset();
-            return true;
         }
+        Runnable listener = onLogStartRaised;
+        if (listener != null) {
+            listener.run();
+        }
+        return true;
     }
 
     /// Sets whether a truncation is in progress, during which only the holder of the write lock may

@@ -22,6 +22,12 @@ public enum Traffic {
     REMOTE_FETCH_BYTES("RemoteFetchBytesPerSec", "bytes", Scope.TIERED),
     FAILED_REMOTE_FETCHES("RemoteFetchErrorsPerSec", Scope.TIERED),
 
+    REMOTE_COPIES("RemoteCopyRequestsPerSec", Scope.TIERED),
+    REMOTE_COPY_BYTES("RemoteCopyBytesPerSec", "bytes", Scope.TIERED),
+    FAILED_REMOTE_COPIES("RemoteCopyErrorsPerSec", Scope.TIERED),
+    REMOTE_DELETES("RemoteDeleteRequestsPerSec", Scope.TIERED),
+    FAILED_REMOTE_DELETES("RemoteDeleteErrorsPerSec", Scope.TIERED),
+
     /// Attempts of followers to download their state from remote storage.
     REMOTE_STATE_BUILDS("BuildRemoteLogAuxStateRequestsPerSec", Scope.TIERED),
     FAILED_REMOTE_STATE_BUILDS("BuildRemoteLogAuxStateErrorsPerSec", Scope.TIERED),

@@ -4,6 +4,7 @@ import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.RemoteStatus;
 import dev.odradek.broker.tier.store.SegmentCatalog;
 import dev.odradek.broker.tier.store.StoreHealth;
+import dev.odradek.log.LogTiering;
 import dev.odradek.log.remote.PartitionId;
 import dev.odradek.log.remote.RemoteSegments;
 import org.jspecify.annotations.Nullable;
@@ -14,9 +15,12 @@ record CatalogStatus(SegmentCatalog catalog, StoreHealth health) implements Remo
     public @Nullable Usage usage(Partition partition) {
         RemoteSegments segments =
                 catalog.segments(new PartitionId(partition.topicId(), partition.topicPartition()));
-        return segments == null
-                ? null
-                : new Usage(segments.sizeBytes(), segments.finishedCount(), 0, 0);
+        if (segments == null || !partition.log().config().tiering().enabled()) {
+            return null;
+        }
+        LogTiering.Backlog lag = partition.log().tiering().backlog();
+        return new Usage(
+                segments.sizeBytes(), segments.finishedCount(), lag.bytes(), lag.segments());
     }
 
     @Override

@@ -1,28 +1,85 @@
 package dev.odradek.broker.tier;
 
+import dev.odradek.base.measure.Histogram;
+import dev.odradek.base.measure.Metric;
 import dev.odradek.base.measure.Metrics;
+import dev.odradek.broker.metadata.MetadataPublisher;
+import dev.odradek.broker.node.MembershipPart;
+import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.node.NodePart;
+import dev.odradek.broker.replica.ReplicationPart;
+import dev.odradek.broker.tier.copy.CopyManager;
+import dev.odradek.log.remote.PartitionId;
+import dev.odradek.wire.InternalTopics;
+import dev.odradek.wire.codec.Uuid;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
 
-/// Tiered storage on a broker.
+/// Tiered storage on a broker. Must follow replication in the list of parts, because it works with
+/// the replicas of each metadata image.
 public final class TierPart implements NodePart {
     private final TierServices services;
+    private final CopyManager copies;
+    // Listed before the first image marks those of deleted topics as stray. Emptied on start.
+    private volatile List<PartitionId> loadedLogs;
 
-    public TierPart(TierServices services) {
+    public TierPart(
+            NodeContext node,
+            TierServices services,
+            MembershipPart membership,
+            ReplicationPart replication) {
         this.services = services;
+        this.copies =
+                new CopyManager(
+                        new CopyManager.Broker(
+                                node.environment(),
+                                node.live()::current,
+                                replication.partitions(),
+                                replication.meters(),
+                                new MetadataCatchUp(
+                                        node.nodeId(), membership, node.metadata().publisher())),
+                        new CopyManager.Remote(
+                                services.store(), services.catalog(), services.health()));
+        replication.onLateLogs(copies::onLateReplicas);
+        this.loadedLogs =
+                replication.logs().all().stream()
+                        .map(log -> new PartitionId(log.topicId(), log.topicPartition()))
+                        .filter(id -> !id.topicId().equals(Uuid.ZERO))
+                        .filter(id -> !InternalTopics.isInternal(id.topic()))
+                        .toList();
+    }
+
+    @Override
+    public List<MetadataPublisher.Subscriber> subscribers() {
+        return List.of(copies);
     }
 
     @Override
     public void addMetrics(Metrics metrics) {
         services.addMetrics(metrics);
+        copies.addMetrics(metrics);
+        Map<String, Supplier<?>> throttles = new LinkedHashMap<>();
+        addThrottle(throttles, "remote-copy-throttle-time", copies.throttleTimesMs());
+        addThrottle(throttles, "remote-fetch-throttle-time", services.fetchThrottleTimesMs());
+        metrics.add("kafka.server:type=RemoteLogManager", new Metric.Group(throttles));
+    }
+
+    private static void addThrottle(Map<String, Supplier<?>> group, String name, Histogram times) {
+        group.put(name + "-avg", () -> times.read("Mean"));
+        group.put(name + "-max", () -> times.read("Max"));
     }
 
     @Override
     public void onStarted() {
-        services.catalog().start(_ -> {});
+        copies.start(loadedLogs);
+        loadedLogs = List.of();
     }
 
     @Override
     public void close(Shutdown shutdown) {
+        copies.close(shutdown);
         services.close();
     }
 }

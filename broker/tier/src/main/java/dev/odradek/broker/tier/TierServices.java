@@ -1,5 +1,6 @@
 package dev.odradek.broker.tier;
 
+import dev.odradek.base.measure.Histogram;
 import dev.odradek.base.measure.Metrics;
 import dev.odradek.broker.node.ControllerClient;
 import dev.odradek.broker.node.NodeContext;
@@ -59,6 +60,10 @@ public final class TierServices {
 
     StoreHealth health() {
         return health;
+    }
+
+    Histogram fetchThrottleTimesMs() {
+        return reads.throttleTimesMs();
     }
 
     void addMetrics(Metrics metrics) {

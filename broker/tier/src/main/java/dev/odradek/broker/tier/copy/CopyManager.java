@@ -1,0 +1,258 @@
+package dev.odradek.broker.tier.copy;
+
+import dev.odradek.base.check.OwnedBy;
+import dev.odradek.base.measure.Histogram;
+import dev.odradek.base.measure.Metrics;
+import dev.odradek.base.task.TaskQueue;
+import dev.odradek.base.task.WorkerPool;
+import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.NodeEnvironment;
+import dev.odradek.broker.metadata.MetadataPublisher;
+import dev.odradek.broker.node.NodePart;
+import dev.odradek.broker.partition.BrokerMeters;
+import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.partition.Partitions;
+import dev.odradek.broker.tier.store.SegmentCatalog;
+import dev.odradek.broker.tier.store.SegmentStore;
+import dev.odradek.broker.tier.store.StoreHealth;
+import dev.odradek.broker.tier.store.StoreHealth.Operation;
+import dev.odradek.log.remote.PartitionId;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.ImageDelta;
+import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.metadata.TopicImage;
+import dev.odradek.metadata.TopicsImage;
+import dev.odradek.wire.TopicPartition;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+
+/// Keeps a [TieredPartition] for each partition whose remote segments concern this broker, and
+/// passes on the changes of the metadata, the catalog and the settings.
+@OwnedBy("the tier queue; the public methods may be called on any thread")
+public final class CopyManager implements MetadataPublisher.Subscriber {
+    private static final int QUEUE_CAPACITY = 100_000;
+
+    /// An abandoned call loses nothing, so a stop waits only for calls that are about to return.
+    private static final long CLOSE_TIMEOUT_MS = 500;
+
+    /// The remote storage of a broker.
+    public record Remote(SegmentStore store, SegmentCatalog catalog, StoreHealth health) {}
+
+    /// The parts of the broker that the manager works with.
+    ///
+    /// @param config supplies the current config, including dynamic updates
+    /// @param catchUp completes when the broker has applied all metadata that was committed before
+    ///   the call
+    public record Broker(
+            NodeEnvironment environment,
+            Supplier<BrokerConfig> config,
+            Partitions partitions,
+            BrokerMeters meters,
+            Supplier<CompletableFuture<Void>> catchUp) {}
+
+    private final TaskQueue thread;
+    private final TierQueue queue;
+    private final CopyContext context;
+    private final Partitions replicas;
+    private final Sweep sweep;
+    // The catalog's listener reads this map on other threads.
+    private final Map<PartitionId, TieredPartition> partitions = new ConcurrentHashMap<>();
+    // Whether the catalog was told that this broker leads a partition.
+    private final Map<PartitionId, Boolean> assigned = new LinkedHashMap<>();
+    private TopicsImage topics = TopicsImage.EMPTY;
+
+    public CopyManager(Broker broker, Remote remote) {
+        NodeEnvironment environment = broker.environment();
+        var settings = new CopySettings(broker.config());
+        this.thread = environment.tasks().queue("remote-log-manager", QUEUE_CAPACITY);
+        this.queue = new TierQueue(thread, settings, environment.random());
+        this.replicas = broker.partitions();
+        var metrics = new CopyMetrics(broker.meters());
+        WorkerPool disk = environment.tasks().pool("remote-log-disk", settings.diskThreads());
+        this.context =
+                new CopyContext(
+                        settings,
+                        environment.clock(),
+                        queue,
+                        remote.store(),
+                        remote.catalog(),
+                        lane(broker, remote, Operation.COPY, "copier", settings::copyThreads),
+                        lane(broker, remote, Operation.DELETE, "deleter", settings::deleteThreads),
+                        disk,
+                        new Leases(disk),
+                        new CopyQuota(queue, environment.clock(), settings),
+                        new MetadataBarrier(queue, settings, broker.catchUp()),
+                        new Deadlines(queue, environment.clock(), settings),
+                        metrics,
+                        environment::randomId);
+        this.sweep = new Sweep(context.barrier(), id -> topics.topic(id) != null, this::onSwept);
+    }
+
+    private StoreLane lane(
+            Broker broker, Remote remote, Operation operation, String name, IntSupplier threads) {
+        return new StoreLane(
+                operation,
+                queue,
+                broker.environment().tasks().pool("remote-log-" + name, threads),
+                new TaskSlots(queue, threads),
+                remote.health());
+    }
+
+    /// Starts the catalog and tests the store.
+    ///
+    /// @param loadedLogs the logs that the broker found on its disks. Their topics may have been
+    ///   deleted while it was down
+    public void start(List<PartitionId> loadedLogs) {
+        queue.execute(() -> {
+            context.catalog().start(this::onCatalogChange);
+            new StoreProbe(context).run();
+            loadedLogs.forEach(sweep::examine);
+            context.catalog().custody().forEach(sweep::examine);
+            partitions.values().forEach(TieredPartition::wake);
+        });
+    }
+
+    /// Must be called after the replicas have applied the image.
+    @Override
+    public void onImage(ImageDelta delta, ClusterImage image) {
+        if (!delta.topics().isEmpty() || !delta.configs().isEmpty()) {
+            var changes = ImageChanges.of(delta, image, context.settings().brokerId());
+            queue.execute(() -> apply(changes, image.topics()));
+        }
+    }
+
+    /// Reports replicas that were created after their image was applied.
+    public void onLateReplicas(Collection<TopicPartition> created) {
+        List<TopicPartition> copy = List.copyOf(created);
+        queue.execute(() -> refresh(copy));
+    }
+
+    private void onCatalogChange(PartitionId id) {
+        TieredPartition known = partitions.get(id);
+        if (known != null) {
+            known.wake();
+        } else {
+            queue.execute(() -> examineIfInCustody(id));
+        }
+    }
+
+    private void examineIfInCustody(PartitionId id) {
+        var segments = context.catalog().segments(id);
+        if (segments != null && !segments.isEmpty()) {
+            sweep.examine(id);
+        }
+    }
+
+    private void apply(ImageChanges changes, TopicsImage latest) {
+        topics = latest;
+        if (changes.hasDeletedTopics()) {
+            // Each of these partitions was in an earlier image, so its absence is certain.
+            partitions.forEach((id, partition) -> {
+                if (topics.topic(id.topicId()) == null) {
+                    partition.onTopicDeleted(changes.ledBeforeDeletion().contains(id));
+                }
+            });
+            context.catalog().custody().forEach(sweep::examine);
+        }
+        refresh(changes.replicas());
+        if (changes.hasBrokerConfigs()) {
+            context.quota().onSettingsChanged();
+            context.copies().slots().grant();
+            context.deletes().slots().grant();
+            partitions.values().forEach(TieredPartition::wake);
+        }
+    }
+
+    private void onSwept(PartitionId id) {
+        if (!partitions.containsKey(id)) {
+            assign(Map.of(id, false));
+        }
+        track(id).onTopicDeleted(false);
+    }
+
+    /// Brings the given partitions in line with the replicas that this broker hosts.
+    private void refresh(Collection<TopicPartition> changed) {
+        Map<PartitionId, Boolean> roles = new LinkedHashMap<>();
+        for (TopicPartition name : changed) {
+            TopicImage topic = topics.topic(name.topic());
+            PartitionRegistration registration =
+                    topic == null ? null : topic.partition(name.partition());
+            if (topic == null || registration == null) {
+                continue;
+            }
+            var id = new PartitionId(topic.id(), name);
+            int brokerId = context.settings().brokerId();
+            Partition replica = replicas.get(name);
+            TieredPartition known = partitions.get(id);
+            if (!registration.replicas().contains(brokerId)) {
+                if (known != null) {
+                    known.setReplica(null);
+                }
+            } else if (replica != null
+                    && replica.topicId().equals(topic.id())
+                    && (known != null || TieredPartition.mayHaveSegments(replica))) {
+                roles.put(id, registration.leader() == brokerId);
+                track(id).setReplica(replica);
+            }
+        }
+        assign(roles);
+    }
+
+    private TieredPartition track(PartitionId id) {
+        return partitions.computeIfAbsent(id, _ -> new TieredPartition(context, id, this::onDone));
+    }
+
+    /// @param roles whether this broker leads each partition
+    private void assign(Map<PartitionId, Boolean> roles) {
+        Set<PartitionId> leaders = new LinkedHashSet<>();
+        Set<PartitionId> followers = new LinkedHashSet<>();
+        roles.forEach((id, isLeader) -> {
+            if (!isLeader.equals(assigned.put(id, isLeader))) {
+                (isLeader ? leaders : followers).add(id);
+            }
+        });
+        if (!leaders.isEmpty() || !followers.isEmpty()) {
+            context.catalog().assign(leaders, followers);
+        }
+    }
+
+    private void onDone(TieredPartition partition) {
+        PartitionId id = partition.id();
+        partitions.remove(id);
+        assigned.remove(id);
+        // A change that the catalog reported just before the removal has reached no one.
+        examineIfInCustody(id);
+        context.catalog().release(Set.of(id));
+    }
+
+    /// Returns the delays that the copy quota has imposed.
+    public Histogram throttleTimesMs() {
+        return context.quota().throttleTimesMs();
+    }
+
+    public void addMetrics(Metrics metrics) {
+        context.metrics().register(metrics, context.copies().slots());
+    }
+
+    /// Stops all work. Calls that hang in the store are interrupted and abandoned; the next leader
+    /// deletes what they leave.
+    public void close(NodePart.Shutdown shutdown) {
+        thread.close();
+        context.copies().pool().close(CLOSE_TIMEOUT_MS);
+        context.deletes().pool().close(CLOSE_TIMEOUT_MS);
+        shutdown.step(
+                "the files of remote copies",
+                () -> {
+                    context.disk().close();
+                    context.leases().closeAll();
+                });
+    }
+}

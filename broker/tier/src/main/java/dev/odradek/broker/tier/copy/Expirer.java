@@ -1,0 +1,153 @@
+package dev.odradek.broker.tier.copy;
+
+import dev.odradek.base.check.OwnedBy;
+import dev.odradek.log.epoch.EpochEntry;
+import dev.odradek.log.remote.ExpiryPlan;
+import dev.odradek.log.remote.RemoteSegment;
+import dev.odradek.log.remote.SegmentState;
+import dev.odradek.log.remote.TierCoverage;
+import dev.odradek.log.retain.RetentionConfig;
+import dev.odradek.wire.codec.Uuid;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Applies retention to the remote segments of a leader, and deletes those that its log no longer
+/// needs. Retention only raises the log start offset; deletion follows from that offset, whatever
+/// has raised it.
+@OwnedBy("the tier queue")
+final class Expirer {
+    private static final Logger log = LoggerFactory.getLogger(CopyManager.class);
+
+    /// A plan with the inputs that it stays valid for, until one of its limits is reached.
+    private record Planned(
+            long startOffset, long lastTieredOffset, ExpiryPlan.Limits limits, ExpiryPlan plan) {}
+
+    private final Term term;
+    private final CopyContext context;
+    private final LogStart logStart;
+    private final Set<Uuid> watchedCopies = new HashSet<>();
+    private @Nullable Planned planned;
+    private boolean isSecuring;
+    private int searchedEarliestEpoch = -1;
+    // Metrics read this on other threads.
+    private volatile long planningMs;
+
+    Expirer(Term term, LogStart logStart) {
+        this.term = term;
+        this.context = term.context();
+        this.logStart = logStart;
+    }
+
+    /// Returns how long the latest application of retention took.
+    long planningMs() {
+        return planningMs;
+    }
+
+    void update(TierCoverage coverage, long lastTieredOffset) {
+        // A deposed leader may have deleted remote records after this one took over.
+        long firstAvailable = Math.min(coverage.firstRemoteOffset(), coverage.localStartOffset());
+        long start = Math.max(firstAvailable, retainedFrom(coverage, lastTieredOffset));
+        if (start > coverage.startOffset()) {
+            logStart.raise(start);
+        }
+        deleteObsolete(coverage);
+        coverage.segments().unfinished().forEach(this::watchIfAbandoned);
+    }
+
+    private long retainedFrom(TierCoverage coverage, long lastTieredOffset) {
+        RetentionConfig retention = term.log().config().retention();
+        if (!retention.enabled()) {
+            return coverage.startOffset();
+        }
+        var limits = new ExpiryPlan.Limits(retention.retentionMs(), retention.retentionBytes());
+        long untieredBytes =
+                limits.bytes() < 0 ? 0 : term.log().tiering().bytesAfter(lastTieredOffset);
+        long nowMs = context.clock().wallMs();
+        Planned last = planned;
+        if (last == null
+                || last.startOffset() != coverage.startOffset()
+                || last.lastTieredOffset() != lastTieredOffset
+                || !last.limits().equals(limits)
+                || last.plan().nextExpiryMs() <= nowMs
+                || last.plan().nextExpiryBytes() <= untieredBytes) {
+            long beginMs = context.clock().monotonicMs();
+            var plan = ExpiryPlan.of(coverage, lastTieredOffset, untieredBytes, limits, nowMs);
+            planningMs = context.clock().monotonicMs() - beginMs;
+            last = new Planned(coverage.startOffset(), lastTieredOffset, limits, plan);
+            planned = last;
+        }
+        term.alarm().atTime(last.plan().nextExpiryMs());
+        term.alarm().afterBytes(last.plan().nextExpiryBytes() - untieredBytes);
+        return last.plan().startOffset();
+    }
+
+    private void deleteObsolete(TierCoverage coverage) {
+        if (isSecuring || term.work().deletions().hasBacklog()) {
+            return;
+        }
+        List<RemoteSegment> obsolete = new ArrayList<>(coverage.obsolete());
+        EpochEntry earliest = coverage.epochs().earliest();
+        if (earliest != null && earliest.epoch() != searchedEarliestEpoch) {
+            searchedEarliestEpoch = earliest.epoch();
+            coverage.ofAbandonedEpochs().stream()
+                    .filter(segment -> segment.endOffset() >= coverage.startOffset())
+                    .forEach(obsolete::add);
+        }
+        obsolete.removeIf(segment -> !term.work().isUnattended(segment));
+        if (obsolete.isEmpty()) {
+            return;
+        }
+        isSecuring = true;
+        logStart.whenSecured(
+                coverage.startOffset(),
+                () -> {
+                    isSecuring = false;
+                    log.info(
+                            "Deleting {} remote segments of {}, whose log start offset is {}",
+                            obsolete.size(),
+                            term.id(),
+                            coverage.startOffset());
+                    obsolete.forEach(each -> term.work().deletions().add(each, term::isCurrent));
+                    term.wake();
+                });
+    }
+
+    /// The writer of an unfinished copy may still record it as finished, and replicas would then
+    /// rely on it. So it is deleted only after the settling time; see [SegmentCopy].
+    private void watchIfAbandoned(RemoteSegment copy) {
+        if (copy.state() != SegmentState.COPY_STARTED
+                || !term.work().isUnattended(copy)
+                || !watchedCopies.add(copy.id())) {
+            return;
+        }
+        BooleanSupplier isAbandoned =
+                () -> term.isCurrent() && context.stateOf(copy) == SegmentState.COPY_STARTED;
+        Runnable delete =
+                () -> {
+                    watchedCopies.remove(copy.id());
+                    if (isAbandoned.getAsBoolean()) {
+                        log.info(
+                                "Deleting remote {}, which broker {} did not finish copying",
+                                copy,
+                                copy.brokerId());
+                        term.work().deletions().add(copy, isAbandoned);
+                    }
+                };
+        context.queue()
+                .schedule(
+                        context.settings().settleMs(),
+                        () -> {
+                            if (isAbandoned.getAsBoolean()) {
+                                context.barrier().afterCatchUp(delete);
+                            } else {
+                                watchedCopies.remove(copy.id());
+                            }
+                        });
+    }
+}

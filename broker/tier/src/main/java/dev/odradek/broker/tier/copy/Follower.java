@@ -1,0 +1,38 @@
+package dev.odradek.broker.tier.copy;
+
+import dev.odradek.base.check.OwnedBy;
+import dev.odradek.log.remote.CountedSegment;
+import dev.odradek.log.remote.RemoteSegments;
+import dev.odradek.log.remote.TierCoverage;
+
+/// Learns from the catalog how far the leader has copied, so that the replica may delete those
+/// records locally.
+@OwnedBy("the tier queue")
+final class Follower implements Role {
+    private final Term term;
+
+    Follower(Term term) {
+        this.term = term;
+    }
+
+    @Override
+    public void update() {
+        RemoteSegments segments = term.context().catalog().segments(term.id());
+        if (segments == null) {
+            return;
+        }
+        long stableOffset = term.log().lastStableOffset();
+        TierCoverage coverage = term.coverage(segments);
+        long tiered = term.log().tiering().lastTieredOffset();
+        tiered = coverage.lastTieredOffset(tiered);
+        term.log().tiering().tieredUpTo(tiered, coverage.epochs());
+
+        // A segment may count only after the replica has fetched the later epochs in it.
+        CountedSegment next =
+                segments.containing(
+                        Math.max(tiered + 1, coverage.localStartOffset()), coverage.epochs());
+        if (next != null && !next.isComplete() && stableOffset <= next.segment().endOffset()) {
+            term.alarm().atStableOffset(next.segment().endOffset() + 1);
+        }
+    }
+}

@@ -1,0 +1,60 @@
+package dev.odradek.broker.tier.copy;
+
+import dev.odradek.log.remote.PartitionId;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.ConfigResource;
+import dev.odradek.metadata.ImageDelta;
+import dev.odradek.metadata.LocalReplicaChanges;
+import dev.odradek.metadata.TopicImage;
+import dev.odradek.wire.TopicPartition;
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/// The effect of a metadata delta on the tiered partitions of one broker.
+///
+/// @param replicas the partitions whose replica on this broker, or whose config, may have changed
+/// @param ledBeforeDeletion the partitions of deleted topics that this broker was leading
+/// @param hasDeletedTopics whether any topic was deleted
+/// @param hasBrokerConfigs whether a dynamic broker config changed, which includes the defaults of
+///   topic configs
+record ImageChanges(
+        Set<TopicPartition> replicas,
+        Set<PartitionId> ledBeforeDeletion,
+        boolean hasDeletedTopics,
+        boolean hasBrokerConfigs) {
+
+    static ImageChanges of(ImageDelta delta, ClusterImage image, int brokerId) {
+        LocalReplicaChanges local = LocalReplicaChanges.of(delta.topics(), brokerId);
+        Set<TopicPartition> replicas = new LinkedHashSet<>(local.deleted());
+        replicas.addAll(local.leaders().keySet());
+        replicas.addAll(local.followers().keySet());
+        for (ConfigResource changed : delta.configs().keySet()) {
+            TopicImage topic =
+                    changed.type() == ConfigResource.Type.TOPIC
+                            ? image.topics().topic(changed.name())
+                            : null;
+            if (topic != null) {
+                topic.partitions()
+                        .keySet()
+                        .forEach(index -> replicas.add(new TopicPartition(topic.name(), index)));
+            }
+        }
+        Set<PartitionId> led = new LinkedHashSet<>();
+        for (TopicImage topic : delta.topics().deleted()) {
+            topic.partitions()
+                    .forEach((index, partition) -> {
+                        if (partition.leader() == brokerId) {
+                            led.add(
+                                    new PartitionId(
+                                            topic.id(), new TopicPartition(topic.name(), index)));
+                        }
+                    });
+        }
+        return new ImageChanges(
+                replicas,
+                led,
+                !delta.topics().deleted().isEmpty(),
+                delta.configs().keySet().stream()
+                        .anyMatch(each -> each.type() == ConfigResource.Type.BROKER));
+    }
+}

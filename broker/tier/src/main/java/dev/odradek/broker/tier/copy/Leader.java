@@ -1,0 +1,61 @@
+package dev.odradek.broker.tier.copy;
+
+import dev.odradek.base.check.OwnedBy;
+import dev.odradek.log.LogTiering;
+import dev.odradek.log.remote.RemoteSegments;
+import dev.odradek.log.remote.TierCoverage;
+
+/// Copies and expires the segments of a tiered partition. It does neither before the catalog
+/// includes everything that earlier leaders have recorded.
+@OwnedBy("the tier queue")
+final class Leader implements Role {
+    private final Term term;
+    private final Copier copier;
+    private final LogStart logStart;
+    private final Expirer expirer;
+    private final LeaderGauges gauges;
+    private boolean isLoaded;
+    private long lastTieredOffset = -1;
+    // The log start offset of the previous leader, as far as the catalog shows it.
+    private long inheritedStartOffset;
+
+    Leader(Term term) {
+        this.term = term;
+        this.copier = new Copier(term);
+        this.logStart = new LogStart(term);
+        this.expirer = new Expirer(term, logStart);
+        this.gauges = new LeaderGauges(term, expirer);
+        term.context().metrics().add(gauges);
+        term.work().whenLoaded(term::isCurrent, this::onLoaded);
+    }
+
+    private void onLoaded(RemoteSegments segments) {
+        isLoaded = true;
+        inheritedStartOffset = term.coverage(segments).firstRemoteOffset();
+        term.wake();
+    }
+
+    @Override
+    public void update() {
+        RemoteSegments segments = term.context().catalog().segments(term.id());
+        if (!isLoaded || segments == null) {
+            return;
+        }
+        TierCoverage coverage = term.coverage(segments);
+        if (coverage.startOffset() < inheritedStartOffset) {
+            // Copying now would bring back records that the previous leader has deleted.
+            logStart.raise(inheritedStartOffset);
+            return;
+        }
+        LogTiering tiering = term.log().tiering();
+        tiering.tieredUpTo(coverage.lastTieredOffset(lastTieredOffset), coverage.epochs());
+        lastTieredOffset = tiering.lastTieredOffset();
+        expirer.update(coverage, lastTieredOffset);
+        copier.update();
+    }
+
+    @Override
+    public void end() {
+        term.context().metrics().remove(gauges);
+    }
+}

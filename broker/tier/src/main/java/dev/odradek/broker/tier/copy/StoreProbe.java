@@ -1,0 +1,44 @@
+package dev.odradek.broker.tier.copy;
+
+import dev.odradek.base.check.OwnedBy;
+import dev.odradek.base.retry.ExponentialBackoff;
+import dev.odradek.broker.tier.store.StoreException;
+import dev.odradek.broker.tier.store.StoreHealth;
+import dev.odradek.broker.tier.store.StoreHealth.Operation;
+
+/// Tests the store in the background when the broker starts, and again until the test passes. Wrong
+/// credentials then show at once, and not only when the first segment is closed.
+@OwnedBy("the tier queue")
+final class StoreProbe {
+    private final CopyContext context;
+    private final StoreHealth health;
+    private final ExponentialBackoff backoff;
+
+    StoreProbe(CopyContext context) {
+        this.context = context;
+        this.health = context.deletes().health();
+        this.backoff = context.queue().newBackoff();
+    }
+
+    void run() {
+        context.queue()
+                .await(
+                        TierQueue.call(
+                                context.deletes().pool(),
+                                () -> {
+                                    context.store().probe();
+                                    return Operation.PROBE;
+                                }),
+                        health::onSuccess,
+                        this::onFailure);
+    }
+
+    private void onFailure(Throwable failure) {
+        if (failure instanceof StoreException ofStore) {
+            health.onFailure(Operation.PROBE, ofStore);
+        } else {
+            context.queue().report("testing the availability", "remote storage", failure);
+        }
+        context.queue().schedule(context.queue().delayMs(backoff), this::run);
+    }
+}
