@@ -37,7 +37,14 @@ record Scenario(String name, @Nullable String cause, Change change) {
     }
 
     static List<Scenario> all() {
-        return Stream.of(jvm(), settings(), security(), plugins(), ports(), storage())
+        return Stream.of(
+                        jvm(),
+                        settings(),
+                        security(),
+                        plugins(),
+                        ports(),
+                        storage(),
+                        TieringScenarios.all())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -190,10 +197,6 @@ record Scenario(String name, @Nullable String cause, Change change) {
                         "node missing from the voters",
                         "controller.quorum.voters",
                         s -> s.set("controller.quorum.voters=2@127.0.0.1:1")),
-                broken(
-                        "tiered storage without a store",
-                        "rsm.config.storage.s3.bucket.name",
-                        s -> s.set("remote.log.storage.system.enable=true")),
                 broken(
                         "malformed super user",
                         "super.users",
@@ -543,17 +546,6 @@ record Scenario(String name, @Nullable String cause, Change change) {
                         "migration from ZooKeeper is still in progress",
                         // A ZkMigrationStateRecord with the state MIGRATION.
                         s -> s.reformat("3.9").writeMetadataLog("01 15 00 01 00")),
-                broken(
-                        "records only in remote storage",
-                        "only in remote storage",
-                        s -> {
-                            s.reformat();
-                            Files.createDirectory(s.data.resolve("remote-log-index-cache"));
-                            s.write(
-                                    s.data.resolve("orders-0/leader-epoch-checkpoint"),
-                                    "0\n1\n0 0\n");
-                            s.write(s.data.resolve("orders-0/00000000000000000100.log"), "");
-                        }),
                 valid("directory without an ID", s -> s.secondDirectory(SECOND)),
                 valid("second directory that is unusable", s -> s.secondDirectory("version=9")),
                 valid(
@@ -570,11 +562,11 @@ record Scenario(String name, @Nullable String cause, Change change) {
                 .set(Certificates.make(setup.file("tls"), "node").settings("node"));
     }
 
-    private static Scenario broken(String name, String cause, Change change) {
+    static Scenario broken(String name, String cause, Change change) {
         return new Scenario(name, cause, change);
     }
 
-    private static Scenario valid(String name, Change change) {
+    static Scenario valid(String name, Change change) {
         return new Scenario(name, null, change);
     }
 

@@ -12,6 +12,7 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import org.example.HouseAgent;
+import org.example.HouseCatalog;
 import org.example.HouseLedger;
 import org.example.HouseMetrics;
 import org.example.HouseRules;
@@ -27,6 +28,7 @@ final class HouseJar {
                 new ArrayList<>(
                         List.of(
                                 HouseAgent.class,
+                                HouseCatalog.class,
                                 HouseLedger.class,
                                 HouseRules.class,
                                 HouseMetrics.class,
