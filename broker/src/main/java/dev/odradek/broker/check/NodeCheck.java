@@ -125,8 +125,7 @@ public final class NodeCheck {
             checkMetadata(config, storage, host);
             checkCluster(config, clusterId, host);
         }
-        new RemoteStoreCheck(rehearsal.environment(), findings, RemoteStoreCheck.TIMEOUT_MS)
-                .run(config, plugins);
+        new RemoteStoreCheck(rehearsal.environment(), findings).run(config, plugins);
         List<String> ignored = config.ignoredSettingWarnings();
         for (String warning : config.startupWarnings()) {
             findings.add(

@@ -20,16 +20,14 @@ import org.jspecify.annotations.Nullable;
 /// Tests the store of tiered storage without modifying it. A failing store never prevents a start,
 /// so nothing here is a problem; [StartCheck] reports invalid settings and classes.
 final class RemoteStoreCheck {
-    static final long TIMEOUT_MS = 20_000;
+    private static final long TIMEOUT_MS = 20_000;
 
     private final NodeEnvironment environment;
     private final Findings findings;
-    private final long timeoutMs;
 
-    RemoteStoreCheck(NodeEnvironment environment, Findings findings, long timeoutMs) {
+    RemoteStoreCheck(NodeEnvironment environment, Findings findings) {
         this.environment = environment;
         this.findings = findings;
-        this.timeoutMs = timeoutMs;
     }
 
     void run(BrokerConfig config, Plugins plugins) {
@@ -84,9 +82,9 @@ final class RemoteStoreCheck {
                     }
                 };
         String reason =
-                pool.runAndWait(call, timeoutMs, () -> false)
+                pool.runAndWait(call, TIMEOUT_MS, () -> false)
                         ? failure.join()
-                        : "no response within " + timeoutMs + " ms";
+                        : "no response within " + TIMEOUT_MS + " ms";
         pool.close(0);
         if (reason == null) {
             findings.unchecked(

@@ -3,6 +3,7 @@ package dev.odradek.compat.harness;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -31,6 +32,21 @@ public final class Folders {
             return paths.sorted().toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    /// Returns the regular files below a directory, while another process may be deleting some.
+    public static List<Path> files(Path directory) {
+        while (true) {
+            try {
+                return walk(directory).stream().filter(Files::isRegularFile).toList();
+            } catch (UncheckedIOException e) {
+                // A file that is deleted during the walk invalidates the listing.
+                if (!(e.getCause() instanceof NoSuchFileException gone)
+                        || directory.toString().equals(gone.getFile())) {
+                    throw e;
+                }
+            }
         }
     }
 }

@@ -12,7 +12,6 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -132,20 +131,9 @@ public final class S3Proxy implements AutoCloseable {
 
     /// Returns the keys of all objects, including the parts of incomplete uploads.
     public List<String> keys() {
-        while (true) {
-            try {
-                return Folders.walk(bucket()).stream()
-                        .filter(Files::isRegularFile)
-                        .map(file -> bucket().relativize(file).toString())
-                        .toList();
-            } catch (UncheckedIOException e) {
-                // A file that is deleted during the walk invalidates the listing.
-                if (!(e.getCause() instanceof NoSuchFileException gone)
-                        || bucket().toString().equals(gone.getFile())) {
-                    throw e;
-                }
-            }
-        }
+        return Folders.files(bucket()).stream()
+                .map(file -> bucket().relativize(file).toString())
+                .toList();
     }
 
     /// Returns the total size of the objects.

@@ -3,19 +3,18 @@ package dev.odradek.compat.plugins;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Await;
+import dev.odradek.compat.harness.Folders;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.NumberedTopic;
 import dev.odradek.compat.store.AivenPlugin;
 import dev.odradek.compat.store.LocalTieredStorage;
 import dev.odradek.compat.store.S3Proxy;
 import dev.odradek.compat.traffic.Topics;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.example.HouseCatalog;
@@ -122,18 +121,10 @@ class PluginStoreIT {
                             () -> topics.localStart(TOPIC, 0),
                             start -> start == RECORDS);
             records.checkCommitted();
-            assertThat(files(objects.toFile())).isNotEmpty();
+            assertThat(Folders.files(objects)).isNotEmpty();
             topics.delete(TOPIC);
-            var _ = Await.until("an empty store", () -> files(objects.toFile()), List::isEmpty);
+            var _ = Await.until("an empty store", () -> Folders.files(objects), List::isEmpty);
             return node.stop().process().out();
         }
-    }
-
-    /// Tolerates directories that are deleted meanwhile.
-    private static List<File> files(File parent) {
-        File[] children = parent.listFiles();
-        return children == null
-                ? Stream.of(parent).filter(File::isFile).toList()
-                : Stream.of(children).flatMap(child -> files(child).stream()).toList();
     }
 }
