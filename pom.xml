@@ -35,6 +35,7 @@
     <module>broker/coordinator</module>
     <module>broker/share</module>
     <module>broker/tier</module>
+    <module>broker/s3</module>
     <module>broker/monitoring</module>
     <module>broker/request</module>
     <module>broker/console</module>

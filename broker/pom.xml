@@ -32,6 +32,11 @@
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-share</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-tier</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-console</artifactId><type>test-jar</type></dependency>
+    <!-- Not on the broker's class path, but built before it: a complete broker has the S3 client. -->
+    <dependency>
+      <groupId>dev.odradek</groupId><artifactId>odradek-broker-s3</artifactId><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>${kafka.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-core</artifactId><version>${log4j.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-engine</artifactId><scope>test</scope></dependency>
@@ -83,6 +88,8 @@
               <ignoredUnusedDeclaredDependencies combine.children="append">
                 <dependency>org.bitbucket.b_c:jose4j</dependency>
                 <dependency>org.apache.logging.log4j:log4j-core</dependency>
+                <!-- Only ArchitectureTest reads its classes. -->
+                <dependency>dev.odradek:odradek-broker-s3</dependency>
               </ignoredUnusedDeclaredDependencies>
             </configuration>
           </execution>

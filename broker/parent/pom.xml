@@ -29,6 +29,7 @@
       <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-coordinator</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-share</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-tier</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-s3</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-monitoring</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-request</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-console</artifactId><version>${project.version}</version></dependency>

@@ -462,6 +462,14 @@ record ArchitectureRules(String root) {
                         .because("only a node that uses OAUTHBEARER should load it"),
                 noClasses()
                         .that(ours())
+                        .and(not(resideIn(List.of("broker.s3"))))
+                        .should()
+                        .dependOnClassesThat(
+                                resideIn(List.of("broker.s3"))
+                                        .or(resideInAPackage("software.amazon..")))
+                        .because("the S3 client is not on the broker's class path"),
+                noClasses()
+                        .that(ours())
                         .and(not(resideIn(List.of("broker.plugin.log4j"))))
                         .should()
                         .dependOnClassesThat(resideInAPackage("org.apache.logging.log4j.."))

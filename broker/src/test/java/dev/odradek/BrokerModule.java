@@ -18,6 +18,7 @@ enum BrokerModule {
     COORDINATOR(List.of("coordinator"), REPLICATION),
     SHARE(List.of("share"), REPLICATION),
     TIER(List.of("tier"), REPLICATION),
+    S3(List.of("s3"), TIER),
     MONITORING(List.of("metrics", "logging", "telemetry"), COORDINATOR),
     REQUEST(List.of("request"), SECURITY, COORDINATOR, SHARE),
     CONSOLE(List.of("console"), NET, MONITORING),

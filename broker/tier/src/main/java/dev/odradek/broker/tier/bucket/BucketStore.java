@@ -26,15 +26,17 @@ public final class BucketStore implements SegmentStore {
     private final BucketSettings settings;
     private final SegmentWriter writer;
     private final SegmentReader reader;
-    private final ManifestCache manifests = new ManifestCache();
+    private final ManifestCache manifests;
 
     BucketStore(
             ObjectStore objects,
             BucketSettings settings,
             KeyRing keyRing,
+            ManifestCache manifests,
             NodeEnvironment environment) {
         this.objects = objects;
         this.settings = settings;
+        this.manifests = manifests;
         this.writer = new SegmentWriter(objects, settings, keyRing, environment);
         this.reader = new SegmentReader(objects, settings, keyRing);
     }
@@ -100,25 +102,22 @@ public final class BucketStore implements SegmentStore {
     }
 
     private Manifest manifest(RemoteSegment segment, SegmentKeys keys) throws StoreException {
-        Manifest cached = manifests.get(segment.id());
-        if (cached != null) {
-            return cached;
-        }
-        Manifest manifest =
-                reader.manifest(
-                        keys.manifest(),
-                        (_, found) -> {
-                            if (found.chunks().segmentBytes() != segment.sizeBytes()) {
-                                throw new IllegalArgumentException(
-                                        "it describes "
-                                                + found.chunks().segmentBytes()
-                                                + " bytes, but the segment has "
-                                                + segment.sizeBytes());
-                            }
-                            return found;
-                        });
-        manifests.put(segment.id(), manifest);
-        return manifest;
+        return manifests.get(
+                segment.id(),
+                () ->
+                        reader.manifest(
+                                keys.manifest(),
+                                (_, found) -> {
+                                    int sizeBytes = found.chunks().segmentBytes();
+                                    if (sizeBytes != segment.sizeBytes()) {
+                                        throw new IllegalArgumentException(
+                                                "it describes "
+                                                        + sizeBytes
+                                                        + " bytes, but the segment has "
+                                                        + segment.sizeBytes());
+                                    }
+                                    return found;
+                                }));
     }
 
     /// Deletes the manifest first, so that it never describes missing objects.

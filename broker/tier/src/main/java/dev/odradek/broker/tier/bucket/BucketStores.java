@@ -21,7 +21,12 @@ public final class BucketStores {
                 "encryption keys come from a SecureRandom");
         // This may fail, so it precedes the store, which would have to be closed.
         var keyRing = new KeyRing(settings, environment.disk());
-        return new BucketStore(objects(settings, environment), settings, keyRing, environment);
+        return new BucketStore(
+                objects(settings, environment),
+                settings,
+                keyRing,
+                new ManifestCache(true),
+                environment);
     }
 
     /// Creates a store over the given objects, such as simulated ones, and closes them with it.
@@ -31,7 +36,11 @@ public final class BucketStores {
     public static BucketStore over(
             ObjectStore objects, BucketSettings settings, NodeEnvironment environment) {
         return new BucketStore(
-                objects, settings, new KeyRing(settings, environment.disk()), environment);
+                objects,
+                settings,
+                new KeyRing(settings, environment.disk()),
+                new ManifestCache(false),
+                environment);
     }
 
     private static ObjectStore objects(BucketSettings settings, NodeEnvironment environment) {

@@ -1,0 +1,120 @@
+package dev.odradek.broker.s3;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// An HTTP server on the loopback interface whose responses, or lack of them, a test writes itself.
+/// It serves one request per connection.
+final class ScriptedServer implements AutoCloseable {
+    interface Script {
+        void serve(Exchange exchange) throws IOException, InterruptedException;
+    }
+
+    /// @param head the request line and the headers, in lower case
+    record Exchange(String head, Socket socket, CountDownLatch serverClosed) {
+        private static final Pattern LENGTH = Pattern.compile("\ncontent-length: (\\d+)");
+
+        void write(String text) throws IOException {
+            socket.getOutputStream().write(text.getBytes(StandardCharsets.ISO_8859_1));
+        }
+
+        void allowBody() throws IOException {
+            if (head.contains("expect: 100-continue")) {
+                write("HTTP/1.1 100 Continue\r\n\r\n");
+            }
+        }
+
+        /// Reads the request body, and sends a complete response.
+        void respond(int status, String body, String... headers) throws IOException {
+            allowBody();
+            Matcher length = LENGTH.matcher(head);
+            socket.getInputStream().skipNBytes(length.find() ? Long.parseLong(length.group(1)) : 0);
+            write(
+                    "HTTP/1.1 "
+                            + status
+                            + " Status\r\nConnection: close\r\nContent-Length: "
+                            + body.length()
+                            + "\r\n");
+            for (String header : headers) {
+                write(header + "\r\n");
+            }
+            write("\r\n" + body);
+        }
+
+        void respondWithError(int status, String code, String message) throws IOException {
+            respond(
+                    status,
+                    "<Error><Code>" + code + "</Code><Message>" + message + "</Message></Error>");
+        }
+
+        /// Keeps the connection open and silent.
+        void hang() throws InterruptedException {
+            serverClosed.await();
+        }
+    }
+
+    private final ServerSocket listener =
+            new ServerSocket(0, 50, InetAddress.getByAddress(new byte[] {127, 0, 0, 1}));
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private final List<String> heads = new CopyOnWriteArrayList<>();
+    private volatile Script script = Exchange::hang;
+
+    ScriptedServer() throws IOException {
+        Thread.ofPlatform().daemon().start(this::accept);
+    }
+
+    void script(Script next) {
+        script = next;
+    }
+
+    int port() {
+        return listener.getLocalPort();
+    }
+
+    /// Returns the [Exchange#head] of each request so far.
+    List<String> requests() {
+        return heads;
+    }
+
+    private void accept() {
+        try {
+            while (true) {
+                Socket socket = listener.accept();
+                Thread.ofPlatform().daemon().start(() -> serve(socket));
+            }
+        } catch (IOException _) {
+            // The test has closed the server.
+        }
+    }
+
+    private void serve(Socket socket) {
+        try (socket) {
+            var head = new StringBuilder();
+            while (head.indexOf("\r\n\r\n") < 0) {
+                int next = socket.getInputStream().read();
+                if (next < 0) {
+                    return;
+                }
+                head.append(Character.toLowerCase((char) next));
+            }
+            heads.add(head.toString());
+            script.serve(new Exchange(head.toString(), socket, closed));
+        } catch (IOException | InterruptedException _) {
+            // The client has abandoned the request, which is what several tests expect of it.
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        closed.countDown();
+        listener.close();
+    }
+}
