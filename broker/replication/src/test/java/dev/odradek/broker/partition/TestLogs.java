@@ -7,6 +7,8 @@ import dev.odradek.base.task.ThreadTasks;
 import dev.odradek.base.time.Clock;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.PartitionLog;
+import dev.odradek.log.TieringConfig;
+import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.node.FlushWindow;
 import dev.odradek.log.node.LogDirectories;
 import dev.odradek.log.node.LogDirectorySettings;
@@ -129,6 +131,28 @@ public final class TestLogs implements AutoCloseable {
     /// Creates a partition that this broker leads in epoch 0 as the only replica.
     public Partition led(int index) {
         Partition partition = partition(index);
+        partition.apply(registration(BROKER, 0, List.of(BROKER), List.of(BROKER)));
+        return partition;
+    }
+
+    /// Like [#led], for a partition whose offsets below `localStartOffset` are in remote storage.
+    public Partition tiered(int index, long localStartOffset, RemoteReader reader) {
+        LogConfig config =
+                LogConfig.defaults().with(new TieringConfig(true, false, false, -1, -1, 0, -1));
+        PartitionLog log = logs.create(new TopicPartition(TOPIC, index), TOPIC_ID, config);
+        log.tiering()
+                .restartFrom(0, localStartOffset, LeaderEpochs.EMPTY.assign(0, 0), new byte[0]);
+        var partition =
+                new Partition(
+                        new ReplicaContext(
+                                BROKER,
+                                clock,
+                                context.brokers(),
+                                context.proposals(),
+                                context.lagMsMax(),
+                                context.meters(),
+                                new RemoteTier(RemoteStatus.NONE, RemoteLookups.NONE, reader)),
+                        log);
         partition.apply(registration(BROKER, 0, List.of(BROKER), List.of(BROKER)));
         return partition;
     }

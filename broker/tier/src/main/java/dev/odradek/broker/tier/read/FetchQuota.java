@@ -49,7 +49,7 @@ final class FetchQuota {
     }
 
     /// Returns the time until the next download may start.
-    long waitMs() {
+    private long waitMs() {
         return rate.waitMs(0, bytesPerSecond(), clock.nanoTime());
     }
 }

@@ -39,6 +39,9 @@ final class PagePool {
     @GuardedBy("this")
     private long usedBytes;
 
+    @GuardedBy("this")
+    private long heldBytes;
+
     /// The lowest number of spare pages since the last [#trim].
     @GuardedBy("this")
     private int unneededPages;
@@ -68,7 +71,7 @@ final class PagePool {
 
     /// Returns the size of the pages that are in use or spare.
     synchronized long heldBytes() {
-        return usedBytes + (long) spare.size() * PAGE_BYTES;
+        return heldBytes;
     }
 
     /// Reserves memory that a reader is waiting for. A reservation of more than half the limit is
@@ -127,16 +130,21 @@ final class PagePool {
             source = allocator;
         }
         // This can be slow, so event loops that release pages must not wait for it.
-        return source.directBuffer(PAGE_BYTES, PAGE_BYTES);
+        ByteBuf memory = source.directBuffer(PAGE_BYTES, PAGE_BYTES);
+        synchronized (this) {
+            heldBytes += PAGE_BYTES;
+        }
+        return memory;
     }
 
     private void free(long sizeBytes, @Nullable ByteBuf memory) {
         boolean hasRoom;
         synchronized (this) {
             usedBytes -= sizeBytes;
-            if (memory != null && !closed && heldBytes() < limitBytes) {
+            if (memory != null && !closed && heldBytes <= limitBytes) {
                 spare.addLast(memory);
             } else if (memory != null) {
+                heldBytes -= PAGE_BYTES;
                 memory.release();
             }
             hasRoom = awaitedBytes > 0 && usedBytes + awaitedBytes <= limitBytes;
@@ -153,6 +161,7 @@ final class PagePool {
         synchronized (this) {
             while (unneeded.size() < unneededPages) {
                 unneeded.add(spare.removeFirst());
+                heldBytes -= PAGE_BYTES;
             }
             unneededPages = spare.size();
         }
@@ -181,7 +190,7 @@ final class PagePool {
         return Math.clamp((limitBytes / 2 - lentBytes.get()) / 4, 0, Integer.MAX_VALUE);
     }
 
-    static long footprint(long sizeBytes) {
+    private static long footprint(long sizeBytes) {
         return Math.ceilDiv(sizeBytes, PAGE_BYTES) * PAGE_BYTES;
     }
 

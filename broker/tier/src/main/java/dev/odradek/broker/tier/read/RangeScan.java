@@ -30,6 +30,7 @@ final class RangeScan {
     private BatchRun run;
     private Origin origin;
     private long nextOffset;
+    private long offsetMin;
     private int at;
     private int nextBatchBytes;
     private boolean isPastLastOffset;
@@ -61,6 +62,7 @@ final class RangeScan {
         this.run = new BatchRun(counted);
         this.origin = from.origin();
         this.nextOffset = offset;
+        this.offsetMin = from.offsetMin();
     }
 
     /// @param offset batches that end before this offset are skipped
@@ -88,7 +90,7 @@ final class RangeScan {
         if (damage == null && (isPastLastOffset || position() == segment.sizeBytes())) {
             return new Result(runs, counted.lastOffset() + 1, null, List.of(), null);
         }
-        var next = new ScanPoint(counted, position(), nextBatchBytes, origin);
+        var next = new ScanPoint(counted, position(), nextBatchBytes, offsetMin, origin);
         List<ByteBuf> remainder = damage == null ? retain(at, bytes.writerIndex()) : List.of();
         return new Result(runs, nextOffset, next, remainder, damage);
     }
@@ -123,17 +125,27 @@ final class RangeScan {
                     "has %d bytes, more than odradek.remote.read.buffer.bytes allows"
                             .formatted(batch.sizeBytes()));
         }
-        boolean followsBatch = run.count() > 0 || !runs.isEmpty();
-        long lowest = followsBatch ? nextOffset : segment.startOffset();
         long highest = origin == Origin.CERTAIN ? segment.endOffset() : nextOffset;
-        if (batch.baseOffset() < lowest
+        if (batch.baseOffset() < offsetMin
                 || batch.baseOffset() > highest
                 || batch.lastOffset() < batch.baseOffset()
-                || batch.lastOffset() > segment.endOffset()) {
+                || batch.lastOffset() > segment.endOffset()
+                || (batch.baseOffset() > offsetMin && overlapsNextBatch())) {
             throw damaged(
                     "has the unexpected offsets %d to %d"
                             .formatted(batch.baseOffset(), batch.lastOffset()));
         }
+    }
+
+    /// Whether the batch after the current one, if it is present, starts too early. After a gap,
+    /// that is the only sign of a base offset that damage has raised.
+    private boolean overlapsNextBatch() {
+        long nextAt = (long) at + batch.sizeBytes();
+        if (nextAt + Long.BYTES > bytes.writerIndex()) {
+            return false;
+        }
+        long nextBaseOffset = bytes.getLong((int) nextAt);
+        return nextBaseOffset > offsetMin && nextBaseOffset <= batch.lastOffset();
     }
 
     private void accept() throws StoreException {
@@ -147,6 +159,8 @@ final class RangeScan {
                                 .formatted(batch.baseOffset(), batch.lastOffset()));
             }
             origin = Origin.DAMAGED_BATCH;
+        } else {
+            offsetMin = batch.nextOffset();
         }
         at += nextBatchBytes;
         if (isWanted) {

@@ -247,7 +247,7 @@ final class ReadStream {
         var buffers = new ArrayList<>(remainder);
         buffers.addAll(first.takePages());
         remainder = List.of();
-        ScanPoint from = scanPoint == null ? ScanPoint.startOf(first.segment()) : scanPoint;
+        ScanPoint from = scanPoint == null ? ScanPoint.at(first.segment(), 0) : scanPoint;
         return new ScanInput(from, window.nextOffset(), buffers);
     }
 

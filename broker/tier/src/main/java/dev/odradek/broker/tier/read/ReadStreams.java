@@ -30,6 +30,10 @@ final class ReadStreams {
 
     private static final long REVIEW_MS = 1_000;
 
+    /// A read evicts nothing itself, because its fetch may be about to read the streams that look
+    /// stale. The eviction follows after this time.
+    private static final long EVICTION_DELAY_MS = 20;
+
     /// A stream is evicted for another that was read this much later.
     static final long STALE_MS = 2_000;
 
@@ -142,7 +146,7 @@ final class ReadStreams {
         if (stream.needsStep(nowMs)) {
             enqueue(stream, false);
         }
-        readAhead(stream, nowMs);
+        readAhead(stream, nowMs, false);
         return result;
     }
 
@@ -163,7 +167,7 @@ final class ReadStreams {
     /// Lets other streams take the memory of one whose reader continues in the local log.
     synchronized void onEndReached(ReadStream stream) {
         stream.onEndReached();
-        dispatch();
+        dispatch(false);
     }
 
     /// Returns the stream that has the batch at `offset`, or else one that will get it next.
@@ -222,8 +226,8 @@ final class ReadStreams {
         } else {
             queue.putLast(stream, stream.remainderFootprint());
         }
-        if (queue.size() == 1) {
-            dispatch();
+        if (queue.size() == 1 && !dispatch(false)) {
+            timers.schedule(EVICTION_DELAY_MS, this::dispatch);
         }
     }
 
@@ -233,17 +237,23 @@ final class ReadStreams {
         queuedBytes -= heldBytes == null ? 0 : heldBytes;
     }
 
-    /// Starts the steps of the queued streams, in order, as far as possible.
     private synchronized void dispatch() {
+        dispatch(true);
+    }
+
+    /// Starts the steps of the queued streams, in order, and returns whether none is left.
+    @GuardedBy("this")
+    private boolean dispatch(boolean mayEvict) {
         long nowMs = clock.monotonicMs();
         while (!queue.isEmpty()) {
             ReadStream first = queue.firstEntry().getKey();
             boolean isWanted = first.needsStep(nowMs) && isActive(first, nowMs);
-            if (isWanted && !(mayStart() && tryStart(first, nowMs))) {
-                return;
+            if (isWanted && !(mayStart() && tryStart(first, nowMs, mayEvict))) {
+                return false;
             }
             dequeue(first);
         }
+        return true;
     }
 
     @GuardedBy("this")
@@ -252,14 +262,14 @@ final class ReadStreams {
     }
 
     @GuardedBy("this")
-    private boolean tryStart(ReadStream stream, long nowMs) {
+    private boolean tryStart(ReadStream stream, long nowMs, boolean mayEvict) {
         Download next = stream.nextRange(plan(stream).rangeBytes(), alignmentBytesMax());
         if (next == null) {
             tasks.seek(stream, nowMs);
             return true;
         }
         while (!pages.tryReserve(next.sizeBytes())) {
-            if (!freeConsumed() && !evictStale(stream.wantedMs(nowMs), nowMs)) {
+            if (!freeConsumed() && !(mayEvict && evictStale(stream.wantedMs(nowMs), nowMs))) {
                 return false;
             }
         }
@@ -268,7 +278,7 @@ final class ReadStreams {
     }
 
     @GuardedBy("this")
-    private void readAhead(ReadStream stream, long nowMs) {
+    private void readAhead(ReadStream stream, long nowMs, boolean mayEvict) {
         while (queue.isEmpty() && mayStart()) {
             Download next = stream.nextRangeAhead(plan(stream), alignmentBytesMax(), nowMs);
             if (next == null) {
@@ -276,7 +286,7 @@ final class ReadStreams {
             }
             if (pages.tryReserveAhead(next.sizeBytes())) {
                 download(stream, next, nowMs);
-            } else if (!evictStale(stream.wantedMs(nowMs) - ACTIVE_MS, nowMs)) {
+            } else if (!mayEvict || !evictStale(stream.wantedMs(nowMs) - ACTIVE_MS, nowMs)) {
                 return;
             }
         }
@@ -297,7 +307,7 @@ final class ReadStreams {
         }
         dispatch();
         if (isOpen && streams.contains(stream)) {
-            readAhead(stream, nowMs);
+            readAhead(stream, nowMs, true);
         }
     }
 

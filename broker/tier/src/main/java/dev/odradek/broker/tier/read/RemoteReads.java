@@ -22,6 +22,7 @@ import dev.odradek.broker.tier.store.SegmentCatalog;
 import dev.odradek.broker.tier.store.SegmentStore;
 import dev.odradek.broker.tier.store.StoreHealth;
 import io.netty.util.internal.PlatformDependent;
+import java.util.List;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,8 +32,10 @@ import org.slf4j.LoggerFactory;
 public final class RemoteReads implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(RemoteReads.class);
 
-    private static final String POOL =
-            "org.apache.kafka.storage.internals.log:type=RemoteStorageThreadPool,name=";
+    /// Kafka has moved the pool's metrics to the first domain (KIP-1100), and still has both.
+    private static final List<String> POOL_DOMAINS =
+            List.of("kafka.log.remote", "org.apache.kafka.storage.internals.log");
+
     private static final String OWN = "odradek.server:type=RemoteReads,name=";
 
     private static final int QUEUE_CAPACITY = 1_000;
@@ -122,9 +125,11 @@ public final class RemoteReads implements AutoCloseable {
     }
 
     public void addMetrics(Metrics metrics) {
-        metrics.gauge(
-                POOL + "RemoteLogReaderTaskQueueSize", () -> pool().queued() + streams.queued());
-        metrics.gauge(POOL + "RemoteLogReaderAvgIdlePercent", pool()::idleShare);
+        for (String domain : POOL_DOMAINS) {
+            String names = domain + ":type=RemoteStorageThreadPool,name=RemoteLogReader";
+            metrics.gauge(names + "TaskQueueSize", () -> pool().queued() + streams.queued());
+            metrics.gauge(names + "AvgIdlePercent", pool()::idleShare);
+        }
         metrics.add(
                 "kafka.log.remote:type=RemoteLogManager,name=RemoteLogReaderFetchRateAndTimeMs",
                 context.downloadTimes());

@@ -6,7 +6,9 @@ import dev.odradek.log.remote.CountedSegment;
 ///
 /// @param position its byte position in the segment
 /// @param sizeBytes its size, or 0 if its header has not been seen
-record ScanPoint(CountedSegment segment, int position, int sizeBytes, Origin origin) {
+/// @param offsetMin the offset after the last valid batch before it, or the segment's start offset
+record ScanPoint(
+        CountedSegment segment, int position, int sizeBytes, long offsetMin, Origin origin) {
     /// The evidence that a batch starts at the position.
     enum Origin {
         /// The start of the segment, or the end of a valid batch.
@@ -17,7 +19,13 @@ record ScanPoint(CountedSegment segment, int position, int sizeBytes, Origin ori
         DAMAGED_BATCH
     }
 
-    static ScanPoint startOf(CountedSegment segment) {
-        return new ScanPoint(segment, 0, 0, Origin.CERTAIN);
+    /// @param position 0, or the position of an index entry
+    static ScanPoint at(CountedSegment segment, int position) {
+        return new ScanPoint(
+                segment,
+                position,
+                0,
+                segment.startOffset(),
+                position == 0 ? Origin.CERTAIN : Origin.INDEX);
     }
 }

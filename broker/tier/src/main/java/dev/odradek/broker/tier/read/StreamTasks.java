@@ -3,7 +3,6 @@ package dev.odradek.broker.tier.read;
 import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.broker.partition.Traffic;
 import dev.odradek.broker.tier.read.ReadStream.ScanInput;
-import dev.odradek.broker.tier.read.ScanPoint.Origin;
 import dev.odradek.broker.tier.store.StoreException;
 import dev.odradek.broker.tier.store.StoreException.Kind;
 import dev.odradek.broker.tier.store.StoreHealth.Operation;
@@ -108,9 +107,7 @@ final class StreamTasks {
         try {
             int position = context.pool().call(() -> context.indexes().position(segment, offset));
             int alignmentBytes = alignmentBytes(segment);
-            var found =
-                    new ScanPoint(
-                            counted, position, 0, position > 0 ? Origin.INDEX : Origin.CERTAIN);
+            ScanPoint found = ScanPoint.at(counted, position);
             report(step, () -> step.stream().onSeek(found, alignmentBytes, nowMs()));
         } catch (StoreException e) {
             report(step, () -> fail(step.stream(), e));
