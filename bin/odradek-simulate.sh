@@ -13,6 +13,7 @@
 #                                                   the same with nodes of an older Kafka release, which are replaced
 #   bin/odradek-simulate.sh --slow FROM COUNT       small clusters with a slow disk, follower or client, which must
 #                                                   delay nothing else
+#   bin/odradek-simulate.sh --tiering FROM COUNT    small clusters with tiered topics and a faulty object store
 #   bin/odradek-simulate.sh --quorum FROM COUNT     only the metadata quorum, which is faster
 #   bin/odradek-simulate.sh --bugs                  searches for all planted bugs, each starting at its recorded seed
 #   bin/odradek-simulate.sh --bugs NAME...          searches for the named bugs
@@ -51,7 +52,7 @@ case ${1:-} in
         bugs=PlantedQuorumBugsTest
         shift
         ;;
-    --transactions | --groups | --shares | --upgrades | --slow)
+    --transactions | --groups | --shares | --upgrades | --slow | --tiering)
         SIMULATE_OPTS="-D${1#--}=true ${SIMULATE_OPTS:-}"
         shift
         ;;

@@ -63,10 +63,13 @@ public final class EmbeddedNode {
                 network,
                 random,
                 NodeEnvironment.allFeatures(config),
+                new Plugins(),
                 onStorageLost);
     }
 
     /// Opens a node that supports only the given feature levels, as an older release would.
+    ///
+    /// @param plugins closed with the node
     public static EmbeddedNode open(
             BrokerConfig config,
             Clock clock,
@@ -75,6 +78,7 @@ public final class EmbeddedNode {
             NodeNetwork.Opener network,
             RandomGenerator random,
             Map<String, VersionRange> features,
+            Plugins plugins,
             Consumer<Throwable> onStorageLost)
             throws IOException, BindFailedException {
         var environment =
@@ -86,7 +90,6 @@ public final class EmbeddedNode {
                         new Timer(clock),
                         _ -> features);
         NodeDirectories directories = NodeDirectories.open(disk, config, "format");
-        var plugins = new Plugins();
         Server server = null;
         try {
             server = Server.open(config, environment, network, plugins, directories, onStorageLost);

@@ -49,7 +49,10 @@ public enum FaultKind {
     STALLED_DISK,
 
     /// A client, or a broker as a follower, reads its responses slowly.
-    SLOW_READER;
+    SLOW_READER,
+
+    /// One machine restarts with empty log directories, under the conditions of [#LONE_POWER_CUT].
+    REPLACED_DISK;
 
     /// Returns the kinds that only cause delays.
     public static Set<FaultKind> delays() {

@@ -46,6 +46,12 @@ public final class FaultSwarm {
             machine.kill();
         }
 
+        /// Empties the log directories of a machine that is not running.
+        default void replaceDisk(SimMachine machine) {
+            throw new UnsupportedOperationException(
+                    "The disk of " + machine + " is not replaceable");
+        }
+
         /// Returns whether any single machine can safely lose its unflushed data.
         default boolean isFullyReplicated() {
             return false;
@@ -69,8 +75,9 @@ public final class FaultSwarm {
         this.queue = tasks.queue("faults", Integer.MAX_VALUE);
         Set<FaultKind> drawn = EnumSet.noneOf(FaultKind.class);
         for (FaultKind kind : FaultKind.values()) {
-            // A run without delays draws nothing for them, so its recorded seeds stay valid.
-            boolean isDrawn = possible.contains(kind) || !FaultKind.delays().contains(kind);
+            // A run draws nothing for the later kinds that it excludes, so that adding a kind keeps
+            // the recorded seeds valid.
+            boolean isDrawn = possible.contains(kind) || kind.compareTo(FaultKind.CLOCK_JUMP) <= 0;
             if (isDrawn && random.nextBoolean() && possible.contains(kind)) {
                 drawn.add(kind);
             }
@@ -182,6 +189,18 @@ public final class FaultSwarm {
                     recoverLater(victim);
                 }
             }
+            case REPLACED_DISK -> {
+                if (nodes.isFullyReplicated()) {
+                    awaitingCatchUp = true;
+                    for (SimMachine machine : machines) {
+                        machine.disk().cancelCrash();
+                        machine.disk().cancelFailures();
+                    }
+                    victim.cutPower();
+                    nodes.replaceDisk(victim);
+                    recoverLater(victim);
+                }
+            }
             case POWER_CUT -> {
                 victim.cutPower();
                 recoverLater(victim);
@@ -238,6 +257,7 @@ public final class FaultSwarm {
                     SHUTDOWN,
                     DISK_ERROR,
                     LONE_POWER_CUT,
+                    REPLACED_DISK,
                     POWER_CUT,
                     POWER_CUT_OF_ALL ->
                     true;

@@ -21,10 +21,6 @@ final class SimDevices {
         return byDirectory.computeIfAbsent(directory, _ -> new SimDevice(tasks, random));
     }
 
-    boolean isEmpty() {
-        return byDirectory.isEmpty();
-    }
-
     void recoverAll() {
         for (SimDevice device : byDirectory.values()) {
             device.speedUp();

@@ -326,6 +326,21 @@ public final class SimDisk {
         return node instanceof SimFile file ? file.durableContent() : null;
     }
 
+    /// Returns the current content of a file. Unlike a call of the mount, this neither triggers a
+    /// fault nor changes the trace.
+    ///
+    /// @return null if there is no such file
+    public synchronized byte @Nullable [] peek(Path path) {
+        return node(path) instanceof SimFile file ? file.liveContent() : null;
+    }
+
+    /// Like [#peek], for the sorted names in a directory. Empty if there is no such directory.
+    public synchronized List<String> peekNames(Path directory) {
+        return node(directory) instanceof SimDirectory found
+                ? List.copyOf(found.live.keySet())
+                : List.of();
+    }
+
     // --- Internal methods for the mount ----------------------------------------------------------
 
     void devices(SimDevices machineDevices) {

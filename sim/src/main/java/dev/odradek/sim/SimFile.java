@@ -45,6 +45,10 @@ final class SimFile extends SimNode {
         return Arrays.copyOf(durable, durableBytes);
     }
 
+    byte[] liveContent() {
+        return Arrays.copyOf(live, liveBytes);
+    }
+
     boolean isDirty() {
         return !changes.isEmpty();
     }

@@ -23,6 +23,7 @@ public final class SimMachine {
     private final SimDisk disk;
     private final SimDevices devices;
     private SimProcess process;
+    private boolean mayBlock;
 
     public SimMachine(
             SimTasks tasks,
@@ -49,7 +50,7 @@ public final class SimMachine {
         }
         host.powerOn();
         process = tasks.process();
-        if (!devices.isEmpty()) {
+        if (mayBlock) {
             process.allowBlocking();
         }
         return process;
@@ -94,8 +95,15 @@ public final class SimMachine {
     /// Returns the device that holds `directory` and everything under it, so that it can be slowed
     /// or stalled.
     public SimDevice device(Path directory) {
-        process.allowBlocking();
+        allowBlocking();
         return devices.of(directory);
+    }
+
+    /// Lets the tasks of this and all later processes block in virtual time, which adds a small
+    /// cost per task.
+    public void allowBlocking() {
+        mayBlock = true;
+        process.allowBlocking();
     }
 
     /// Makes all devices fast again.

@@ -6,6 +6,7 @@ import dev.odradek.base.task.WorkerPool;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 
 /// The threads of one of several processes under the same [SimTasks]. They pause together and end
 /// together, in the middle of whatever they are doing.
@@ -51,6 +52,28 @@ public final class SimProcess implements Tasks {
             part.run();
         } finally {
             task.skipsWaits = false;
+        }
+    }
+
+    /// Blocks the current task in virtual time, as a call to an external service does. Only workers
+    /// of a pool may do this, after [SimMachine#allowBlocking].
+    ///
+    /// @throws NodeCrashed if the process has ended, or ends meanwhile
+    public void waitForService(long durationMs) {
+        if (ended) {
+            throw new NodeCrashed("calling a service");
+        }
+        StartedTask task = Objects.requireNonNull(scheduler.runner().running(), "not in a task");
+        if (task.lane instanceof SimPool && task.canBlock()) {
+            scheduler.block(task, () -> false, TimeUnit.MILLISECONDS.toNanos(durationMs));
+        } else {
+            scheduler
+                    .runner()
+                    .report(
+                            new ViolationException(
+                                    SimLoop.LOOPS_NEVER_WAIT,
+                                    "%s waits for an external service",
+                                    task.lane.name()));
         }
     }
 

@@ -1,6 +1,5 @@
 package dev.odradek.broker.simulation;
 
-import dev.odradek.sim.SimClock;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.codec.Uuid;
@@ -26,7 +25,11 @@ record ClientBatch(
     private static final int ACK_TIMEOUT_MS = 3_000;
     private static final short ACKS_ALL = -1;
 
-    ProduceRequest request(TopicPartition partition, Uuid topicId) {
+    ProduceRequest request(TopicPartition partition, ClusterClient client) {
+        return request(partition, client.topicId(partition.topic()), client.timestampMs());
+    }
+
+    ProduceRequest request(TopicPartition partition, Uuid topicId, long timestampMs) {
         return new ProduceRequest()
                 .transactionalId(transactionalId)
                 .acks(ACKS_ALL)
@@ -40,17 +43,17 @@ record ClientBatch(
                                                 List.of(
                                                         new ProduceRequest.PartitionProduceData()
                                                                 .index(partition.partition())
-                                                                .records(records())))));
+                                                                .records(records(timestampMs))))));
     }
 
-    private BufferedRecords records() {
+    private BufferedRecords records(long timestampMs) {
         ByteBuf bytes = Unpooled.buffer();
         try (var builder = new RecordBatchBuilder(bytes, Codec.NONE)) {
             builder.producer(producerId, producerEpoch, sequence)
                     .transactional(transactionalId != null);
             for (int i = 0; i < count; i++) {
                 ByteBuf value = Unpooled.buffer().writeLong(firstValue + i);
-                builder.append(SimClock.WALL_START_MS, null, value);
+                builder.append(timestampMs, null, value);
             }
             builder.finish();
         }

@@ -157,8 +157,8 @@ final class ClusterAdmin {
         switch (random.nextInt(6)) {
             case 0 -> grow(name);
             case 1, 2 -> reassign(name, index);
-            case 3 -> send(Apis.ELECT_LEADERS, election(name, index));
-            case 4 -> send(Apis.INCREMENTAL_ALTER_CONFIGS, alterMinIsr(name));
+            case 3 -> elect(name, index);
+            case 4 -> alterMinIsr(name);
             default -> {
                 String other = "passing" + temporaryTopics++;
                 var topic =
@@ -169,21 +169,41 @@ final class ClusterAdmin {
                 send(
                         Apis.CREATE_TOPICS,
                         new CreateTopicsRequest().timeoutMs(TIMEOUT_MS).topics(List.of(topic)));
-                client.loop()
-                        .schedule(
-                                random.nextLong(2_000),
-                                () ->
-                                        send(
-                                                Apis.DELETE_TOPICS,
-                                                new DeleteTopicsRequest()
-                                                        .timeoutMs(TIMEOUT_MS)
-                                                        .topics(
-                                                                List.of(
-                                                                        new DeleteTopicsRequest
-                                                                                        .DeleteTopicState()
-                                                                                .name(other)))));
+                client.loop().schedule(random.nextLong(2_000), () -> deleteTopic(other));
             }
         }
+    }
+
+    /// Requests the deletion of a topic, once.
+    void deleteTopic(String name) {
+        var topic = new DeleteTopicsRequest.DeleteTopicState().name(name);
+        send(
+                Apis.DELETE_TOPICS,
+                new DeleteTopicsRequest().timeoutMs(TIMEOUT_MS).topics(List.of(topic)));
+    }
+
+    /// Requests a preferred leader election, once.
+    void elect(String name, int index) {
+        send(Apis.ELECT_LEADERS, election(name, index));
+    }
+
+    /// Requests a change of topic configs, once.
+    void alter(String name, Map<String, String> configs) {
+        var resource =
+                new IncrementalAlterConfigsRequest.AlterConfigsResource()
+                        .resourceType(TOPIC)
+                        .resourceName(name);
+        new TreeMap<>(configs)
+                .forEach((key, value) ->
+                        resource.configs()
+                                .add(
+                                        new IncrementalAlterConfigsRequest.AlterableConfig()
+                                                .name(key)
+                                                .configOperation(SET)
+                                                .value(value)));
+        send(
+                Apis.INCREMENTAL_ALTER_CONFIGS,
+                new IncrementalAlterConfigsRequest().resources(List.of(resource)));
     }
 
     private <Q extends Message, R extends Message> void send(Api<Q, R> api, Q request) {
@@ -223,7 +243,8 @@ final class ClusterAdmin {
                 });
     }
 
-    private void reassign(String name, int index) {
+    /// Requests a reassignment to random brokers, once, unless that could lose records.
+    void reassign(String name, int index) {
         if (!losesNothing) {
             return;
         }
@@ -254,19 +275,9 @@ final class ClusterAdmin {
                                         .partitions(List.of(index))));
     }
 
-    private IncrementalAlterConfigsRequest alterMinIsr(String name) {
+    private void alterMinIsr(String name) {
         int least = losesNothing ? 1 : Math.min(2, plan.replicas());
         int wanted = Math.max(least, 1 + random.nextInt(plan.replicas()));
-        var config =
-                new IncrementalAlterConfigsRequest.AlterableConfig()
-                        .name("min.insync.replicas")
-                        .configOperation(SET)
-                        .value(Integer.toString(wanted));
-        var resource =
-                new IncrementalAlterConfigsRequest.AlterConfigsResource()
-                        .resourceType(TOPIC)
-                        .resourceName(name);
-        resource.configs().add(config);
-        return new IncrementalAlterConfigsRequest().resources(List.of(resource));
+        alter(name, Map.of("min.insync.replicas", Integer.toString(wanted)));
     }
 }

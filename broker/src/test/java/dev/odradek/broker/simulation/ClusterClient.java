@@ -6,6 +6,7 @@ import dev.odradek.broker.peer.PeerChannel;
 import dev.odradek.broker.peer.PeerChannels;
 import dev.odradek.broker.peer.PeerOutcome;
 import dev.odradek.broker.peer.VersionCap;
+import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimMachine;
 import dev.odradek.sim.SimProcess;
 import dev.odradek.wire.Api;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The part that all Kafka clients have in common: broker connections and cached cluster metadata.
@@ -37,6 +39,7 @@ final class ClusterClient {
     private final Map<Integer, PeerAddress> brokers = new TreeMap<>();
     private final Map<TopicPartition, Leader> leaders = new TreeMap<>();
     private final Map<String, Uuid> topicIds = new TreeMap<>();
+    private LongSupplier timestamps = () -> SimClock.WALL_START_MS;
     private boolean refreshing;
 
     /// The last known leader of a partition.
@@ -59,6 +62,16 @@ final class ClusterClient {
 
     TaskQueue loop() {
         return loop;
+    }
+
+    /// Sets the source of record timestamps. By default, all records have the same one.
+    void timestamps(LongSupplier source) {
+        timestamps = source;
+    }
+
+    /// Returns the timestamp of the next batch.
+    long timestampMs() {
+        return timestamps.getAsLong();
     }
 
     /// Returns a random bootstrap broker.
@@ -116,7 +129,10 @@ final class ClusterClient {
             if (topic.errorCode() != ErrorCode.NONE.code() || name == null) {
                 continue;
             }
-            topicIds.put(name, topic.topicId());
+            if (!topic.topicId().equals(topicIds.put(name, topic.topicId()))) {
+                // The leader epochs of a recreated topic start again.
+                leaders.keySet().removeIf(partition -> partition.topic().equals(name));
+            }
             for (var partition : topic.partitions()) {
                 var key = new TopicPartition(name, partition.partitionIndex());
                 PeerAddress address = brokers.get(partition.leaderId());

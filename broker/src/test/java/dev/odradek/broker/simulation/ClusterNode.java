@@ -1,5 +1,7 @@
 package dev.odradek.broker.simulation;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.EmbeddedNode;
@@ -7,6 +9,7 @@ import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.NodeEnvironment;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.plugin.Plugins;
 import dev.odradek.groups.sharestate.ShareStates;
 import dev.odradek.log.checkpoint.MetaProperties;
 import dev.odradek.metadata.ClusterImage;
@@ -60,12 +63,15 @@ final class ClusterNode {
     private ReleaseProfile release = ReleaseProfile.REFERENCE;
     private ReleaseProfile installed = ReleaseProfile.REFERENCE;
     private @Nullable ReleaseChecks releaseChecks;
+    private @Nullable SimObjectStore store;
     private RequestMemory memory;
     private boolean serving;
     private boolean isShuttingDown;
     // True from the time the node may have lost unflushed records until all replicas have caught
     // up.
     private boolean lacksRecords;
+    // True from the replacement of the log directories until all replicas have caught up.
+    private boolean hasEmptyDisk;
 
     /// @param operator the queue that starts and stops nodes
     /// @param flushes whether records are acknowledged only after they are flushed
@@ -150,11 +156,31 @@ final class ClusterNode {
             var directories = new LinkedHashSet<>(config.logDirs());
             directories.add(config.metadataLogDir());
             for (Path directory : directories) {
-                var directoryId = new Uuid(random.nextLong(), random.nextLong());
                 disk.createDirectories(directory);
                 BootstrapFile.write(disk, directory, features, machine.clock().wallMs());
-                MetaProperties.of(CLUSTER_ID, id, directoryId).write(disk, directory);
-                boolean _ = disk.fileSystemFlush(directory).flush();
+                identify(disk, directory);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void identify(Disk disk, Path directory) throws IOException {
+        var directoryId = new Uuid(random.nextLong(), random.nextLong());
+        MetaProperties.of(CLUSTER_ID, id, directoryId).write(disk, directory);
+        boolean _ = disk.fileSystemFlush(directory).flush();
+    }
+
+    /// Replaces the log directories of the stopped node with empty, formatted ones. The metadata
+    /// log must be elsewhere.
+    void replaceLogDirs() {
+        hasEmptyDisk = true;
+        Disk disk = machine.disk().mount();
+        try {
+            for (Path directory : config.logDirs()) {
+                disk.deleteTree(directory);
+                disk.createDirectories(directory);
+                identify(disk, directory);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -179,6 +205,12 @@ final class ClusterNode {
     void install(ReleaseProfile next, ReleaseChecks checks) {
         installed = next;
         releaseChecks = checks;
+    }
+
+    /// From its next start, the node uses `objects` as the bucket of tiered storage.
+    void connectTo(SimObjectStore objects) {
+        store = objects;
+        machine.allowBlocking();
     }
 
     /// Returns the release of the node's latest process.
@@ -233,6 +265,9 @@ final class ClusterNode {
                             SimNodeNetwork.on(machine, memory, this::newFilter),
                             random.split(),
                             supportedFeatures(),
+                            store == null
+                                    ? new Plugins()
+                                    : new Plugins(new SimTierBackends(store.connect(id, process))),
                             failure -> onFatalError(process, failure));
             node = opened;
             var _ =
@@ -304,6 +339,18 @@ final class ClusterNode {
         });
     }
 
+    /// Closes the running node without a controlled shutdown, and does not restart it.
+    void stop() {
+        EmbeddedNode leaving = requireNonNull(node);
+        serving = false;
+        machine.process()
+                .queue("shutdown", 1)
+                .execute(() -> {
+                    leaving.close();
+                    machine.exited();
+                });
+    }
+
     private void close(EmbeddedNode leaving, SimProcess process) {
         leaving.close();
         if (!process.hasEnded()) {
@@ -349,12 +396,13 @@ final class ClusterNode {
     }
 
     boolean lacksRecords() {
-        return lacksRecords;
+        return lacksRecords || hasEmptyDisk;
     }
 
     /// Records that all replicas have caught up.
     void markCaughtUp() {
         lacksRecords = false;
+        hasEmptyDisk = false;
     }
 
     boolean isServing() {

@@ -3,8 +3,6 @@ package dev.odradek.broker.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.sim.Seeds;
-import dev.odradek.sim.SteppedThread;
-import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -30,22 +28,7 @@ class ClusterSimulationTest {
     @Test
     void sameSeedHasSameTraceInAnotherJvm() throws Exception {
         long seed = 7;
-        Process other =
-                new ProcessBuilder(
-                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                                "-XX:+UseSerialGC",
-                                "-XX:TieredStopAtLevel=1",
-                                "--enable-native-access=ALL-UNNAMED",
-                                SteppedThread.JVM_OPTION,
-                                "-Dtransactions=true",
-                                "-cp",
-                                System.getProperty("java.class.path"),
-                                SimulateClusters.class.getName(),
-                                "--hash",
-                                Long.toString(seed),
-                                Integer.toString(MAX_BROKERS))
-                        .redirectError(ProcessBuilder.Redirect.DISCARD)
-                        .start();
+        Process other = SimulateClusters.startHashing("-Dtransactions=true", seed, MAX_BROKERS);
         long hash = run(seed, ClientKind.TRANSACTIONAL).traceHash();
 
         assertThat(other.inputReader().readLine()).isEqualTo(Long.toString(hash));

@@ -2,17 +2,54 @@ package dev.odradek.broker.simulation;
 
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.broker.partition.Leadership.Leading;
+import dev.odradek.broker.partition.Partition;
 import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
+import dev.odradek.sim.FaultSwarm;
+import dev.odradek.sim.SimMachine;
 import dev.odradek.wire.TopicPartition;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// A global view of the state of all nodes in a cluster.
-record ClusterState(List<ClusterNode> nodes) {
+/// A global view of all nodes in a cluster, through which faults also start and stop them.
+record ClusterState(List<ClusterNode> nodes) implements FaultSwarm.Nodes {
+    @Override
+    public void start(SimMachine machine) {
+        node(machine).start();
+    }
+
+    @Override
+    public void shutDown(SimMachine machine) {
+        node(machine).restart();
+    }
+
+    @Override
+    public void replaceDisk(SimMachine machine) {
+        node(machine).replaceLogDirs();
+    }
+
+    @Override
+    public boolean isFullyReplicated() {
+        boolean whole =
+                isServing()
+                        && isInSync()
+                        && partitions().allMatch(partition -> partition.replicas().size() > 1);
+        if (whole) {
+            nodes.forEach(ClusterNode::markCaughtUp);
+        }
+        return whole;
+    }
+
+    private ClusterNode node(SimMachine machine) {
+        return nodes.stream()
+                .filter(node -> node.machine.equals(machine))
+                .findFirst()
+                .orElseThrow();
+    }
+
     /// Returns the newest metadata image of any node.
     ClusterImage image() {
         return nodes.stream()
@@ -49,6 +86,15 @@ record ClusterState(List<ClusterNode> nodes) {
         return partition.hasLeader()
                 && !partition.isReassigning()
                 && partition.isr().size() == partition.replicas().size();
+    }
+
+    /// Whether no transaction is open, in any partition.
+    boolean areTransactionsComplete() {
+        return nodes.stream()
+                .flatMap(node -> node.partitions().stream())
+                .filter(Partition::isLeader)
+                .allMatch(partition ->
+                        partition.log().lastStableOffset() == partition.log().highWatermark());
     }
 
     /// Implements [ShareGroupHistory.Leaders].

@@ -2,7 +2,6 @@ package dev.odradek.broker.simulation;
 
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.base.task.TaskQueue;
-import dev.odradek.broker.partition.Leadership.Leading;
 import dev.odradek.broker.peer.VersionCap;
 import dev.odradek.broker.share.DeadLetterHistory;
 import dev.odradek.metadata.Feature;
@@ -14,11 +13,9 @@ import dev.odradek.sim.SimMachine;
 import dev.odradek.sim.SimNetwork;
 import dev.odradek.sim.SimTasks;
 import dev.odradek.sim.ViolationException;
-import dev.odradek.wire.Api;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -34,13 +31,13 @@ final class ClusterWorld implements SimulatedRun {
 
     static final String TRANSACTIONS_END = "TransactionsEnd";
 
-    private static final VersionCap OLDER_CLIENT = ClusterWorld::highestOfOlderClient;
     private static final long FAULTS_MS = 60_000;
     private static final long PROGRESS_TIMEOUT_MS = 60_000;
     private static final long WRITE_GAP_WITH_TRANSACTIONS_MS = 200;
     private static final int TOPICS_MAX = 3;
     private static final int PARTITIONS_MAX = 4;
     private static final int RECORDS_MAX = 5;
+    private static final int APPLICATIONS_MAX = 4;
     private static final long NANOS_PER_MS = 1_000_000;
     private static final String TOPIC = "topic";
     private static final int SHARE_PARTITIONS_MAX = 4;
@@ -100,7 +97,7 @@ final class ClusterWorld implements SimulatedRun {
                         network,
                         nodes.stream().map(node -> node.machine).toList(),
                         survivableFaults(kind),
-                        new Operations(),
+                        cluster,
                         root.split());
         List<PeerAddress> bootstrap = plan.bootstrap();
         SimMachine clients = machine("client", root, order);
@@ -134,8 +131,8 @@ final class ClusterWorld implements SimulatedRun {
                             : upgrade.initialLevel(Feature.TRANSACTION_VERSION.featureName());
             for (VersionCap cap :
                     transactionVersion < 2
-                            ? List.of(OLDER_CLIENT)
-                            : List.of(OLDER_CLIENT, VersionCap.STABLE)) {
+                            ? List.of(TransactionalWork.OLDER_CLIENT)
+                            : List.of(TransactionalWork.OLDER_CLIENT, VersionCap.STABLE)) {
                 SimMachine machine = machine("transactions" + bystanders.size(), root, order);
                 bystanders.add(machine);
                 transactionClients.add(new ClusterClient(machine, bootstrap, root.split(), cap));
@@ -143,8 +140,7 @@ final class ClusterWorld implements SimulatedRun {
         } else {
             this.transactionVersion = 0;
         }
-        this.transactions =
-                new TransactionalWork(transactionClients, client, history, root.split());
+        this.transactions = new TransactionalWork(transactionClients, history, root.split());
         boolean isSharing = kind == ClientKind.SHARING;
         if (clientKind == ClientKind.IN_GROUPS || isSharing) {
             List<ClusterClient> groupClients = new ArrayList<>();
@@ -223,32 +219,13 @@ final class ClusterWorld implements SimulatedRun {
         }
     }
 
-    /// Returns the highest version of an API that clients from before KIP-890 support.
-    private static short highestOfOlderClient(Api<?, ?> api) {
-        int highest =
-                switch (api.key()) {
-                    case ADD_PARTITIONS_TO_TXN -> 3;
-                    case END_TXN, TXN_OFFSET_COMMIT -> 4;
-                    case PRODUCE -> 11;
-                    default -> Short.MAX_VALUE;
-                };
-        return (short) Math.min(highest, api.highestStableVersion());
-    }
-
     private SimMachine machine(String name, SplittableRandom root, MetadataOrder order) {
         return new SimMachine(tasks, network, name, root.split(), order);
     }
 
     /// Returns the kinds of fault that the cluster's configuration guarantees to survive.
     private Set<FaultKind> survivableFaults(ClientKind kind) {
-        Set<FaultKind> kinds = EnumSet.allOf(FaultKind.class);
-        if (plan.flushes()) {
-            kinds.remove(FaultKind.LONE_POWER_CUT);
-        } else {
-            kinds.remove(FaultKind.POWER_CUT_OF_ALL);
-            kinds.remove(FaultKind.POWER_CUT);
-            kinds.remove(FaultKind.DISK_ERROR);
-        }
+        Set<FaultKind> kinds = plan.survivableFaults();
         if (kind == ClientKind.UPGRADING) {
             // Without ELR, a replica that has lost unflushed records may be elected.
             kinds.remove(FaultKind.LONE_POWER_CUT);
@@ -267,40 +244,6 @@ final class ClusterWorld implements SimulatedRun {
         if (Boolean.getBoolean("frames")) {
             network.trace(lines);
         }
-    }
-
-    private final class Operations implements FaultSwarm.Nodes {
-        @Override
-        public void start(SimMachine machine) {
-            node(machine).start();
-        }
-
-        @Override
-        public void shutDown(SimMachine machine) {
-            node(machine).restart();
-        }
-
-        @Override
-        public boolean isFullyReplicated() {
-            boolean whole =
-                    cluster.isServing()
-                            && cluster.isInSync()
-                            && cluster.partitions()
-                                    .allMatch(partition -> partition.replicas().size() > 1);
-            if (whole) {
-                nodes.forEach(ClusterNode::markCaughtUp);
-            }
-            return whole;
-        }
-    }
-
-    private ClusterNode node(SimMachine machine) {
-        for (ClusterNode node : nodes) {
-            if (node.machine.equals(machine)) {
-                return node;
-            }
-        }
-        throw new IllegalArgumentException(machine.toString());
     }
 
     private void failed(Throwable cause) {
@@ -344,7 +287,7 @@ final class ClusterWorld implements SimulatedRun {
                 transactions.isDisabled()
                         ? workload.nextLong(5, 200)
                         : WRITE_GAP_WITH_TRANSACTIONS_MS);
-        transactions.begin();
+        transactions.begin(APPLICATIONS_MAX);
         if (groups != null) {
             groups.begin(topics);
         }
@@ -388,7 +331,7 @@ final class ClusterWorld implements SimulatedRun {
                                         && shares.stream().allMatch(SharePartitionWork::isDone)
                                         && isRecreatedGroupServed()
                                         && areDeadLettersComplete()
-                                        && areTransactionsComplete()
+                                        && cluster.areTransactionsComplete()
                                         && cluster.isInSync(),
                         PROGRESS_TIMEOUT_MS);
         if (!progress && groups != null) {
@@ -408,7 +351,7 @@ final class ClusterWorld implements SimulatedRun {
 
     /// The invariant to report if the healed cluster does not finish its work.
     private String brokenLiveness() {
-        if (!areTransactionsComplete()) {
+        if (!cluster.areTransactionsComplete()) {
             return TRANSACTIONS_END;
         } else if (!areGroupsSettled()) {
             return GroupHistory.GROUPS_SETTLE;
@@ -428,15 +371,6 @@ final class ClusterWorld implements SimulatedRun {
 
     private boolean isRecreatedGroupServed() {
         return recreated == null || recreated.isDone();
-    }
-
-    /// Whether no transaction is open, in any partition.
-    private boolean areTransactionsComplete() {
-        return nodes.stream()
-                .flatMap(node -> node.partitions().stream())
-                .filter(partition -> partition.leadership() instanceof Leading)
-                .allMatch(partition ->
-                        partition.log().lastStableOffset() == partition.log().highWatermark());
     }
 
     private boolean areGroupsSettled() {
@@ -485,6 +419,9 @@ final class ClusterWorld implements SimulatedRun {
         partitions.add(partition);
         new PartitionReader(partition, client, history, false).read();
         transactions.onPartition(partition);
+        if (!transactions.isDisabled()) {
+            new PartitionReader(partition, client, transactions.history(), true).read();
+        }
         if (groups != null) {
             groups.onPartition(partition);
         }

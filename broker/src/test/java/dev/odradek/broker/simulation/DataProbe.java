@@ -1,5 +1,6 @@
 package dev.odradek.broker.simulation;
 
+import dev.odradek.sim.SimClock;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.DescribeLogDirsRequest;
 import dev.odradek.wire.message.FetchRequest;
@@ -45,7 +46,8 @@ final class DataProbe extends LatencyProbe {
         send(
                 "Produce with acks=" + acks,
                 Apis.PRODUCE,
-                batch.request(target.partition(), target.topicId()).acks(acks),
+                batch.request(target.partition(), target.topicId(), SimClock.WALL_START_MS)
+                        .acks(acks),
                 isHealthy,
                 response ->
                         response.responses()

@@ -5,6 +5,7 @@ import dev.odradek.wire.TopicPartition;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 
 /// Records the acknowledgments and reads of clients, and checks the log invariants. Every value is
 /// written once, and encodes its producer and its sequence among that producer's values for the
@@ -18,6 +19,7 @@ final class History implements PartitionReader.Sink {
     private static final int NUMBER_BITS = 40;
 
     private final Map<TopicPartition, Partition> partitions = new TreeMap<>();
+    private final ToLongFunction<TopicPartition> retainedFrom;
     private long acknowledged;
 
     private static final class Partition {
@@ -25,6 +27,17 @@ final class History implements PartitionReader.Sink {
         final Map<Long, Long> offsetOf = new HashMap<>();
         final Map<Long, Long> acknowledged = new HashMap<>();
         long readTo;
+    }
+
+    /// Creates the history of partitions whose records never expire.
+    History() {
+        this(_ -> 0);
+    }
+
+    /// @param retainedFrom returns the offset before which records have expired. A replica that
+    ///   never saw a record cannot recognize its retry, so such a value may be written again
+    History(ToLongFunction<TopicPartition> retainedFrom) {
+        this.retainedFrom = retainedFrom;
     }
 
     static long value(int producer, long number) {
@@ -77,7 +90,9 @@ final class History implements PartitionReader.Sink {
                 value);
         Long elsewhere = known.offsetOf.putIfAbsent(value, offset);
         ViolationException.check(
-                elsewhere == null || elsewhere == offset,
+                elsewhere == null
+                        || elsewhere == offset
+                        || Math.min(elsewhere, offset) < retainedFrom.applyAsLong(partition),
                 WRITTEN_ONCE,
                 "%s has value %x at offsets %d and %d",
                 partition,
@@ -129,7 +144,7 @@ final class History implements PartitionReader.Sink {
         known.valueAt.forEach((offset, value) -> {
             Long before = last.put(value >>> NUMBER_BITS, value);
             ViolationException.check(
-                    before == null || before < value,
+                    before == null || before < value || !offset.equals(known.offsetOf.get(value)),
                     ORDER_KEPT,
                     "%s has value %x at offset %d after %x",
                     partition,

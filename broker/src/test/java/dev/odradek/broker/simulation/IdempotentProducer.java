@@ -195,7 +195,7 @@ final class IdempotentProducer {
                             batch.sequence,
                             History.value(number, batch.firstNumber),
                             batch.count)
-                    .request(partition, client.topicId(partition.topic()));
+                    .request(partition, client);
         }
 
         private void onOutcome(

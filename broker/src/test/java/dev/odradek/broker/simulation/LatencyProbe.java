@@ -22,7 +22,7 @@ abstract class LatencyProbe {
     private static final long GAP_MS_MAX = 300;
 
     final PartitionHealth target;
-    private final ClusterClient client;
+    final ClusterClient client;
     private final PeerAddress leader;
     final SplittableRandom random;
     private long served;
@@ -36,7 +36,12 @@ abstract class LatencyProbe {
     }
 
     void begin() {
-        client.loop().schedule(random.nextLong(GAP_MS_MAX), this::sendNext);
+        client.loop().schedule(gapMs(), this::sendNext);
+    }
+
+    /// Returns the time until the next request.
+    long gapMs() {
+        return random.nextLong(GAP_MS_MAX);
     }
 
     void end() {

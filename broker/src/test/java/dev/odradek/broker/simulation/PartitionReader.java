@@ -8,15 +8,10 @@ import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.FetchRequest;
 import dev.odradek.wire.message.FetchResponse;
-import dev.odradek.wire.message.FetchResponse.AbortedTransaction;
 import dev.odradek.wire.record.BatchScanner;
 import dev.odradek.wire.record.RecordBatchView;
 import dev.odradek.wire.record.RecordCursor;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /// Reads a partition from the beginning, and reports a violation if records that it has read are
 /// truncated.
@@ -130,31 +125,17 @@ final class PartitionReader {
                 position,
                 data.divergingEpoch());
         if (data.records() instanceof BufferedRecords(var buffer)) {
-            readBatches(new BatchScanner().over(buffer), aborted(data.abortedTransactions()));
+            readBatches(
+                    new BatchScanner().over(buffer), new AbortFilter(data.abortedTransactions()));
         }
         sink.readTo(partition, position);
         read();
     }
 
-    /// Returns the first offsets of aborted transactions, by producer ID.
-    private static Map<Long, TreeSet<Long>> aborted(@Nullable List<AbortedTransaction> data) {
-        var aborted = new HashMap<Long, TreeSet<Long>>();
-        for (AbortedTransaction each : data == null ? List.<AbortedTransaction>of() : data) {
-            aborted.computeIfAbsent(each.producerId(), _ -> new TreeSet<>())
-                    .add(each.firstOffset());
-        }
-        return aborted;
-    }
-
-    private void readBatches(BatchScanner scanner, Map<Long, TreeSet<Long>> aborted) {
+    private void readBatches(BatchScanner scanner, AbortFilter filter) {
         while (scanner.next()) {
             RecordBatchView batch = scanner.batch();
-            TreeSet<Long> begun = aborted.getOrDefault(batch.producerId(), new TreeSet<>());
-            boolean isAborted = begun.floor(batch.lastOffset()) != null;
-            if (batch.isControl()) {
-                // The transaction ends here, whether it was committed or aborted.
-                begun.headSet(batch.lastOffset()).clear();
-            } else if (!batch.isTransactional() || !isAborted) {
+            if (filter.isVisible(batch)) {
                 read(batch);
             }
             position = batch.nextOffset();

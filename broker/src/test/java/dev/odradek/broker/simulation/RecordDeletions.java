@@ -76,16 +76,20 @@ final class RecordDeletions {
             return;
         }
         groups.forEach(group -> group.deletedBefore(partition, offset));
+        client.send(
+                leader.address(),
+                Apis.DELETE_RECORDS,
+                _ -> request(partition, offset),
+                _ -> client.refresh());
+    }
+
+    static DeleteRecordsRequest request(TopicPartition partition, long offset) {
         var topic = new DeleteRecordsTopic().name(partition.topic());
         topic.partitions()
                 .add(
                         new DeleteRecordsPartition()
                                 .partitionIndex(partition.partition())
                                 .offset(offset));
-        client.send(
-                leader.address(),
-                Apis.DELETE_RECORDS,
-                _ -> new DeleteRecordsRequest().timeoutMs(TIMEOUT_MS).topics(List.of(topic)),
-                _ -> client.refresh());
+        return new DeleteRecordsRequest().timeoutMs(TIMEOUT_MS).topics(List.of(topic));
     }
 }

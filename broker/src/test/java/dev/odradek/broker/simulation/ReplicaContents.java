@@ -17,8 +17,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Reads all logs at the end of a run. Checks that the committed data is byte-identical on all
-/// replicas, and that each producer's sequence numbers have no gaps.
+/// Reads all local logs at the end of a run. Checks that the committed data is byte-identical on
+/// all replicas, and that each producer's sequence numbers have no gaps.
 final class ReplicaContents {
     static final String LOGS_MATCH = "LogsMatch";
 
@@ -26,7 +26,7 @@ final class ReplicaContents {
 
     private final Map<Object, Committed> known = new HashMap<>();
 
-    /// @param startOffset the log start offset, which lies in the first batch
+    /// @param startOffset the local log start offset, which lies in the first batch
     private record Committed(long startOffset, ByteBuf batches) {
         /// Records may be deleted on one replica before they are on another.
         boolean matches(Committed other) {
@@ -52,7 +52,8 @@ final class ReplicaContents {
         for (ClusterNode node : nodes) {
             for (Partition partition : node.partitions()) {
                 var content =
-                        new Committed(partition.log().logStartOffset(), committed(partition.log()));
+                        new Committed(
+                                partition.log().localStartOffset(), committed(partition.log()));
                 checkSequences(partition, content.batches());
                 Committed other = known.putIfAbsent(partition.topicPartition(), content);
                 ViolationException.check(
@@ -68,7 +69,7 @@ final class ReplicaContents {
     private static ByteBuf committed(PartitionLog log) {
         ByteBuf content = Unpooled.buffer();
         var scanner = new BatchScanner();
-        long offset = log.logStartOffset();
+        long offset = log.localStartOffset();
         while (offset < log.highWatermark()) {
             LogRead read = log.read(offset, READ_BYTES, ReadBound.HIGH_WATERMARK, true);
             if (!(read instanceof LogSlice slice) || slice.isEmpty()) {

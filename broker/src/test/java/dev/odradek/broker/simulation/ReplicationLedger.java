@@ -160,7 +160,8 @@ final class ReplicationLedger {
             }
         }
         known.committed = Math.max(known.committed, highWatermark);
-        if (highWatermark > log.logStartOffset()) {
+        // After a crash, a tiered log may claim remote records whose epochs it has already dropped.
+        if (highWatermark > log.localStartOffset()) {
             int epoch = log.epochs().epochForOffset(highWatermark - 1);
             Integer elsewhere = known.epochBefore.putIfAbsent(highWatermark, epoch);
             check(

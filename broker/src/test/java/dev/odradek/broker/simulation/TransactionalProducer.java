@@ -368,7 +368,7 @@ final class TransactionalProducer {
             client.send(
                     leader.address(),
                     Apis.PRODUCE,
-                    _ -> batch.request(partition, client.topicId(partition.topic())),
+                    _ -> batch.request(partition, client),
                     outcome -> {
                         if (outcome instanceof PeerOutcome.Responded<ProduceResponse> responded) {
                             var result =

@@ -1,22 +1,24 @@
 package dev.odradek.broker.simulation;
 
+import dev.odradek.broker.peer.VersionCap;
 import dev.odradek.broker.simulation.TransactionalProducer.Identity;
 import dev.odradek.sim.ViolationException;
+import dev.odradek.wire.Api;
 import dev.odradek.wire.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/// Transactional applications, and consumers of their committed records. The producers crash, are
-/// replaced while still running, and leave transactions open.
+/// Transactional applications. The producers crash, are replaced while still running, and leave
+/// transactions open.
 final class TransactionalWork {
-    private static final int APPLICATIONS_MAX = 4;
+    static final VersionCap OLDER_CLIENT = TransactionalWork::highestOfOlderClient;
+
     private static final int TIMEOUT_MS_MAX = 10_000;
     private static final long LIFE_MS_MAX = 20_000;
     private static final int PRODUCERS_PER_APPLICATION = 1_000;
 
     private final List<ClusterClient> clients;
-    private final ClusterClient readers;
     private final History records;
     private final SplittableRandom random;
     private final TransactionHistory history = new TransactionHistory();
@@ -26,18 +28,23 @@ final class TransactionalWork {
 
     /// @param clients a client of the older protocol, followed by a KIP-890 client if the cluster
     ///   supports it; empty to disable the workload
-    /// @param readers the client that reads committed records. It is separate because responses on
-    ///   a connection wait for earlier fetches
     /// @param records the history of all records, committed or not
-    TransactionalWork(
-            List<ClusterClient> clients,
-            ClusterClient readers,
-            History records,
-            SplittableRandom random) {
+    TransactionalWork(List<ClusterClient> clients, History records, SplittableRandom random) {
         this.clients = List.copyOf(clients);
-        this.readers = readers;
         this.records = records;
         this.random = random;
+    }
+
+    /// Returns the highest version of an API that clients from before KIP-890 support.
+    private static short highestOfOlderClient(Api<?, ?> api) {
+        int highest =
+                switch (api.key()) {
+                    case ADD_PARTITIONS_TO_TXN -> 3;
+                    case END_TXN, TXN_OFFSET_COMMIT -> 4;
+                    case PRODUCE -> 11;
+                    default -> Short.MAX_VALUE;
+                };
+        return (short) Math.min(highest, api.highestStableVersion());
     }
 
     /// Whether the workload is disabled.
@@ -45,8 +52,13 @@ final class TransactionalWork {
         return clients.isEmpty();
     }
 
-    void begin() {
-        int count = isDisabled() ? 0 : 1 + random.nextInt(APPLICATIONS_MAX);
+    /// Returns the history that must receive what a `read_committed` consumer reads.
+    TransactionHistory history() {
+        return history;
+    }
+
+    void begin(int applicationsMax) {
+        int count = isDisabled() ? 0 : 1 + random.nextInt(applicationsMax);
         for (int i = 0; i < count; i++) {
             var application = new Application(i);
             applications.add(application);
@@ -55,12 +67,9 @@ final class TransactionalWork {
         }
     }
 
-    /// Adds a newly created partition to write and read.
+    /// Adds a newly created partition to write to.
     void onPartition(TopicPartition partition) {
         partitions.add(partition);
-        if (!isDisabled()) {
-            new PartitionReader(partition, readers, history, true).read();
-        }
     }
 
     /// Ends the workload. Some applications commit once more, and others abandon their open
@@ -72,8 +81,11 @@ final class TransactionalWork {
 
     /// Whether all applications have finished and their records have been read.
     boolean isDone() {
-        return applications.stream().allMatch(application -> application.done)
-                && (isDisabled() || history.isAllRead(records));
+        return areApplicationsDone() && (isDisabled() || history.isAllRead(records));
+    }
+
+    boolean areApplicationsDone() {
+        return applications.stream().allMatch(application -> application.done);
     }
 
     /// @throws ViolationException if an invariant does not hold

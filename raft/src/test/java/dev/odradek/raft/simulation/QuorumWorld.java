@@ -89,7 +89,8 @@ final class QuorumWorld {
                                         FaultKind.LONE_POWER_CUT,
                                         FaultKind.SLOW_DISK,
                                         FaultKind.STALLED_DISK,
-                                        FaultKind.SLOW_READER)),
+                                        FaultKind.SLOW_READER,
+                                        FaultKind.REPLACED_DISK)),
                         this::start,
                         root.split());
         this.invariants = QuorumInvariant.all();

@@ -59,6 +59,16 @@ public final class Plugins implements SecurityPlugins, AutoCloseable {
     private @Nullable ReportedNode reported;
     private List<TaskAssignor> taskAssignors = List.of();
     private volatile @Nullable ReporterPlugins reporters;
+    private final @Nullable TierBackends hostBackends;
+
+    public Plugins() {
+        this.hostBackends = null;
+    }
+
+    /// @param hostBackends the host's remote store and catalog, which replace the configured ones
+    public Plugins(TierBackends hostBackends) {
+        this.hostBackends = hostBackends;
+    }
 
     /// Loads the logging configuration named by the system properties.
     ///
@@ -232,6 +242,9 @@ public final class Plugins implements SecurityPlugins, AutoCloseable {
 
     /// Returns the factory of the remote store and of its catalog.
     public TierBackends tierBackends() {
+        if (hostBackends != null) {
+            return hostBackends;
+        }
         var configured = new ConfiguredBackends(this);
         return PluginGuard.isEnabled() ? new RehearsedBackends(configured) : configured;
     }

@@ -32,4 +32,9 @@ public interface RemoteReader {
     default int responseBytesMax() {
         return Integer.MAX_VALUE;
     }
+
+    /// Returns the memory that is held for downloads and for responses that have not been sent.
+    default long bufferBytes() {
+        return 0;
+    }
 }

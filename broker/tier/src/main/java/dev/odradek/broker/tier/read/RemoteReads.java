@@ -133,7 +133,7 @@ public final class RemoteReads implements AutoCloseable {
         metrics.add(
                 "kafka.log.remote:type=RemoteLogManager,name=RemoteLogReaderFetchRateAndTimeMs",
                 context.downloadTimes());
-        metrics.gauge(OWN + "BufferBytes", streams.pages()::heldBytes);
+        metrics.gauge(OWN + "BufferBytes", reader::bufferBytes);
         metrics.gauge(OWN + "IndexCacheBytes", cache::sizeBytes);
     }
 

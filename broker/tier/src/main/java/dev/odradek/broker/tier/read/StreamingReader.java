@@ -51,6 +51,11 @@ final class StreamingReader implements RemoteReader {
     }
 
     @Override
+    public long bufferBytes() {
+        return streams.pages().heldBytes();
+    }
+
+    @Override
     public RemoteRead read(
             Partition partition,
             long offset,

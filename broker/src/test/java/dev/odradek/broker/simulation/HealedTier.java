@@ -1,0 +1,184 @@
+package dev.odradek.broker.simulation;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.simulation.TierLedger.Replica;
+import dev.odradek.broker.tier.topic.CatalogRecord;
+import dev.odradek.broker.tier.topic.CatalogRecords;
+import dev.odradek.log.PartitionLog;
+import dev.odradek.log.TieringConfig;
+import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemoteSegment;
+import dev.odradek.log.remote.RemoteSegments;
+import dev.odradek.log.remote.SegmentState;
+import dev.odradek.sim.ViolationException;
+import dev.odradek.wire.InternalTopics;
+import dev.odradek.wire.record.RecordBatchView;
+import dev.odradek.wire.record.RecordCursor;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/// The state that tiered storage must reach once faults and writes have ended: everything is
+/// copied, retention is applied, and the catalog lists exactly the objects in the store.
+final class HealedTier {
+    static final String CATCHES_UP = "TieringCatchesUp";
+    static final String NO_ORPHANS = "NoOrphanedObjects";
+
+    private static final int RECORD_BYTES_MAX = 64 * 1024;
+
+    private final ClusterState cluster;
+    private final TierPlan plan;
+    private final TierLedger ledger;
+    private final SimObjectStore store;
+    private final StoredSegments stored;
+
+    HealedTier(
+            ClusterState cluster,
+            TierPlan plan,
+            TierLedger ledger,
+            SimObjectStore store,
+            StoredSegments stored) {
+        this.cluster = cluster;
+        this.plan = plan;
+        this.ledger = ledger;
+        this.store = store;
+        this.stored = stored;
+    }
+
+    /// @throws ViolationException if the state has not been reached yet
+    void check() {
+        Map<PartitionId, Replica> leaders = new HashMap<>();
+        for (Replica replica : ledger.replicas()) {
+            checkTiers(replica);
+            if (replica.local().isLeader()) {
+                leaders.put(replica.partition().id, replica);
+            }
+        }
+        ViolationException.check(store.isSettled(), NO_ORPHANS, "the store keeps changing");
+        Set<String> names = new TreeSet<>();
+        for (RemoteSegments segments : readCatalog().values()) {
+            for (RemoteSegment segment : segments.all()) {
+                Replica leader = leaders.get(segment.partition());
+                ViolationException.check(
+                        segment.state() == SegmentState.COPY_FINISHED
+                                && leader != null
+                                && leader.log().config().tiering().enabled()
+                                && segment.endOffset() >= leader.log().logStartOffset(),
+                        NO_ORPHANS,
+                        "the catalog still has %s as %s; the leader is %s",
+                        segment,
+                        segment.state(),
+                        leader);
+                names.add(StoredSegments.nameOf(segment));
+            }
+        }
+        for (String key : store.keys()) {
+            ViolationException.check(
+                    names.contains(StoredSegments.nameOf(key)),
+                    NO_ORPHANS,
+                    "the catalog does not know %s",
+                    key);
+        }
+    }
+
+    private void checkTiers(Replica replica) {
+        PartitionLog log = replica.log();
+        long missing = stored.firstMissing(replica.partition().id, log.logStartOffset());
+        ViolationException.check(
+                missing >= log.localStartOffset(),
+                ObservedPartition.COMMITTED_READABLE,
+                "%s lacks offset %d in both tiers",
+                replica,
+                missing);
+        checkRetention(
+                replica,
+                "retention",
+                log.logStartOffset(),
+                plan.retentionMs(),
+                plan.retentionBytes());
+        TieringConfig tiering = log.config().tiering();
+        if (tiering.enabled() && !tiering.copyDisabled()) {
+            ViolationException.check(
+                    !replica.local().isLeader() || missing >= log.activeSegmentBaseOffset(),
+                    CATCHES_UP,
+                    "%s has not copied offset %d",
+                    replica,
+                    missing);
+
+            checkRetention(
+                    replica,
+                    "local retention",
+                    log.localStartOffset(),
+                    plan.localRetentionMs(),
+                    plan.localRetentionBytes());
+        }
+    }
+
+    /// Only whole segments are deleted, and those of a follower need not end where the leader's do.
+    private void checkRetention(
+            Replica replica, String kind, long start, long limitMs, long limitBytes) {
+        CommittedLog committed = replica.partition().committed;
+        long nowMs = replica.node().machine.clock().wallMs();
+        long keptFrom =
+                committed.between(start, committed.endOffset()).stream()
+                        .filter(batch ->
+                                limitMs == TierPlan.UNLIMITED
+                                        || nowMs - batch.timestampMs <= limitMs)
+                        .mapToLong(batch -> batch.baseOffset)
+                        .findFirst()
+                        .orElse(committed.endOffset());
+        long keptPosition = committed.bytesBefore(keptFrom);
+        if (limitBytes != TierPlan.UNLIMITED) {
+            keptPosition =
+                    Math.max(
+                            keptPosition,
+                            committed.bytesBefore(committed.endOffset()) - limitBytes);
+        }
+        long excessBytes = keptPosition - committed.bytesBefore(start);
+        ViolationException.check(
+                excessBytes <= 2L * plan.segmentBytes(),
+                CATCHES_UP,
+                "%s exceeds its %s by %d bytes",
+                replica,
+                kind,
+                excessBytes);
+    }
+
+    /// Replays the leaders' copies of the remote log metadata.
+    private Map<PartitionId, RemoteSegments> readCatalog() {
+        Map<PartitionId, RemoteSegments> catalog = new LinkedHashMap<>();
+        var cursor = new RecordCursor(RECORD_BYTES_MAX);
+        Consumer<RecordBatchView> replay =
+                batch -> {
+                    cursor.open(batch);
+                    while (cursor.next()) {
+                        CatalogRecord record =
+                                requireNonNull(
+                                        CatalogRecords.decode(
+                                                requireNonNull(cursor.value()), id -> id));
+                        catalog.put(
+                                record.partition(),
+                                record.applyTo(
+                                        catalog.getOrDefault(
+                                                record.partition(), RemoteSegments.EMPTY)));
+                    }
+                };
+        for (ClusterNode node : cluster.nodes()) {
+            for (Partition each : node.partitions()) {
+                if (each.isLeader()
+                        && each.topicPartition()
+                                .topic()
+                                .equals(InternalTopics.REMOTE_LOG_METADATA)) {
+                    ReplicaFiles.scan(
+                            node.machine.disk(), each.log(), 0, each.log().highWatermark(), replay);
+                }
+            }
+        }
+        return catalog;
+    }
+}

@@ -1,0 +1,78 @@
+package dev.odradek.broker.simulation;
+
+import dev.odradek.broker.simulation.TierLedger.Replica;
+import dev.odradek.log.OffsetForTime;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/// A client that keeps returning to old records, with a [CatchUpRead] or a [TimeSearch] on a random
+/// broker.
+final class HistoryReader {
+    private static final long GAP_MS_MAX = 1_200;
+    private static final int ATTEMPTS = 4;
+
+    private final ClusterClient client;
+    private final TierLedger ledger;
+    private final TierEvents events;
+    private final SplittableRandom random;
+    private boolean isStopped;
+
+    HistoryReader(
+            ClusterClient client, TierLedger ledger, TierEvents events, SplittableRandom random) {
+        this.client = client;
+        this.ledger = ledger;
+        this.events = events;
+        this.random = random;
+    }
+
+    void begin() {
+        client.loop().schedule(random.nextLong(GAP_MS_MAX), this::readNext);
+    }
+
+    void end() {
+        isStopped = true;
+    }
+
+    private void readNext() {
+        if (!isStopped) {
+            read();
+        }
+    }
+
+    /// Starts a read or a search, and schedules the next one when it ends.
+    void read() {
+        List<Replica> replicas = ledger.replicas();
+        replicas.removeIf(each -> each.log().highWatermark() <= each.log().logStartOffset());
+        if (replicas.isEmpty()) {
+            begin();
+            return;
+        }
+        Replica first = replicas.get(random.nextInt(replicas.size()));
+        if (first.local().isLeader() && random.nextBoolean()) {
+            search(first);
+            return;
+        }
+        var read = new CatchUpRead(client, first.node(), ATTEMPTS, events, random);
+        for (Replica each : replicas) {
+            if (each.equals(first) || (each.node().equals(first.node()) && random.nextBoolean())) {
+                long start = each.log().logStartOffset();
+                read.add(
+                        each,
+                        random.nextBoolean()
+                                ? start
+                                : random.nextLong(start, each.log().localStartOffset() + 1));
+            }
+        }
+        read.run(this::begin);
+    }
+
+    private void search(Replica leader) {
+        CommittedLog committed = leader.partition().committed;
+        long timestampMs =
+                random.nextInt(4) == 0
+                        ? OffsetForTime.MAX_TIMESTAMP
+                        : committed.at(random.nextLong(committed.endOffset())).timestampMs
+                                + random.nextInt(2);
+        new TimeSearch(leader, timestampMs, events).run(client, this::begin);
+    }
+}

@@ -1,0 +1,117 @@
+package dev.odradek.broker.simulation;
+
+import dev.odradek.log.PartitionLog;
+import dev.odradek.log.remote.PartitionId;
+import dev.odradek.sim.ViolationException;
+
+/// What the run has observed of one tiered partition on all its replicas, and the invariants about
+/// its offsets.
+final class ObservedPartition {
+    static final String COMMITTED_READABLE = "CommittedRecordsReadable";
+    static final String LOG_START_JUSTIFIED = "LogStartJustified";
+
+    // A batch of one record, or a marker.
+    private static final int BYTES_PER_OFFSET_MAX = 80;
+
+    final PartitionId id;
+    final CommittedLog committed = new CommittedLog();
+    private final TierPlan plan;
+    private final StoredSegments stored;
+    // The highest offsets that any replica has had.
+    private long logStart;
+    private long localStart;
+    // The offset before which the operator has given up the records.
+    private long discardedBefore;
+    // An upper bound of the bytes that any replica has received, including uncommitted ones.
+    private long receivedBytes;
+    private boolean isTopicDeleted;
+
+    ObservedPartition(PartitionId id, TierPlan plan, StoredSegments stored) {
+        this.id = id;
+        this.plan = plan;
+        this.stored = stored;
+    }
+
+    /// Returns the offset from which all committed records must be readable. A replica may still
+    /// report a lower log start offset, because the replicas do not agree on it at once.
+    long retainedFrom() {
+        return Math.max(logStart, discardedBefore);
+    }
+
+    /// Records a DeleteRecords request.
+    void onDeleteRecords(long offset) {
+        discardedBefore = Math.max(discardedBefore, offset);
+    }
+
+    /// Records that a replica runs with tiering disabled, which gives up all remote records.
+    void onTieringDisabled() {
+        discardedBefore = Math.max(discardedBefore, stored.end(id));
+    }
+
+    void onTopicDeleted() {
+        isTopicDeleted = true;
+    }
+
+    boolean isTopicDeleted() {
+        return isTopicDeleted;
+    }
+
+    void onAppend(PartitionLog log) {
+        long uncommitted = log.logEndOffset() - log.highWatermark();
+        receivedBytes =
+                Math.max(
+                        receivedBytes,
+                        committed.bytesBefore(log.highWatermark())
+                                + uncommitted * BYTES_PER_OFFSET_MAX);
+    }
+
+    /// Checks that each record that a replica has dropped from its log was due.
+    ///
+    /// @param nowMs the latest wall-clock time that any broker has had
+    /// @return whether retention has moved the highest log start offset
+    boolean onLogStart(ClusterNode node, long offset, long nowMs) {
+        long from = retainedFrom();
+        for (CommittedLog.Batch batch : committed.between(from, offset)) {
+            boolean isOld =
+                    plan.retentionMs() != TierPlan.UNLIMITED
+                            && nowMs - batch.timestampMs >= plan.retentionMs();
+            boolean isExcess =
+                    plan.retentionBytes() != TierPlan.UNLIMITED
+                            && receivedBytes - committed.bytesBefore(batch.nextOffset)
+                                    >= plan.retentionBytes();
+            ViolationException.check(
+                    isOld || isExcess,
+                    LOG_START_JUSTIFIED,
+                    "%s moved the log start of %s from %d to %d, although no retention limit or request covers %s",
+                    node,
+                    id,
+                    from,
+                    offset,
+                    batch);
+        }
+        logStart = Math.max(logStart, offset);
+        return offset > from;
+    }
+
+    void onLocalStart(long offset) {
+        localStart = Math.max(localStart, offset);
+    }
+
+    /// Checks that the store has all records that some replica no longer has locally.
+    void checkStored() {
+        long missing = stored.firstMissing(id, retainedFrom());
+        ViolationException.check(
+                missing >= localStart || isTopicDeleted,
+                COMMITTED_READABLE,
+                "offset %d of %s is not in the store, although the log starts at %d and the local log of a replica at %d",
+                missing,
+                id,
+                logStart,
+                localStart);
+    }
+
+    @Override
+    public String toString() {
+        return id.toString();
+    }
+}

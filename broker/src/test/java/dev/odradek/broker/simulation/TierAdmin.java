@@ -1,0 +1,197 @@
+package dev.odradek.broker.simulation;
+
+import dev.odradek.broker.simulation.TierLedger.Replica;
+import dev.odradek.log.PartitionLog;
+import dev.odradek.log.remote.PartitionId;
+import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.message.AlterReplicaLogDirsRequest;
+import dev.odradek.wire.message.AlterReplicaLogDirsRequest.AlterReplicaLogDir;
+import dev.odradek.wire.message.AlterReplicaLogDirsRequest.AlterReplicaLogDirTopic;
+import dev.odradek.wire.message.Apis;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+
+/// The operator of tiered topics. Each run uses a random subset of the operations, because some of
+/// them discard the records on which others would show a fault.
+final class TierAdmin {
+    /// The topic that is never deleted. Transactions commit offsets for this name.
+    static final String TOPIC = "topic0";
+
+    /// The topic that is deleted and created again.
+    static final String RECREATED_TOPIC = "recreated";
+
+    private static final long GAP_MS_MAX = 2_000;
+    private static final long REVERT_MS_MAX = 3_000;
+    private static final Map<String, String> COPY_DISABLED =
+            Map.of(
+                    "remote.log.copy.disable",
+                    "true",
+                    "local.retention.ms",
+                    "-2",
+                    "local.retention.bytes",
+                    "-2");
+    private static final Map<String, String> TIERING_DISABLED =
+            Map.of("remote.storage.enable", "false", "remote.log.delete.on.disable", "true");
+
+    private enum Operation {
+        REASSIGN,
+        ELECT,
+        MOVE,
+        DELETE_RECORDS,
+        DISABLE_COPY,
+        DISABLE_TIERING,
+        RECREATE
+    }
+
+    private final ClusterAdmin admin;
+    private final ClusterClient client;
+    private final TierPlan plan;
+    private final TierLedger ledger;
+    private final TierEvents events;
+    private final SplittableRandom random;
+    private final List<Operation> operations = new ArrayList<>();
+    private Consumer<String> notes = _ -> {};
+    private boolean isStopped;
+
+    TierAdmin(
+            ClusterAdmin admin,
+            ClusterClient client,
+            TierPlan plan,
+            TierLedger ledger,
+            TierEvents events,
+            SplittableRandom random) {
+        this.admin = admin;
+        this.client = client;
+        this.plan = plan;
+        this.ledger = ledger;
+        this.events = events;
+        this.random = random;
+        for (Operation operation : Operation.values()) {
+            if (isDrawn(operation)) {
+                operations.add(operation);
+            }
+        }
+    }
+
+    private boolean isDrawn(Operation operation) {
+        boolean isDisturbed = !plan.hasOnlyStoreFaults();
+        return switch (operation) {
+            case REASSIGN, ELECT -> isDisturbed && random.nextInt(4) > 0;
+            case MOVE -> isDisturbed && plan.logDirs() > 1;
+            case DELETE_RECORDS, DISABLE_TIERING -> isDisturbed && random.nextInt(4) == 0;
+            case DISABLE_COPY -> random.nextInt(4) == 0;
+            case RECREATE -> random.nextInt(3) == 0;
+        };
+    }
+
+    /// Sets the consumer that receives a trace line for each later operation.
+    void notes(Consumer<String> lines) {
+        notes = lines;
+        admin.notes(lines);
+    }
+
+    void createTopics(int partitions) {
+        admin.createTopic(TOPIC, partitions, plan.topicConfigs());
+        if (operations.contains(Operation.RECREATE)) {
+            admin.createTopic(RECREATED_TOPIC, 1, plan.topicConfigs());
+        }
+    }
+
+    void begin() {
+        client.loop()
+                .schedule(
+                        random.nextLong(GAP_MS_MAX),
+                        () -> {
+                            if (!isStopped && !operations.isEmpty()) {
+                                List<Replica> replicas = ledger.replicas();
+                                if (!replicas.isEmpty()) {
+                                    run(
+                                            operations.get(random.nextInt(operations.size())),
+                                            replicas.get(random.nextInt(replicas.size())));
+                                }
+                                begin();
+                            }
+                        });
+    }
+
+    void end() {
+        isStopped = true;
+    }
+
+    private void run(Operation operation, Replica replica) {
+        PartitionId id = replica.partition().id;
+        notes.accept("admin: " + operation + " " + replica);
+        switch (operation) {
+            case REASSIGN -> admin.reassign(id.topic(), id.partition());
+            case ELECT -> admin.elect(id.topic(), id.partition());
+            case MOVE -> move(replica);
+            case DELETE_RECORDS -> deleteRecords(replica);
+            case DISABLE_COPY -> alterForAWhile(id.topic(), COPY_DISABLED);
+            case DISABLE_TIERING -> {
+                ledger.onDisableRequested();
+                alterForAWhile(id.topic(), TIERING_DISABLED);
+            }
+            case RECREATE -> {
+                admin.deleteTopic(RECREATED_TOPIC);
+                later(() -> admin.createTopic(RECREATED_TOPIC, 1, plan.topicConfigs()));
+            }
+        }
+    }
+
+    private void alterForAWhile(String topic, Map<String, String> configs) {
+        admin.alter(topic, configs);
+        later(() -> admin.alter(topic, plan.tiered()));
+    }
+
+    private void later(Runnable task) {
+        client.loop()
+                .schedule(
+                        random.nextLong(REVERT_MS_MAX),
+                        () -> {
+                            if (!isStopped) {
+                                task.run();
+                            }
+                        });
+    }
+
+    private void move(Replica replica) {
+        PartitionId id = replica.partition().id;
+        Path target =
+                plan.logDirPaths().stream()
+                        .filter(path -> !replica.log().directory().startsWith(path))
+                        .findFirst()
+                        .orElseThrow();
+        var topic =
+                new AlterReplicaLogDirTopic().name(id.topic()).partitions(List.of(id.partition()));
+        var directory = new AlterReplicaLogDir().path(target.toString()).topics(List.of(topic));
+        client.send(
+                ClusterPlan.brokerAddress(replica.node().id),
+                Apis.ALTER_REPLICA_LOG_DIRS,
+                _ -> new AlterReplicaLogDirsRequest().dirs(List.of(directory)),
+                _ -> {});
+    }
+
+    /// The request names its topic, so it could reach a later incarnation of the recreated one.
+    private void deleteRecords(Replica replica) {
+        TopicPartition partition = replica.local().topicPartition();
+        PartitionLog log = replica.log();
+        if (!replica.local().isLeader() || !partition.topic().equals(TOPIC)) {
+            return;
+        }
+        long offset =
+                random.nextLong(
+                        log.logStartOffset(),
+                        1 + (random.nextBoolean() ? log.localStartOffset() : log.highWatermark()));
+        replica.partition().onDeleteRecords(offset);
+        events.count(TierEvents.Event.RECORDS_DELETED);
+        client.send(
+                ClusterPlan.brokerAddress(replica.node().id),
+                Apis.DELETE_RECORDS,
+                _ -> RecordDeletions.request(partition, offset),
+                _ -> {});
+    }
+}

@@ -1,0 +1,242 @@
+package dev.odradek.broker.simulation;
+
+import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.simulation.TierEvents.Event;
+import dev.odradek.log.PartitionLog;
+import dev.odradek.log.remote.PartitionId;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.sim.ViolationException;
+import dev.odradek.wire.TopicPartition;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Observes the replicas of tiered partitions after every step. It records their committed batches,
+/// and checks the invariants of [ObservedPartition] and [ReplicaStateCheck] for whatever has
+/// changed.
+final class TierLedger {
+    private final ClusterState cluster;
+    private final TierPlan plan;
+    private final StoredSegments stored;
+    private final TierEvents events;
+    private final Map<PartitionId, ObservedPartition> partitions = new LinkedHashMap<>();
+    private final Map<Partition, Observation> replicas = new IdentityHashMap<>();
+    private @Nullable Consumer<String> notes;
+    private long latestWallMs;
+    private long checkedDeletions;
+    private boolean mayBeDisabled;
+
+    /// A replica on a running broker.
+    record Replica(ClusterNode node, Partition local, ObservedPartition partition) {
+        PartitionLog log() {
+            return local.log();
+        }
+
+        /// Whether the broker has neither restarted nor dropped the replica since.
+        boolean isCurrent() {
+            return node.partitions().contains(local);
+        }
+
+        @Override
+        public String toString() {
+            return "%s on %s, local from %d".formatted(log(), node, log().localStartOffset());
+        }
+    }
+
+    /// The state of a replica at its last inspection.
+    private static final class Observation {
+        // Null for an internal topic.
+        @Nullable Replica replica;
+        @Nullable PartitionLog log;
+        long logStart;
+        long localStart;
+        long logEnd;
+        boolean isTiered = true;
+        boolean needsStateCheck;
+    }
+
+    TierLedger(ClusterState cluster, TierPlan plan, StoredSegments stored, TierEvents events) {
+        this.cluster = cluster;
+        this.plan = plan;
+        this.stored = stored;
+        this.events = events;
+    }
+
+    /// Sets the consumer that receives a trace line whenever a replica's start offsets change.
+    void notes(Consumer<String> lines) {
+        notes = lines;
+    }
+
+    /// Records a request to disable tiering, without which no replica may drop its remote records.
+    void onDisableRequested() {
+        mayBeDisabled = true;
+    }
+
+    /// Returns all partitions that have existed.
+    Collection<ObservedPartition> partitions() {
+        return partitions.values();
+    }
+
+    /// See [ObservedPartition#retainedFrom]. The topic must never have been recreated.
+    long retainedFrom(TopicPartition name) {
+        return partitions.values().stream()
+                .filter(each -> each.id.topicPartition().equals(name))
+                .findFirst()
+                .orElseThrow()
+                .retainedFrom();
+    }
+
+    /// Returns the replicas on running brokers.
+    List<Replica> replicas() {
+        List<Replica> found = new ArrayList<>();
+        for (ClusterNode node : cluster.nodes()) {
+            for (Partition each : node.partitions()) {
+                Replica replica = observation(node, each).replica;
+                if (replica != null) {
+                    found.add(replica);
+                }
+            }
+        }
+        // The order of a broker's partitions may depend on hash codes.
+        found.sort(
+                Comparator.comparing((Replica each) -> each.node().id)
+                        .thenComparing(each -> each.local().topicPartition()));
+        return found;
+    }
+
+    /// @throws ViolationException if an invariant does not hold
+    void inspect() {
+        boolean hasChanged = checkedDeletions != stored.deletions();
+        for (ClusterNode node : cluster.nodes()) {
+            latestWallMs = Math.max(latestWallMs, node.machine.clock().wallMs());
+            for (Partition each : node.partitions()) {
+                Observation seen = observation(node, each);
+                if (seen.replica != null) {
+                    hasChanged |= inspect(seen.replica, seen);
+                }
+            }
+        }
+        if (hasChanged) {
+            checkedDeletions = stored.deletions();
+            noteDeletedTopics();
+            partitions.values().forEach(ObservedPartition::checkStored);
+        }
+    }
+
+    private Observation observation(ClusterNode node, Partition local) {
+        Observation seen = replicas.get(local);
+        if (seen == null) {
+            seen = new Observation();
+            replicas.put(local, seen);
+            if (!local.topicPartition().topic().startsWith("__")) {
+                ObservedPartition partition =
+                        partitions.computeIfAbsent(
+                                new PartitionId(local.topicId(), local.topicPartition()),
+                                id -> new ObservedPartition(id, plan, stored));
+                seen.replica = new Replica(node, local, partition);
+            }
+        }
+        return seen;
+    }
+
+    /// @return whether the local log start offset has changed
+    private boolean inspect(Replica replica, Observation seen) {
+        PartitionLog log = replica.log();
+        ObservedPartition partition = replica.partition();
+        if (log.highWatermark() > partition.committed.endOffset()) {
+            recordCommits(replica);
+        }
+        boolean isTiered = log.config().tiering().enabled();
+        boolean hasNewStart = log.logStartOffset() != seen.logStart;
+        boolean hasNewLocalStart = log.localStartOffset() != seen.localStart;
+        if (notes != null && (hasNewStart || hasNewLocalStart)) {
+            notes.accept(replica + " as " + replica.local().leadership());
+        }
+        if (!isTiered
+                && mayBeDisabled
+                && (seen.isTiered || hasNewStart || checkedDeletions != stored.deletions())) {
+            partition.onTieringDisabled();
+            events.count(Event.TIERING_DISABLED, seen.isTiered ? 1 : 0);
+        }
+        seen.isTiered = isTiered;
+        if (hasNewStart) {
+            seen.logStart = log.logStartOffset();
+            if (partition.onLogStart(replica.node(), seen.logStart, latestWallMs)) {
+                events.count(Event.RETENTION_APPLIED);
+            }
+        }
+        if (hasNewLocalStart) {
+            seen.localStart = log.localStartOffset();
+            partition.onLocalStart(seen.localStart);
+            if (seen.log != null && seen.localStart > Math.max(seen.logEnd, seen.logStart)) {
+                events.count(Event.REPLICA_REBUILT);
+                seen.needsStateCheck = true;
+            }
+        }
+        if (log.logEndOffset() != seen.logEnd) {
+            seen.logEnd = log.logEndOffset();
+            partition.onAppend(log);
+        }
+        if (!log.equals(seen.log)) {
+            events.count(Event.REPLICA_MOVED, seen.log == null ? 0 : 1);
+            seen.log = log;
+            seen.needsStateCheck = true;
+        }
+        if (seen.needsStateCheck && isAtRest(replica)) {
+            seen.needsStateCheck = false;
+            ReplicaStateCheck.check(replica.node(), log, partition);
+        }
+        return hasNewLocalStart;
+    }
+
+    /// Compares the epochs and producers of all replicas at rest with the committed logs.
+    void checkReplicas() {
+        for (Replica replica : replicas()) {
+            if (isAtRest(replica)) {
+                ReplicaStateCheck.check(replica.node(), replica.log(), replica.partition());
+            }
+        }
+    }
+
+    private static void recordCommits(Replica replica) {
+        CommittedLog committed = replica.partition().committed;
+        ReplicaFiles.scan(
+                replica.node().machine.disk(),
+                replica.log(),
+                committed.endOffset(),
+                replica.log().highWatermark(),
+                batch -> {
+                    ViolationException.check(
+                            batch.baseOffset() == committed.endOffset(),
+                            ObservedPartition.COMMITTED_READABLE,
+                            "%s lacks offset %d, which was never committed before",
+                            replica,
+                            committed.endOffset());
+                    committed.append(batch);
+                });
+    }
+
+    /// Whether all records of a replica are committed, and no write is in progress.
+    private static boolean isAtRest(Replica replica) {
+        return replica.log().highWatermark() == replica.log().logEndOffset()
+                && !replica.local().whenWritten(() -> {});
+    }
+
+    /// Marks the partitions whose topics were deleted.
+    void noteDeletedTopics() {
+        ClusterImage image = cluster.image();
+        for (ObservedPartition partition : partitions.values()) {
+            if (partition.id.topic().equals(TierAdmin.RECREATED_TOPIC)
+                    && image.topics().partition(partition.id.topicId(), partition.id.partition())
+                            == null) {
+                partition.onTopicDeleted();
+            }
+        }
+    }
+}

@@ -1,0 +1,110 @@
+package dev.odradek.broker.simulation;
+
+import dev.odradek.broker.peer.PeerOutcome;
+import dev.odradek.broker.simulation.TierLedger.Replica;
+import dev.odradek.log.OffsetForTime;
+import dev.odradek.log.remote.PartitionId;
+import dev.odradek.sim.ViolationException;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.ListOffsetsRequest;
+import dev.odradek.wire.message.ListOffsetsResponse;
+import dev.odradek.wire.message.ListOffsetsResponse.ListOffsetsPartitionResponse;
+import java.util.List;
+
+/// One ListOffsets request by time, whose response is compared with the committed log.
+final class TimeSearch {
+    static final String SEARCHES_CORRECT = "TimeSearchesCorrect";
+
+    private static final int TIMEOUT_MS = 1_000;
+
+    private final Replica leader;
+    private final long timestampMs;
+    private final TierEvents events;
+    // The leader's offsets when the request was sent.
+    private final long logStart;
+    private final long localStart;
+    private final long highWatermark;
+
+    /// @param timestampMs epoch ms, or [OffsetForTime#MAX_TIMESTAMP]
+    TimeSearch(Replica leader, long timestampMs, TierEvents events) {
+        this.leader = leader;
+        this.timestampMs = timestampMs;
+        this.events = events;
+        this.logStart = leader.log().logStartOffset();
+        this.localStart = leader.log().localStartOffset();
+        this.highWatermark = leader.log().highWatermark();
+    }
+
+    void run(ClusterClient client, Runnable onEnd) {
+        PartitionId id = leader.partition().id;
+        var partition =
+                new ListOffsetsRequest.ListOffsetsPartition()
+                        .partitionIndex(id.partition())
+                        .currentLeaderEpoch(leader.local().leadership().epoch())
+                        .timestamp(timestampMs);
+        var topic =
+                new ListOffsetsRequest.ListOffsetsTopic()
+                        .name(id.topic())
+                        .partitions(List.of(partition));
+        client.send(
+                ClusterPlan.brokerAddress(leader.node().id),
+                Apis.LIST_OFFSETS,
+                _ ->
+                        new ListOffsetsRequest()
+                                .replicaId(-1)
+                                .timeoutMs(TIMEOUT_MS)
+                                .topics(List.of(topic)),
+                outcome -> {
+                    // The request names the topic, so another incarnation might have responded.
+                    if (outcome instanceof PeerOutcome.Responded<ListOffsetsResponse> responded
+                            && leader.isCurrent()) {
+                        onResponse(
+                                responded.response().topics().getFirst().partitions().getFirst());
+                    }
+                    onEnd.run();
+                });
+    }
+
+    private void onResponse(ListOffsetsPartitionResponse found) {
+        ErrorCode error = ErrorCode.of(found.errorCode());
+        if (error != ErrorCode.NONE) {
+            check(error.retriable(), found, "the error is not retriable");
+            return;
+        }
+        CommittedLog committed = leader.partition().committed;
+        long retainedFrom = leader.partition().retainedFrom();
+        if (found.offset() >= 0) {
+            check(found.offset() >= logStart, found, "the offset lies before the log start");
+            check(
+                    committed.at(found.offset()).timestampMs == found.timestamp()
+                            && found.timestamp() >= timestampMs,
+                    found,
+                    "the timestamp differs");
+            events.count(
+                    TierEvents.Event.REMOTE_SEARCH_BY_TIME, found.offset() < localStart ? 1 : 0);
+        }
+        if (timestampMs != OffsetForTime.MAX_TIMESTAMP) {
+            long until = found.offset() < 0 ? highWatermark : found.offset();
+            for (CommittedLog.Batch batch : committed.between(retainedFrom, until)) {
+                check(batch.timestampMs < timestampMs, found, batch);
+            }
+        } else if (found.offset() >= 0) {
+            for (CommittedLog.Batch batch : committed.between(retainedFrom, highWatermark)) {
+                check(batch.timestampMs <= found.timestamp(), found, batch);
+            }
+        }
+    }
+
+    /// @param objection a reason, or the batch that is a better result
+    private void check(boolean holds, ListOffsetsPartitionResponse found, Object objection) {
+        ViolationException.check(
+                holds || leader.partition().isTopicDeleted(),
+                SEARCHES_CORRECT,
+                "the search for timestamp %d in %s returned %s, which is wrong: %s",
+                timestampMs,
+                leader,
+                found,
+                objection);
+    }
+}
