@@ -48,8 +48,8 @@ public interface RemoteLookups {
     /// @return epoch ms, or -1 if unknown
     long estimateTimestampMs(PartitionLog log, long offset);
 
-    /// Returns the completely copied segments that contain `offset` or end just before it. They
-    /// may hold records that the leader has truncated. Waits for the latest metadata if none is known.
+    /// Returns the completely copied segments that contain `offset` or end just before it. They may
+    /// hold records that the leader has truncated. Waits for the latest metadata if none is known.
     CompletableFuture<List<RemoteSegment>> segmentsAt(PartitionId partition, long offset);
 
     /// Downloads the state of the log that `segment` was copied from. If that fails, the message of
