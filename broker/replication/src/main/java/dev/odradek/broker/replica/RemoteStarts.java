@@ -130,9 +130,8 @@ final class RemoteStarts {
 
     private void start(FollowedPartition partition) {
         fetcher.exclude(partition);
-        // The last tiered offset identifies the same position as the earliest offset pending
-        // upload.
-        // Leaders know it from Kafka 3.9 on instead of 4.2, and also when nothing is pending.
+        // The offset pending upload (-6) follows the last tiered one (-5). Kafka reports the latter
+        // from 3.9 on instead of 4.2, and also when no record is pending.
         List<Long> timestamps =
                 skipsTieredRecords(partition)
                         ? List.of(OffsetForTime.EARLIEST_LOCAL, OffsetForTime.LATEST_TIERED)

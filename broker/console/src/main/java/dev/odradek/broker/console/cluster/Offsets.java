@@ -34,6 +34,9 @@ public final class Offsets {
     private static final int ANY_EPOCH = -1;
     private static final long END_OFFSETS_TIMEOUT_MS = 3_000;
 
+    /// A search in remote storage must end before the leader is reported as unresponsive.
+    private static final int SEARCH_TIMEOUT_MS = NodeRequests.TIMEOUT_MS * 2 / 3;
+
     private final ConsoleNode node;
     private final NodeRequests requests;
 
@@ -142,7 +145,7 @@ public final class Offsets {
                                     .currentLeaderEpoch(ANY_EPOCH)
                                     .timestamp(timestampMs));
         }
-        var request = new ListOffsetsRequest().replicaId(CONSUMER);
+        var request = new ListOffsetsRequest().replicaId(CONSUMER).timeoutMs(SEARCH_TIMEOUT_MS);
         request.topics().add(requestTopic);
         return request;
     }
