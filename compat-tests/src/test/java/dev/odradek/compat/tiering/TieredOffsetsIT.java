@@ -4,15 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Cluster;
+import dev.odradek.compat.harness.Member;
 import dev.odradek.compat.harness.Node.Kind;
 import dev.odradek.compat.harness.Shape;
 import dev.odradek.compat.store.AivenPlugin;
 import dev.odradek.compat.store.S3Proxy;
 import dev.odradek.compat.traffic.Topics;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -25,6 +28,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -48,55 +52,59 @@ class TieredOffsetsIT {
     private final long startMs = System.currentTimeMillis() - 1_000;
 
     @Test
-    void offsetsSurviveReassignment() {
-        run(Kind.ODRADEK, Kind.ODRADEK);
+    void offsetsSurviveReassignment(@TempDir Path root) {
+        var store =
+                Map.of(
+                        "remote.log.storage.system.enable",
+                        "true",
+                        "rsm.config.storage.root",
+                        root.toString());
+        try (var cluster = Cluster.create("tiered-offsets", Shape.combined(2), settings(store))) {
+            run(cluster.of(Kind.ODRADEK).format().start());
+        }
     }
 
     @Tag("long")
     @ParameterizedTest
     @CsvSource({"KAFKA, ODRADEK", "ODRADEK, KAFKA"})
     void offsetsSurviveReassignmentBesideKafka(Kind source, Kind target) {
-        run(source, target);
-    }
-
-    private void run(Kind source, Kind target) {
-        String name = "tiered-offsets-" + source + "-" + target;
-        boolean hasKafka = source == Kind.KAFKA || target == Kind.KAFKA;
+        String name = "tiered-offsets-from-" + source;
         try (var store = S3Proxy.start(name + "-store");
-                var cluster = Cluster.create(name, Shape.combined(2), settings(store, hasKafka))) {
-            cluster.members().forEach(member -> S3Proxy.withoutInstanceMetadata(member.node()));
-            cluster.of(Kind.ODRADEK);
-            if (hasKafka) {
-                cluster.members().forEach(member -> AivenPlugin.installKafkaOn(member.node()));
-                cluster.format(AivenPlugin.FORMAT_ARGUMENTS.toArray(String[]::new));
-            } else {
-                cluster.format();
+                var cluster =
+                        Cluster.create(
+                                name,
+                                Shape.combined(2),
+                                settings(AivenPlugin.settings(store, 1)))) {
+            for (Member member : cluster.members()) {
+                AivenPlugin.installKafkaOn(S3Proxy.withoutInstanceMetadata(member.node()));
             }
-            cluster.of(source, target).start();
-            try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
-                fill(admin, cluster.bootstrap());
-                checkOffsets(admin, source, 4);
-
-                var toTarget = Optional.of(new NewPartitionReassignment(List.of(2)));
-                join(admin.alterPartitionReassignments(Map.of(PARTITION, toTarget)).all());
-                var topics = new Topics(cluster.bootstrap());
-                var _ =
-                        Await.until(
-                                "the new leader",
-                                () -> topics.leaders(PARTITION.topic()),
-                                Set.of(2)::equals);
-                checkOffsets(admin, target, 6);
-
-                var deletion =
-                        admin.deleteRecords(Map.of(PARTITION, RecordsToDelete.beforeOffset(1)));
-                join(deletion.all());
-                assertThat(offset(admin, OffsetSpec.forTimestamp(startMs))).isOne();
-            }
+            cluster.of(Kind.ODRADEK).format(AivenPlugin.FORMAT_ARGUMENTS.toArray(String[]::new));
+            run(cluster.of(source, target).start());
         }
     }
 
-    private static Map<String, String> settings(S3Proxy store, boolean hasKafka) {
-        Map<String, String> settings = hasKafka ? AivenPlugin.settings(store, 1) : store.settings();
+    private void run(Cluster cluster) {
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
+            fill(admin, cluster.bootstrap());
+            checkOffsets(admin, cluster.member(1).kind(), 4);
+
+            var toTarget = Optional.of(new NewPartitionReassignment(List.of(2)));
+            join(admin.alterPartitionReassignments(Map.of(PARTITION, toTarget)).all());
+            var topics = new Topics(cluster.bootstrap());
+            var _ =
+                    Await.until(
+                            "the new leader",
+                            () -> topics.leaders(PARTITION.topic()),
+                            Set.of(2)::equals);
+            checkOffsets(admin, cluster.member(2).kind(), 6);
+
+            join(admin.deleteRecords(Map.of(PARTITION, RecordsToDelete.beforeOffset(1))).all());
+            assertThat(offset(admin, OffsetSpec.forTimestamp(startMs))).isOne();
+        }
+    }
+
+    private static Map<String, String> settings(Map<String, String> store) {
+        var settings = new TreeMap<>(store);
         settings.put("follower.fetch.last.tiered.offset.enable", "true");
         settings.put("rlmm.config.remote.log.metadata.topic.num.partitions", "1");
         settings.put("rlmm.config.remote.log.metadata.topic.replication.factor", "1");
