@@ -152,6 +152,8 @@ record ArchitectureRules(String root) {
                     Set.of(java.security.SecureRandom.class),
                     "broker.check.NodeCheck",
                     Set.of(java.security.SecureRandom.class),
+                    "broker.restore.RestoreTool",
+                    Set.of(java.security.SecureRandom.class),
                     "broker.storage.StorageTool",
                     Set.of(java.security.SecureRandom.class),
                     // These run seeds on all processors, for a given wall-clock time.
@@ -372,6 +374,7 @@ record ArchitectureRules(String root) {
                         .and(not(resideIn(List.of("base"))))
                         .and(not(exactly("broker.Main")))
                         .and(not(exactly("broker.check.NodeCheck")))
+                        .and(not(exactly("broker.restore.RestoreTool")))
                         .and(not(exactly("broker.storage.StorageTool")))
                         .should()
                         .callMethodWhere(

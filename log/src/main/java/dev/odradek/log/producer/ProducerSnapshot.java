@@ -70,7 +70,7 @@ public final class ProducerSnapshot {
     }
 
     /// Decodes a snapshot, or returns null if the content is corrupt.
-    static @Nullable List<ProducerEntry> decode(byte[] content) {
+    public static @Nullable List<ProducerEntry> decode(byte[] content) {
         if (content.length < ENTRIES_AT + Integer.BYTES) {
             return null;
         }

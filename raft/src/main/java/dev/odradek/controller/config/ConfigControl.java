@@ -8,6 +8,7 @@ import dev.odradek.controller.spi.ControllerContext;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.MetadataVersion;
+import dev.odradek.metadata.TopicRestore;
 import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.AlterConfigsRequest;
@@ -260,6 +261,15 @@ public final class ConfigControl {
                     altered.put(change.key(), Optional.ofNullable(value));
                 }
             }
+        }
+        if (!isNew
+                && resource.type() == ConfigResource.Type.TOPIC
+                && !TopicRestore.mayChange(
+                        before.get(TopicRestore.CONFIG), after.get(TopicRestore.CONFIG))) {
+            return invalid(
+                    "Only odradek-restore.sh may change "
+                            + TopicRestore.CONFIG
+                            + ". Run it again to finish a restore.");
         }
         ApiError error = view.configs().validate(resource, after, before);
         if (!error.isFailure() && !isNew) {

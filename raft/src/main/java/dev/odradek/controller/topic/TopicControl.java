@@ -15,6 +15,7 @@ import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.LeaderRecoveryState;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
+import dev.odradek.metadata.TopicRestore;
 import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicNames;
@@ -94,7 +95,15 @@ public final class TopicControl {
                 continue;
             }
             var result = new CreateTopicsResponse.CreatableTopicResult().name(topic.name());
-            ApiError error = create(view, context, quota, topic, records, result);
+            ApiError error =
+                    create(
+                            view,
+                            context,
+                            quota,
+                            topic,
+                            request.topics().size() == 1,
+                            records,
+                            result);
             response.topics().add(error.isFailure() ? errorResult(topic.name(), error) : result);
         }
         response.throttleTimeMs(quota.throttleTimeMs());
@@ -165,6 +174,7 @@ public final class TopicControl {
             ControllerContext context,
             MutationQuota quota,
             CreatableTopic topic,
+            boolean isAlone,
             List<VersionedRecord> records,
             CreateTopicsResponse.CreatableTopicResult result) {
         String name = topic.name();
@@ -186,6 +196,14 @@ public final class TopicControl {
             return new ApiError(
                     ErrorCode.INVALID_CONFIG,
                     "Null value not supported for topic configs: " + String.join(",", nulls));
+        }
+        String restoreValue = configs.get(TopicRestore.CONFIG);
+        ApiError restoreError =
+                restoreValue == null
+                        ? ApiError.NONE
+                        : RestoredTopics.check(view, restoreValue, isAlone);
+        if (restoreError.isFailure()) {
+            return restoreError;
         }
         var configRecords = new ArrayList<VersionedRecord>();
         if (!configs.isEmpty()) {
@@ -221,7 +239,12 @@ public final class TopicControl {
         if (error.isFailure()) {
             return error;
         }
-        Uuid id = uuids.next();
+        TopicRestore restore = TopicRestore.parse(restoreValue);
+        if (restore != null) {
+            partitions.replaceAll((_, partition) -> RestoredTopics.partition(restore, partition));
+            records.addAll(RestoredTopics.producerIds(view, restore));
+        }
+        Uuid id = restore == null ? uuids.next() : restore.topicId();
         result.topicId(id)
                 .numPartitions(partitions.size())
                 .replicationFactor(factor)

@@ -91,6 +91,9 @@ public interface Adapters extends AutoCloseable {
     /// @param settings those of an admin client
     ClusterClient clusterClient(Map<String, String> settings);
 
+    /// @param settings those of Kafka's clients
+    RestoreClient restoreClient(Map<String, String> settings);
+
     /// Passes a dynamic config update to the reconfigurable plug-ins, except reporters.
     void settings(BrokerConfig changed);
 

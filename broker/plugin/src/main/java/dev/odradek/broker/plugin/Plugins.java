@@ -339,6 +339,11 @@ public final class Plugins implements SecurityPlugins, AutoCloseable {
         return adapters(new PluginClass("client", "admin")).clusterClient(settings);
     }
 
+    /// Like [#clusterClient], for restoring topics.
+    public RestoreClient restoreClient(Map<String, String> settings) {
+        return adapters(new PluginClass("client", "admin")).restoreClient(settings);
+    }
+
     /// Checks that the reporters named in a proposed config update can be loaded.
     ///
     /// @throws dev.odradek.broker.config.setting.InvalidSettingException if one cannot be loaded

@@ -7,6 +7,7 @@ import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.partition.RemoteTier;
 import dev.odradek.broker.tier.lookup.TierLookups;
 import dev.odradek.broker.tier.read.RemoteReads;
+import dev.odradek.broker.tier.restore.LogRestorer;
 import dev.odradek.broker.tier.store.SegmentCatalog;
 import dev.odradek.broker.tier.store.SegmentStore;
 import dev.odradek.broker.tier.store.StoreHealth;
@@ -19,6 +20,7 @@ public final class TierServices {
     private final SegmentCatalog catalog;
     private final StoreHealth health;
     private final RemoteReads reads;
+    private final LogRestorer restorer;
     private final RemoteTier remote;
 
     public TierServices(NodeContext node, TierBackends backends, ControllerClient controller) {
@@ -42,7 +44,10 @@ public final class TierServices {
                         health,
                         node.environment().disk(),
                         TierLookups.Settings.of(node.live()));
-        this.remote = new RemoteTier(new CatalogStatus(catalog, health), lookups, reads.reader());
+        this.restorer = new LogRestorer(store, catalog, node.tasks());
+        this.remote =
+                new RemoteTier(
+                        new CatalogStatus(catalog, health), lookups, reads.reader(), restorer);
     }
 
     /// Returns the view of tiered storage that partitions have.
@@ -73,6 +78,7 @@ public final class TierServices {
     /// Stops the calls to the store, and then closes the catalog and the store.
     void close() {
         reads.close();
+        restorer.close();
         catalog.close();
         store.close();
     }

@@ -5,6 +5,7 @@ import dev.odradek.broker.config.setting.Scope;
 import dev.odradek.broker.config.setting.Setting;
 import dev.odradek.broker.config.setting.SettingTable;
 import dev.odradek.broker.config.setting.Unit;
+import dev.odradek.metadata.TopicRestore;
 import dev.odradek.wire.record.RecordCursor;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -121,6 +122,11 @@ public final class TopicSettings {
                     .in(Unit.BYTES)
                     .internal()
                     .doc("Overrides segment.bytes and bypasses its minimum. For tests only.");
+
+    public static final Setting<@Nullable String> RESTORE =
+            TABLE.stringOrNull(TopicRestore.CONFIG)
+                    .internal()
+                    .doc("The progress of odradek-restore.sh, which alone sets and deletes it.");
 
     public static final Setting<Long> LOCAL_RETENTION_BYTES =
             TABLE.longOf("local.retention.bytes", -2)

@@ -38,7 +38,10 @@ import dev.odradek.groups.GroupCoordinatorShard;
 import dev.odradek.groups.assignor.Assignor;
 import dev.odradek.groups.assignor.ShareAssignor;
 import dev.odradek.groups.sharestate.ShareStates;
+import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ConfigResource;
+import dev.odradek.metadata.ImageDelta;
+import dev.odradek.metadata.TopicRestore;
 import dev.odradek.wire.ErrorCode;
 import java.util.List;
 import java.util.Map;
@@ -259,7 +262,19 @@ public final class CoordinatorsPart implements NodePart {
     @Override
     public List<MetadataPublisher.Subscriber> subscribers() {
         // The order matters: a newly elected coordinator must already see the topics of the image.
-        return List.of(groupTopics, elections);
+        return List.of(groupTopics, elections, this::skipRestoredProducerIds);
+    }
+
+    private void skipRestoredProducerIds(ImageDelta delta, ClusterImage image) {
+        for (ConfigResource changed : delta.configs().keySet()) {
+            TopicRestore restore =
+                    changed.type() == ConfigResource.Type.TOPIC
+                            ? TopicRestore.of(image, changed.name())
+                            : null;
+            if (restore != null) {
+                producerIds.skipBelow(restore.nextProducerId());
+            }
+        }
     }
 
     @Override

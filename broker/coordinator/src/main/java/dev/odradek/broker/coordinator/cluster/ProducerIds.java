@@ -13,6 +13,7 @@ public final class ProducerIds {
     private final ArrayDeque<Waiter> waiters = new ArrayDeque<>();
     private long next;
     private long end;
+    private long lowestId;
     private boolean requestInFlight;
 
     /// The controller's response to a block request.
@@ -37,6 +38,7 @@ public final class ProducerIds {
     public void next(Waiter waiter) {
         long id;
         synchronized (this) {
+            next = Math.clamp(lowestId, next, end);
             if (next == end) {
                 waiters.add(waiter);
                 if (requestInFlight) {
@@ -53,6 +55,13 @@ public final class ProducerIds {
         } else {
             controller.accept(this::onBlock);
         }
+    }
+
+    /// Discards the IDs below `id`, including those of a block that is still in flight.
+    ///
+    /// @param id at most the controller's next ID
+    public synchronized void skipBelow(long id) {
+        lowestId = Math.max(lowestId, id);
     }
 
     private void onBlock(Block block) {

@@ -13,6 +13,7 @@ import dev.odradek.broker.plugin.ManagerContext;
 import dev.odradek.broker.plugin.PluginClass;
 import dev.odradek.broker.plugin.ReportedNode;
 import dev.odradek.broker.plugin.ReporterPlugins;
+import dev.odradek.broker.plugin.RestoreClient;
 import dev.odradek.broker.security.acl.AuthorizerPlugin;
 import dev.odradek.broker.security.quota.QuotaCallbackPlugin;
 import dev.odradek.broker.security.sasl.CustomSasl;
@@ -257,6 +258,11 @@ public final class KafkaAdapters implements Adapters {
     @Override
     public ClusterClient clusterClient(Map<String, String> settings) {
         return new KafkaClusterClient(settings);
+    }
+
+    @Override
+    public RestoreClient restoreClient(Map<String, String> settings) {
+        return new KafkaRestoreClient(settings);
     }
 
     private <T> Plugin<T> open(PluginClass pluginClass, Class<T> type, Map<String, ?> settings) {

@@ -38,13 +38,23 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /// Implements [ClusterClient] with Kafka's admin client.
-final class KafkaClusterClient implements ClusterClient {
+sealed class KafkaClusterClient implements ClusterClient permits KafkaRestoreClient {
     private static final int DEFAULT_TIMEOUT_MS = 20_000;
 
-    private final Admin admin;
+    final Admin admin;
+    private final String permissions;
 
     /// @param settings those of an admin client
     KafkaClusterClient(Map<String, String> settings) {
+        this(
+                settings,
+                "odradek-check",
+                "Describe and DescribeConfigs on the cluster and on all topics");
+    }
+
+    /// @param permissions names what the principal needs, for error messages
+    KafkaClusterClient(Map<String, String> settings, String clientId, String permissions) {
+        this.permissions = permissions;
         Map<String, Object> all = new HashMap<>(settings);
         // The client raises its default API timeout to the request timeout, but rejects an explicit
         // API timeout that is lower.
@@ -54,7 +64,7 @@ final class KafkaClusterClient implements ClusterClient {
                     AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG,
                     all.get(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG));
         }
-        all.putIfAbsent(AdminClientConfig.CLIENT_ID_CONFIG, "odradek-check");
+        all.putIfAbsent(AdminClientConfig.CLIENT_ID_CONFIG, clientId);
         try {
             this.admin = Plugin.withPluginClassLoader(() -> Admin.create(all));
         } catch (RuntimeException e) {
@@ -165,7 +175,7 @@ final class KafkaClusterClient implements ClusterClient {
                 values(config, ConfigSource.DYNAMIC_BROKER_CONFIG::equals));
     }
 
-    private static Map<String, String> values(Config config, Predicate<ConfigSource> source) {
+    static Map<String, String> values(Config config, Predicate<ConfigSource> source) {
         return config.entries().stream()
                 .filter(entry -> entry.value() != null && source.test(entry.source()))
                 .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
@@ -176,7 +186,7 @@ final class KafkaClusterClient implements ClusterClient {
     }
 
     /// Returns the results, except those of topics that were deleted in the meantime.
-    private static <K, V> Map<K, V> existing(Map<K, KafkaFuture<V>> results) {
+    private <K, V> Map<K, V> existing(Map<K, KafkaFuture<V>> results) {
         Map<K, V> found = new HashMap<>();
         results.forEach((key, result) -> {
             try {
@@ -190,7 +200,7 @@ final class KafkaClusterClient implements ClusterClient {
         return found;
     }
 
-    private static <T> T get(KafkaFuture<T> result) {
+    <T> T get(KafkaFuture<T> result) {
         try {
             return result.toCompletionStage().toCompletableFuture().join();
         } catch (CompletionException e) {
@@ -198,15 +208,15 @@ final class KafkaClusterClient implements ClusterClient {
         }
     }
 
-    private static RequestFailedException failure(CompletionException e) {
+    RequestFailedException failure(Exception e) {
         Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
         return new RequestFailedException(
                 switch (cause) {
                     case AuthorizationException _ ->
                             "permission denied ("
                                     + cause.getMessage()
-                                    + "); in --command-config, use a principal with Describe and"
-                                    + " DescribeConfigs on the cluster and on all topics";
+                                    + "); in --command-config, use a principal with "
+                                    + permissions;
                     case AuthenticationException _ ->
                             cause.getMessage() + "; correct the credentials in --command-config";
                     case org.apache.kafka.common.errors.TimeoutException _ ->

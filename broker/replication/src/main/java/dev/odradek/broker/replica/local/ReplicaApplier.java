@@ -63,9 +63,10 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
     // Partitions that were hosted until their log directory failed, with their topic IDs.
     private final Map<TopicPartition, Uuid> lost = new HashMap<>();
     // Partitions whose logs cannot be created yet. They wait for disk space, file descriptors, a
-    // stalled disk or a leader.
+    // stalled disk, a leader or a restore.
     private final Set<TopicPartition> pendingCreation = new HashSet<>();
     private final MissingLogs missingLogs;
+    private final RestoreHolds restores;
     // Partitions that are not served because their logs are unavailable. Other threads read the
     // size of this set.
     private final Set<TopicPartition> offline = ConcurrentHashMap.newKeySet();
@@ -90,6 +91,7 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
         this.brokerId = context.brokerId();
         this.logs = logs;
         this.missingLogs = new MissingLogs(brokerId, logs);
+        this.restores = new RestoreHolds(brokerId);
         this.partitions = partitions;
         this.configs = configs;
         this.assignments = assignments;
@@ -267,6 +269,7 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
     private void cancelPendingCreation(TopicPartition id) {
         pendingCreation.remove(id);
         missingLogs.remove(id);
+        restores.remove(id);
     }
 
     /// The number of this node's replicas that are not served because their logs are unavailable.
@@ -314,6 +317,11 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
                 }
                 return;
             }
+            if (isCurrent && restores.mustWait(partition, replica.partition(), image)) {
+                replicator.remove(id);
+                pendingCreation.add(id);
+                return;
+            }
             if (isCurrent) {
                 partition.apply(replica.partition());
             }
@@ -358,6 +366,7 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
     /// Stops hosting the partition. Requests for it get KAFKA_STORAGE_ERROR.
     private void takeOffline(TopicPartition id) {
         offline.add(id);
+        restores.remove(id);
         replicator.remove(id);
         Partition broken = partitions.remove(id);
         if (broken != null) {

@@ -4,6 +4,7 @@ import dev.odradek.base.disk.Disk;
 import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.broker.partition.RemoteLookups.LogState;
 import dev.odradek.broker.tier.lookup.RemoteBatches.Source;
+import dev.odradek.broker.tier.store.SegmentStore;
 import dev.odradek.broker.tier.store.StoreException;
 import dev.odradek.broker.tier.store.StoreException.Kind;
 import dev.odradek.log.checkpoint.CorruptCheckpointException;
@@ -27,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /// Downloads the leader epochs and the producer state of a log at an offset in remote storage.
 ///
 /// Blocks on the store.
-final class LogStateReader {
+public final class LogStateReader {
     private static final RateLimitedLog warnings =
             RateLimitedLog.forFailures(LoggerFactory.getLogger(LogStateReader.class));
 
@@ -44,16 +45,16 @@ final class LogStateReader {
     }
 
     /// Returns the state that is stored with the segment.
-    LogState atEnd(RemoteSegment segment) throws StoreException {
-        LeaderEpochs epochs = epochs(segment);
-        return new LogState(segment.endOffset() + 1, epochs, snapshot(segment));
+    public static LogState atEnd(SegmentStore store, RemoteSegment segment) throws StoreException {
+        LeaderEpochs epochs = epochs(store, segment);
+        return new LogState(segment.endOffset() + 1, epochs, snapshot(store, segment));
     }
 
     /// Returns the state at an offset within the segment. The producer state is rebuilt from the
     /// closest earlier snapshot and the batches after it.
     LogState within(RemoteSegment segment, long nextOffset, RemoteSegments all)
             throws StoreException {
-        LeaderEpochs epochs = epochs(segment).truncateFromEnd(nextOffset);
+        LeaderEpochs epochs = epochs(source.store(), segment).truncateFromEnd(nextOffset);
         long snapshotEnd = all.lastOffsetBefore(nextOffset, epochs);
         CountedSegment earlier = snapshotEnd < 0 ? null : all.containing(snapshotEnd, epochs);
         // The state stays in memory; the directory only names the partition in log messages.
@@ -83,15 +84,16 @@ final class LogStateReader {
 
     private void resume(ProducerStates producers, RemoteSegment earlier) throws StoreException {
         try {
-            producers.resume(snapshot(earlier), earlier.endOffset() + 1, 0);
+            producers.resume(snapshot(source.store(), earlier), earlier.endOffset() + 1, 0);
         } catch (IOException e) {
             // Only a state that is resumed from a file accesses the disk.
             throw new UncheckedIOException(e);
         }
     }
 
-    private LeaderEpochs epochs(RemoteSegment segment) throws StoreException {
-        byte[] content = source.store().index(segment, IndexType.LEADER_EPOCH);
+    private static LeaderEpochs epochs(SegmentStore store, RemoteSegment segment)
+            throws StoreException {
+        byte[] content = store.index(segment, IndexType.LEADER_EPOCH);
         LeaderEpochs epochs;
         try {
             epochs = LeaderEpochs.of(EpochCheckpoint.decode(content));
@@ -107,10 +109,11 @@ final class LogStateReader {
         return epochs;
     }
 
-    private byte[] snapshot(RemoteSegment segment) throws StoreException {
+    private static byte[] snapshot(SegmentStore store, RemoteSegment segment)
+            throws StoreException {
         byte[] content;
         try {
-            content = source.store().index(segment, IndexType.PRODUCER_SNAPSHOT);
+            content = store.index(segment, IndexType.PRODUCER_SNAPSHOT);
         } catch (StoreException e) {
             if (e.kind() != Kind.NOT_FOUND) {
                 throw e;

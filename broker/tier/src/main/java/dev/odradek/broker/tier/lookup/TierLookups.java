@@ -187,15 +187,14 @@ public final class TierLookups implements RemoteLookups {
     @Override
     public CompletableFuture<LogState> stateAt(RemoteSegment segment, long nextOffset) {
         return states.submit(isAbandoned -> {
-            var reader = new LogStateReader(source(isAbandoned), disk);
             if (nextOffset > segment.endOffset()) {
-                return reader.atEnd(segment);
+                return LogStateReader.atEnd(store, segment);
             }
             RemoteSegments all = catalog.segments(segment.partition());
             if (all == null) {
                 throw new StoreException(Kind.UNAVAILABLE, "The remote log metadata is not loaded");
             }
-            return reader.within(segment, nextOffset, all);
+            return new LogStateReader(source(isAbandoned), disk).within(segment, nextOffset, all);
         });
     }
 

@@ -43,6 +43,8 @@ public final class CatalogRecords {
 
     private static final List<SegmentState> STATES = List.of(SegmentState.values());
 
+    private static final String INVALID = " has an invalid offset range or no leader epoch";
+
     private CatalogRecords() {}
 
     /// Returns the partition of `__remote_log_metadata` that holds the records of `partition`.
@@ -58,9 +60,11 @@ public final class CatalogRecords {
 
     /// Returns the value of the record that announces the state of a segment. Records have no key.
     ///
-    /// @throws IllegalArgumentException if Kafka could not read the record
+    /// @throws IllegalArgumentException unless the segment [#isEncodable]
     public static byte[] encode(RemoteSegment segment) {
-        check(segment);
+        if (!isEncodable(segment)) {
+            throw new IllegalArgumentException(segment + INVALID);
+        }
         Message message =
                 segment.state() == SegmentState.COPY_STARTED ? added(segment) : updated(segment);
         ByteBuf value = Unpooled.buffer();
@@ -68,13 +72,11 @@ public final class CatalogRecords {
         return ByteBufUtil.getBytes(value);
     }
 
-    private static void check(RemoteSegment segment) {
-        if (segment.startOffset() < 0
-                || segment.endOffset() < segment.startOffset()
-                || segment.epochs().isEmpty()) {
-            throw new IllegalArgumentException(
-                    segment + " has an invalid offset range or no leader epoch");
-        }
+    /// Whether a segment has a valid offset range and a leader epoch, as Kafka's reader requires.
+    public static boolean isEncodable(RemoteSegment segment) {
+        return segment.startOffset() >= 0
+                && segment.endOffset() >= segment.startOffset()
+                && !segment.epochs().isEmpty();
     }
 
     private static Message added(RemoteSegment segment) {
@@ -177,10 +179,8 @@ public final class CatalogRecords {
                         state(record.remoteLogSegmentState()),
                         record.brokerId(),
                         record.eventTimestampMs());
-        try {
-            check(segment);
-        } catch (IllegalArgumentException e) {
-            throw new MalformedMessageException(0, String.valueOf(e.getMessage()));
+        if (!isEncodable(segment)) {
+            throw new MalformedMessageException(0, segment + INVALID);
         }
         return new SegmentAdded(segment);
     }

@@ -1,0 +1,48 @@
+package dev.odradek.broker.plugin;
+
+import dev.odradek.wire.codec.Uuid;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The requests that restoring a topic needs, sent with Kafka's clients. Each call blocks, has a
+/// timeout, and throws [ClusterClient.RequestFailedException] if it fails.
+public interface RestoreClient extends ClusterClient {
+    /// A record without a key.
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    record Value(int partition, byte[] bytes) {}
+
+    /// Returns the IDs of the topics that the client may describe, by name.
+    Map<String, Uuid> topicIds();
+
+    /// Returns the effective settings of a broker, without passwords.
+    Map<String, String> brokerSettings(int broker);
+
+    /// Returns the names of a broker's loggers.
+    Set<String> loggers(int broker);
+
+    /// @param replicationFactor -1 for the cluster's default
+    void createTopic(
+            String name,
+            int partitions,
+            short replicationFactor,
+            Map<String, String> configs,
+            boolean validateOnly);
+
+    /// @param value null to delete the config
+    void setTopicConfig(String topic, String name, @Nullable String value);
+
+    /// Reads some partitions of a topic from their start to their current end.
+    void read(String topic, Set<Integer> partitions, Consumer<byte[]> onValue);
+
+    /// Writes records in order, each at most once, and waits until all are committed.
+    void write(String topic, Stream<Value> values);
+
+    /// Returns the end offsets of those partitions whose leaders respond within a few seconds.
+    Map<Integer, Long> endOffsets(String topic, Set<Integer> partitions);
+
+    /// Aborts the open transactions of a partition that began before an offset.
+    void abortTransactions(String topic, int partition, long beforeOffset);
+}

@@ -1,0 +1,240 @@
+package dev.odradek.broker.plugin.kafka;
+
+import dev.odradek.broker.plugin.RestoreClient;
+import dev.odradek.wire.codec.Uuid;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.AbortTransactionSpec;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.CreateTopicsOptions;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.ProducerState;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.jspecify.annotations.Nullable;
+
+/// Implements [RestoreClient] with Kafka's admin client, consumer and producer.
+final class KafkaRestoreClient extends KafkaClusterClient implements RestoreClient {
+    private static final String CLIENT_ID = "odradek-restore";
+    private static final int END_OFFSETS_TIMEOUT_MS = 3_000;
+    private static final Duration POLL = Duration.ofSeconds(1);
+    private static final int EMPTY_POLLS_MAX = 60;
+
+    private final Map<String, String> settings;
+
+    KafkaRestoreClient(Map<String, String> settings) {
+        super(settings, CLIENT_ID, "the permissions that docs/reference/restore.md lists");
+        this.settings = settings;
+    }
+
+    @Override
+    public Map<String, Uuid> topicIds() {
+        var ids = new TreeMap<String, Uuid>();
+        get(admin.listTopics(new ListTopicsOptions().listInternal(true)).listings())
+                .forEach(topic -> ids.put(topic.name(), Uuid.parse(topic.topicId().toString())));
+        return ids;
+    }
+
+    @Override
+    public Map<String, String> brokerSettings(int broker) {
+        return describe(ConfigResource.Type.BROKER, broker);
+    }
+
+    @Override
+    public Set<String> loggers(int broker) {
+        return describe(ConfigResource.Type.BROKER_LOGGER, broker).keySet();
+    }
+
+    private Map<String, String> describe(ConfigResource.Type type, int broker) {
+        var resource = new ConfigResource(type, Integer.toString(broker));
+        Config config = get(admin.describeConfigs(List.of(resource)).all()).get(resource);
+        return values(Objects.requireNonNull(config), _ -> true);
+    }
+
+    @Override
+    public void createTopic(
+            String name,
+            int partitions,
+            short replicationFactor,
+            Map<String, String> configs,
+            boolean validateOnly) {
+        var topic =
+                new NewTopic(name, Optional.of(partitions), Optional.of(replicationFactor))
+                        .configs(configs);
+        get(
+                admin.createTopics(
+                                List.of(topic),
+                                new CreateTopicsOptions().validateOnly(validateOnly))
+                        .all());
+    }
+
+    @Override
+    public void setTopicConfig(String topic, String name, @Nullable String value) {
+        var change =
+                new AlterConfigOp(
+                        new ConfigEntry(name, value),
+                        value == null ? AlterConfigOp.OpType.DELETE : AlterConfigOp.OpType.SET);
+        get(
+                admin.incrementalAlterConfigs(
+                                Map.of(
+                                        new ConfigResource(ConfigResource.Type.TOPIC, topic),
+                                        List.of(change)))
+                        .all());
+    }
+
+    private Map<String, Object> settingsWith(Map<String, Object> required) {
+        Map<String, Object> all = new HashMap<>(settings);
+        all.putIfAbsent(ProducerConfig.CLIENT_ID_CONFIG, CLIENT_ID);
+        all.remove(ConsumerConfig.GROUP_ID_CONFIG);
+        all.remove(ProducerConfig.TRANSACTIONAL_ID_CONFIG);
+        all.putAll(required);
+        return all;
+    }
+
+    private static List<TopicPartition> named(String topic, Set<Integer> partitions) {
+        return partitions.stream().map(index -> new TopicPartition(topic, index)).toList();
+    }
+
+    @Override
+    public void read(String topic, Set<Integer> partitions, Consumer<byte[]> onValue) {
+        var all =
+                settingsWith(
+                        Map.of(
+                                ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG,
+                                false,
+                                ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG,
+                                false,
+                                ConsumerConfig.AUTO_OFFSET_RESET_CONFIG,
+                                "earliest",
+                                ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG,
+                                0));
+        try (var consumer =
+                Plugin.withPluginClassLoader(() ->
+                        new KafkaConsumer<>(
+                                all, new ByteArrayDeserializer(), new ByteArrayDeserializer()))) {
+            consumer.assign(named(topic, partitions));
+            Map<TopicPartition, Long> ends = consumer.endOffsets(consumer.assignment());
+            int emptyPolls = 0;
+            while (ends.entrySet().stream()
+                    .anyMatch(end -> consumer.position(end.getKey()) < end.getValue())) {
+                var records = consumer.poll(POLL);
+                emptyPolls = records.isEmpty() ? emptyPolls + 1 : 0;
+                if (emptyPolls > EMPTY_POLLS_MAX) {
+                    throw new RequestFailedException(
+                            "the leaders of " + topic + " returned no records in time");
+                }
+                for (var record : records) {
+                    if (record.value() != null) {
+                        onValue.accept(record.value());
+                    }
+                }
+            }
+        } catch (KafkaException e) {
+            throw failure(e);
+        }
+    }
+
+    @Override
+    public void write(String topic, Stream<Value> values) {
+        var all =
+                settingsWith(
+                        Map.of(
+                                ProducerConfig.ACKS_CONFIG,
+                                "all",
+                                ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG,
+                                true));
+        var firstFailure = new AtomicReference<@Nullable Exception>();
+        try (var producer =
+                Plugin.withPluginClassLoader(() ->
+                        new KafkaProducer<>(
+                                all, new ByteArraySerializer(), new ByteArraySerializer()))) {
+            values.takeWhile(_ -> firstFailure.get() == null)
+                    .forEach(value -> {
+                        var _ =
+                                producer.send(
+                                        new ProducerRecord<>(
+                                                topic, value.partition(), null, value.bytes()),
+                                        (_, failure) -> firstFailure.compareAndSet(null, failure));
+                    });
+        } catch (KafkaException e) {
+            firstFailure.compareAndSet(null, e);
+        }
+        Exception failure = firstFailure.get();
+        if (failure != null) {
+            throw failure(failure);
+        }
+    }
+
+    @Override
+    public Map<Integer, Long> endOffsets(String topic, Set<Integer> partitions) {
+        List<TopicPartition> named = named(topic, partitions);
+        var result =
+                admin.listOffsets(
+                        named.stream()
+                                .collect(
+                                        Collectors.toMap(
+                                                partition -> partition, _ -> OffsetSpec.latest())),
+                        new ListOffsetsOptions().timeoutMs(END_OFFSETS_TIMEOUT_MS));
+        var offsets = new TreeMap<Integer, Long>();
+        for (TopicPartition partition : named) {
+            try {
+                offsets.put(
+                        partition.partition(),
+                        result.partitionResult(partition)
+                                .toCompletionStage()
+                                .toCompletableFuture()
+                                .join()
+                                .offset());
+            } catch (CompletionException e) {
+                if (!(e.getCause() instanceof RetriableException)) {
+                    throw failure(e);
+                }
+            }
+        }
+        return offsets;
+    }
+
+    @Override
+    public void abortTransactions(String topic, int partition, long beforeOffset) {
+        var named = new TopicPartition(topic, partition);
+        for (ProducerState producer :
+                get(admin.describeProducers(List.of(named)).partitionResult(named))
+                        .activeProducers()) {
+            if (producer.currentTransactionStartOffset().orElse(Long.MAX_VALUE) < beforeOffset) {
+                get(
+                        admin.abortTransaction(
+                                        new AbortTransactionSpec(
+                                                named,
+                                                producer.producerId(),
+                                                (short) producer.producerEpoch(),
+                                                Math.max(0, producer.coordinatorEpoch().orElse(0))))
+                                .all());
+            }
+        }
+    }
+}

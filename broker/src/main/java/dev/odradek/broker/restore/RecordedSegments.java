@@ -1,0 +1,98 @@
+package dev.odradek.broker.restore;
+
+import dev.odradek.broker.plugin.ClusterClient;
+import dev.odradek.broker.plugin.RestoreClient;
+import dev.odradek.broker.tier.restore.TopicPlan;
+import dev.odradek.broker.tier.topic.CatalogRecord;
+import dev.odradek.broker.tier.topic.CatalogRecords;
+import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemoteSegment;
+import dev.odradek.log.remote.RemoteSegments;
+import dev.odradek.log.remote.SegmentState;
+import dev.odradek.wire.InternalTopics;
+import dev.odradek.wire.codec.MalformedMessageException;
+import dev.odradek.wire.codec.UnsupportedVersionException;
+import dev.odradek.wire.codec.Uuid;
+import io.netty.buffer.Unpooled;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The segments of the topics to restore that `__remote_log_metadata` already has, so that a
+/// repeated run writes only the records that are missing.
+final class RecordedSegments {
+    private final int metadataPartitions;
+    private final Set<Uuid> topicIds;
+    private final Map<PartitionId, RemoteSegments> partitions = new HashMap<>();
+
+    private RecordedSegments(int metadataPartitions, Set<Uuid> topicIds) {
+        this.metadataPartitions = metadataPartitions;
+        this.topicIds = topicIds;
+    }
+
+    static RecordedSegments read(
+            RestoreClient client, int metadataPartitions, List<TopicPlan> plans) {
+        var recorded =
+                new RecordedSegments(
+                        metadataPartitions,
+                        plans.stream().map(TopicPlan::id).collect(Collectors.toSet()));
+        Set<Integer> relevant =
+                plans.stream()
+                        .flatMap(plan -> plan.partitions().values().stream())
+                        .map(plan ->
+                                CatalogRecords.partitionOf(plan.partition(), metadataPartitions))
+                        .collect(Collectors.toSet());
+        client.read(InternalTopics.REMOTE_LOG_METADATA, relevant, recorded::apply);
+        return recorded;
+    }
+
+    private void apply(byte[] value) {
+        CatalogRecord record;
+        try {
+            record = CatalogRecords.decode(Unpooled.wrappedBuffer(value), UnaryOperator.identity());
+        } catch (MalformedMessageException _) {
+            // Brokers skip such a record too, and log it.
+            return;
+        } catch (UnsupportedVersionException e) {
+            throw new ClusterClient.RequestFailedException(
+                    "a later release wrote "
+                            + InternalTopics.REMOTE_LOG_METADATA
+                            + ": "
+                            + e.getMessage());
+        }
+        if (record != null && topicIds.contains(record.partition().topicId())) {
+            partitions.put(record.partition(), record.applyTo(of(record.partition())));
+        }
+    }
+
+    private RemoteSegments of(PartitionId partition) {
+        return partitions.getOrDefault(partition, RemoteSegments.EMPTY);
+    }
+
+    boolean hasSegmentsOf(TopicPlan plan) {
+        return plan.partitions().values().stream()
+                .anyMatch(each -> !of(each.partition()).isEmpty());
+    }
+
+    /// Returns the records that bring all segments of a plan to the state COPY_FINISHED.
+    Stream<RestoreClient.Value> missing(TopicPlan plan) {
+        return plan.segments()
+                .flatMap(segment -> {
+                    RemoteSegment known = of(segment.partition()).get(segment.id());
+                    int partition =
+                            CatalogRecords.partitionOf(segment.partition(), metadataPartitions);
+                    return Stream.of(SegmentState.COPY_STARTED, SegmentState.COPY_FINISHED)
+                            .filter(state -> known == null || known.state().compareTo(state) < 0)
+                            .map(state ->
+                                    segment.withState(
+                                            state, segment.brokerId(), segment.eventTimestampMs()))
+                            .map(change ->
+                                    new RestoreClient.Value(
+                                            partition, CatalogRecords.encode(change)));
+                });
+    }
+}

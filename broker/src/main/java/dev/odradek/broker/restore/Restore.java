@@ -1,0 +1,155 @@
+package dev.odradek.broker.restore;
+
+import dev.odradek.broker.plugin.ClusterClient.RequestFailedException;
+import dev.odradek.broker.tier.restore.BucketSurvey;
+import dev.odradek.broker.tier.restore.TopicPlan;
+import dev.odradek.broker.tier.store.StoreException;
+import dev.odradek.wire.codec.Uuid;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// One run of the tool: chooses an incarnation of each selected topic, and restores it. A topic
+/// that cannot be restored does not affect the others.
+final class Restore {
+    private final RestoreOptions options;
+    private final BucketSurvey survey;
+    private final @Nullable TargetCluster cluster;
+    private final RestoreReport report;
+
+    /// @param cluster null in a dry run that inspects only the bucket
+    Restore(
+            RestoreOptions options,
+            BucketSurvey survey,
+            @Nullable TargetCluster cluster,
+            RestoreReport report) {
+        this.options = options;
+        this.survey = survey;
+        this.cluster = cluster;
+        this.report = report;
+    }
+
+    /// Returns whether all selected topics are restored or, in a dry run, can be.
+    ///
+    /// @throws StoreException if the bucket is unavailable, in which case nothing was changed
+    boolean run() throws StoreException {
+        if (!findsSelection()) {
+            return false;
+        }
+        Map<String, Uuid> existing = cluster == null ? Map.of() : cluster.topicIds();
+        var plans = new ArrayList<TopicPlan>();
+        for (String topic : survey.topics()) {
+            TopicPlan plan = plan(topic, existing.get(topic));
+            if (plan != null) {
+                plans.add(plan);
+            }
+        }
+        if (cluster != null && !plans.isEmpty()) {
+            restore(cluster, plans, existing.keySet());
+        }
+        return report.finish(options.isDryRun(), survey.topics().size());
+    }
+
+    /// A mistyped selection must not restore something else, or pass for a success.
+    private boolean findsSelection() {
+        List<String> missing = new ArrayList<>();
+        for (Pattern pattern : options.topics()) {
+            if (survey.topics().stream().noneMatch(pattern.asMatchPredicate())) {
+                missing.add("topic that matches " + pattern);
+            }
+        }
+        for (Uuid id : options.topicIds()) {
+            if (survey.topics().stream()
+                    .noneMatch(topic -> survey.incarnations(topic).contains(id))) {
+                missing.add("selected topic with the ID " + id);
+            }
+        }
+        if (missing.isEmpty() && survey.topics().isEmpty()) {
+            missing.add("segments");
+        }
+        missing.forEach(report::notInBucket);
+        return missing.isEmpty();
+    }
+
+    /// Returns the plan of a topic, or null if there is nothing to do for it.
+    private @Nullable TopicPlan plan(String topic, @Nullable Uuid existingId)
+            throws StoreException {
+        Set<Uuid> all = survey.incarnations(topic);
+        var candidates = new TreeSet<>(all);
+        if (!Collections.disjoint(all, options.topicIds())) {
+            candidates.retainAll(options.topicIds());
+        }
+        if (cluster != null && existingId != null) {
+            if (!candidates.contains(existingId)) {
+                report.failed(
+                        topic,
+                        "the cluster has another topic of this name, with the ID "
+                                + existingId
+                                + ". Delete that topic, or use another cluster");
+                return null;
+            }
+            if (cluster.restoreOf(topic) == null) {
+                report.present(topic, existingId, all);
+                return null;
+            }
+            candidates.retainAll(Set.of(existingId));
+        }
+        var plans = new ArrayList<TopicPlan>();
+        for (Uuid id : candidates) {
+            plans.add(survey.plan(topic, id));
+        }
+        TopicPlan plan = Collections.max(plans, Comparator.comparingLong(TopicPlan::lastCopiedMs));
+        report.plan(plan, all);
+        // An incarnation whose manifests are all unreadable may be the most recent one.
+        int unreadable =
+                plans.stream()
+                        .filter(each -> each.equals(plan) || each.lastCopiedMs() < 0)
+                        .mapToInt(TopicPlan::unreadableSegments)
+                        .sum();
+        if (plan.segments().findAny().isEmpty()) {
+            report.failed(topic, "it has no complete, readable segment");
+            return null;
+        }
+        if (unreadable > 0 && !options.skipsUnreadable()) {
+            report.failed(
+                    topic,
+                    unreadable
+                            + " of its segments cannot be read, and cannot be added later. Configure any missing key pair, or use --skip-unreadable");
+            return null;
+        }
+        return plan;
+    }
+
+    /// Starts all topics before it waits for any, so that their replicas load in parallel.
+    private void restore(TargetCluster target, List<TopicPlan> plans, Set<String> existing) {
+        RecordedSegments recorded = target.recordedSegments(plans);
+        var started = new ArrayList<TopicPlan>();
+        for (TopicPlan plan : plans) {
+            if (attempt(plan, () -> target.start(plan, existing.contains(plan.name()), recorded))
+                    && !options.isDryRun()) {
+                started.add(plan);
+            }
+        }
+        for (TopicPlan plan : started) {
+            if (attempt(plan, () -> target.finish(plan))) {
+                report.restored(plan);
+            }
+        }
+    }
+
+    private boolean attempt(TopicPlan plan, Runnable step) {
+        try {
+            step.run();
+            return true;
+        } catch (RequestFailedException e) {
+            report.failed(plan.name(), String.valueOf(e.getMessage()));
+            return false;
+        }
+    }
+}

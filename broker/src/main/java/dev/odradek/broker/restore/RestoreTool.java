@@ -1,0 +1,142 @@
+package dev.odradek.broker.restore;
+
+import dev.odradek.base.disk.HandleCache;
+import dev.odradek.base.disk.RealDisk;
+import dev.odradek.base.logging.BugLog;
+import dev.odradek.base.task.Tasks;
+import dev.odradek.base.task.ThreadTasks;
+import dev.odradek.base.time.Clock;
+import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.NodeEnvironment;
+import dev.odradek.broker.config.file.ServerProperties;
+import dev.odradek.broker.config.setting.InvalidSettingException;
+import dev.odradek.broker.logging.NodeLog;
+import dev.odradek.broker.plugin.ClusterClient;
+import dev.odradek.broker.plugin.Plugins;
+import dev.odradek.broker.plugin.RestoreClient;
+import dev.odradek.broker.plugin.TierSelection;
+import dev.odradek.broker.tier.bucket.BucketSettings;
+import dev.odradek.broker.tier.bucket.BucketStore;
+import dev.odradek.broker.tier.bucket.BucketStores;
+import dev.odradek.broker.tier.restore.BucketSurvey;
+import dev.odradek.broker.tier.store.StoreException;
+import java.io.PrintStream;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.TreeMap;
+import net.sourceforge.argparse4j.inf.ArgumentParser;
+import net.sourceforge.argparse4j.inf.ArgumentParserException;
+import net.sourceforge.argparse4j.internal.HelpScreenException;
+import org.jspecify.annotations.Nullable;
+
+/// The main class of `odradek-restore.sh`. It opens the bucket and the cluster for a [Restore].
+public final class RestoreTool {
+    static {
+        NodeLog.install();
+    }
+
+    private static final int FAILED = 1;
+    private static final int USAGE_ERROR = 2;
+    private static final int DOWNLOAD_THREADS = 32;
+
+    private RestoreTool() {}
+
+    /// @param args see [RestoreOptions#parser]
+    @SuppressWarnings("SystemOut") // output that the user requested on the command line
+    public static void main(String[] args) {
+        // Failures surface as exceptions. The warnings of the clients would only repeat them.
+        NodeLog.toReceiver((_, _) -> {});
+        int status = FAILED;
+        try {
+            status = run(List.of(args), System.out, System.err);
+        } catch (RuntimeException | Error bug) {
+            System.err.println(BugLog.message("restoring topics"));
+            bug.printStackTrace(System.err);
+        }
+        // Client threads and downloads that hang must not keep the process alive.
+        System.exit(status);
+    }
+
+    private static int run(List<String> args, PrintStream out, PrintStream err) {
+        ArgumentParser parser = RestoreOptions.parser();
+        try {
+            return run(RestoreOptions.parse(parser, args), out) ? 0 : FAILED;
+        } catch (HelpScreenException _) {
+            // The parser has already printed the help.
+            return 0;
+        } catch (ArgumentParserException e) {
+            err.print(parser.formatUsage());
+            err.println(e.getMessage());
+            return USAGE_ERROR;
+        } catch (InvalidSettingException e) {
+            err.println(e.line());
+        } catch (StoreException e) {
+            err.println("Failed to read the bucket: " + e.getMessage());
+        } catch (ClusterClient.RequestFailedException e) {
+            err.println("Failed to use the cluster: " + e.getMessage());
+        }
+        return FAILED;
+    }
+
+    private static boolean run(RestoreOptions options, PrintStream out) throws StoreException {
+        var plugins = new Plugins();
+        var config =
+                BrokerConfig.ofTool(
+                        ServerProperties.read(
+                                options.file(),
+                                options.overrides(),
+                                System.getenv(),
+                                plugins::valueSource));
+        Clock clock = Clock.system();
+        // Tasks report their failures through futures.
+        Tasks tasks = new ThreadTasks(clock, (_, _) -> {});
+        var environment =
+                new NodeEnvironment(
+                        clock,
+                        tasks,
+                        new HandleCache(new RealDisk(), DOWNLOAD_THREADS),
+                        new SecureRandom());
+        try (BucketStore store = BucketStores.open(bucketSettings(config, plugins), environment);
+                RestoreClient client = connect(options, plugins)) {
+            TargetCluster cluster =
+                    client == null
+                            ? null
+                            : new TargetCluster(
+                                    client,
+                                    options,
+                                    options.configsFor(config),
+                                    tasks.queue("timer", 1),
+                                    clock);
+            if (cluster != null) {
+                cluster.checkBrokers();
+            }
+            var survey =
+                    new BucketSurvey(
+                            store, tasks.pool("download", DOWNLOAD_THREADS), options::selects);
+            return new Restore(options, survey, cluster, new RestoreReport(out)).run();
+        }
+    }
+
+    private static BucketSettings bucketSettings(BrokerConfig config, Plugins plugins) {
+        var selection = new TierSelection(config, plugins);
+        if (!selection.store().hasAivenLayout()) {
+            throw new InvalidSettingException(
+                    "Cannot restore from "
+                            + selection.store().description()
+                            + ": only the built-in store and Aiven's plug-in keep manifests in the bucket");
+        }
+        return BucketSettings.parse(selection.storeSettings());
+    }
+
+    private static @Nullable RestoreClient connect(RestoreOptions options, Plugins plugins) {
+        if (options.bootstrapServers() == null) {
+            return null;
+        }
+        var settings = new TreeMap<String, String>();
+        if (options.commandConfig() != null) {
+            settings.putAll(ServerProperties.load(options.commandConfig()));
+        }
+        settings.put("bootstrap.servers", options.bootstrapServers());
+        return plugins.restoreClient(settings);
+    }
+}

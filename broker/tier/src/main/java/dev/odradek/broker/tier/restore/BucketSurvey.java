@@ -1,0 +1,160 @@
+package dev.odradek.broker.tier.restore;
+
+import dev.odradek.base.task.WorkerPool;
+import dev.odradek.broker.tier.bucket.BucketStore;
+import dev.odradek.broker.tier.bucket.ListedSegment;
+import dev.odradek.broker.tier.lookup.LogStateReader;
+import dev.odradek.broker.tier.store.StoreException;
+import dev.odradek.broker.tier.topic.CatalogRecords;
+import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemoteSegment;
+import dev.odradek.wire.codec.Uuid;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the topics in a bucket, and reads their manifests. Never modifies the bucket. Blocks.
+public final class BucketSurvey {
+    private final BucketStore store;
+    private final WorkerPool downloads;
+
+    /// The listed segments by topic name, topic ID and partition.
+    private final SortedMap<String, Map<Uuid, SortedMap<Integer, List<ListedSegment>>>> listed =
+            new TreeMap<>();
+
+    /// Lists the bucket.
+    ///
+    /// @param downloads reads manifests in parallel
+    /// @param isWanted selects topics by name
+    public BucketSurvey(BucketStore store, WorkerPool downloads, Predicate<String> isWanted)
+            throws StoreException {
+        this.store = store;
+        this.downloads = downloads;
+        store.forEachSegment(segment -> {
+            PartitionId partition = segment.partition();
+            if (isWanted.test(partition.topic())) {
+                listed.computeIfAbsent(partition.topic(), _ -> new TreeMap<>())
+                        .computeIfAbsent(partition.topicId(), _ -> new TreeMap<>())
+                        .computeIfAbsent(partition.partition(), _ -> new ArrayList<>())
+                        .add(segment);
+            }
+        });
+    }
+
+    /// Returns the names of the topics, sorted.
+    public Set<String> topics() {
+        return listed.keySet();
+    }
+
+    /// Returns the IDs of the incarnations of a topic.
+    public Set<Uuid> incarnations(String topic) {
+        return listed.getOrDefault(topic, Map.of()).keySet();
+    }
+
+    /// Reads the manifests of one of the [#incarnations].
+    ///
+    /// @throws StoreException if the store is unavailable
+    public TopicPlan plan(String topic, Uuid id) throws StoreException {
+        var pending = new ArrayList<CompletableFuture<PartitionPlan>>();
+        var firstFailure = new AtomicReference<@Nullable StoreException>();
+        for (List<ListedSegment> segments :
+                Objects.requireNonNull(listed.getOrDefault(topic, Map.of()).get(id)).values()) {
+            pending.add(plan(segments, firstFailure));
+        }
+        var partitions = new TreeMap<Integer, PartitionPlan>();
+        try {
+            for (var each : pending) {
+                PartitionPlan plan = each.join();
+                partitions.put(plan.partition().partition(), plan);
+            }
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof StoreException failure) {
+                throw failure;
+            }
+            throw e;
+        }
+        return new TopicPlan(topic, id, partitions);
+    }
+
+    /// A segment's metadata, or else the reason why it cannot be read.
+    private record Manifest(@Nullable RemoteSegment segment, @Nullable String problem) {}
+
+    private CompletableFuture<PartitionPlan> plan(
+            List<ListedSegment> segments, AtomicReference<@Nullable StoreException> firstFailure) {
+        List<CompletableFuture<Manifest>> manifests =
+                segments.stream()
+                        .filter(ListedSegment::isComplete)
+                        .map(segment -> download(() -> manifest(segment), firstFailure))
+                        .toList();
+        return CompletableFuture.allOf(manifests.toArray(CompletableFuture<?>[]::new))
+                .thenCompose(_ ->
+                        download(
+                                () -> {
+                                    List<Manifest> read =
+                                            manifests.stream()
+                                                    .map(CompletableFuture::resultNow)
+                                                    .toList();
+                                    return PartitionPlan.of(
+                                            segments.getFirst().partition(),
+                                            read.stream()
+                                                    .flatMap(each ->
+                                                            Stream.ofNullable(each.segment()))
+                                                    .toList(),
+                                            segments.size() - read.size(),
+                                            read.stream()
+                                                    .flatMap(each ->
+                                                            Stream.ofNullable(each.problem()))
+                                                    .toList(),
+                                            head -> LogStateReader.atEnd(store, head));
+                                },
+                                firstFailure));
+    }
+
+    private Manifest manifest(ListedSegment listedSegment) throws StoreException {
+        try {
+            RemoteSegment segment = store.describe(listedSegment);
+            return CatalogRecords.isEncodable(segment)
+                    ? new Manifest(segment, null)
+                    : new Manifest(
+                            null,
+                            "The manifest of "
+                                    + segment
+                                    + " has an invalid offset range or no leader epoch");
+        } catch (StoreException e) {
+            return new Manifest(null, PartitionPlan.describeUnreadable(e));
+        }
+    }
+
+    @FunctionalInterface
+    private interface Download<T> {
+        T run() throws StoreException;
+    }
+
+    /// After the first failure, the remaining downloads fail at once instead of timing out in turn.
+    private <T> CompletableFuture<T> download(
+            Download<T> download, AtomicReference<@Nullable StoreException> failure) {
+        return CompletableFuture.completedFuture(null)
+                .thenApplyAsync(
+                        _ -> {
+                            try {
+                                if (failure.get() == null) {
+                                    return download.run();
+                                }
+                            } catch (StoreException e) {
+                                failure.compareAndSet(null, e);
+                            }
+                            throw new CompletionException(failure.get());
+                        },
+                        downloads::execute);
+    }
+}

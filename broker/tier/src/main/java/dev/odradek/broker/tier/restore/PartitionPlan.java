@@ -1,0 +1,103 @@
+package dev.odradek.broker.tier.restore;
+
+import dev.odradek.broker.partition.RemoteLookups.LogState;
+import dev.odradek.broker.tier.store.StoreException;
+import dev.odradek.log.producer.ProducerEntry;
+import dev.odradek.log.producer.ProducerSnapshot;
+import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemoteSegment;
+import dev.odradek.log.remote.RemoteSegments;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// What a bucket offers for one partition.
+///
+/// @param lineage null if no segment is usable
+/// @param segments the segments to record: the lineage and its head
+/// @param producers the producer state at the end of the lineage
+/// @param incomplete the number of segments that lack one of their objects
+/// @param unused the number of readable copies that are not in `segments`
+/// @param unreadable one message for each segment that is damaged or cannot be decrypted
+/// @param lastCopiedMs the time of the latest readable copy in epoch ms, or -1
+public record PartitionPlan(
+        PartitionId partition,
+        @Nullable Lineage lineage,
+        List<RemoteSegment> segments,
+        List<ProducerEntry> producers,
+        int incomplete,
+        int unused,
+        List<String> unreadable,
+        long lastCopiedMs) {
+    /// Downloads the state at the end of a segment.
+    @FunctionalInterface
+    interface States {
+        LogState atEnd(RemoteSegment segment) throws StoreException;
+    }
+
+    /// Chooses the most recent copy whose state can be read, and the copies that precede it.
+    ///
+    /// @param unreadable the messages about the copies whose manifest could not be read
+    /// @throws StoreException if the store is unavailable
+    static PartitionPlan of(
+            PartitionId partition,
+            List<RemoteSegment> copies,
+            int incomplete,
+            List<String> unreadable,
+            States states)
+            throws StoreException {
+        long lastCopiedMs =
+                copies.stream().mapToLong(RemoteSegment::eventTimestampMs).max().orElse(-1);
+        var candidates = new ArrayList<>(copies);
+        var problems = new ArrayList<>(unreadable);
+        candidates.sort(Lineage.RECENCY);
+        while (!candidates.isEmpty()) {
+            RemoteSegment head = candidates.getLast();
+            try {
+                LogState state = states.atEnd(head);
+                Lineage lineage = Lineage.of(RemoteSegments.of(candidates), state.epochs());
+                var chosen = new LinkedHashSet<RemoteSegment>();
+                lineage.segments().forEach(counted -> chosen.add(counted.segment()));
+                chosen.add(head);
+                return new PartitionPlan(
+                        partition,
+                        lineage,
+                        List.copyOf(chosen),
+                        Objects.requireNonNull(ProducerSnapshot.decode(state.producerSnapshot())),
+                        incomplete,
+                        candidates.size() - chosen.size(),
+                        problems,
+                        lastCopiedMs);
+            } catch (StoreException e) {
+                problems.add(describeUnreadable(e));
+                candidates.removeLast();
+            }
+        }
+        return new PartitionPlan(
+                partition, null, List.of(), List.of(), incomplete, 0, problems, lastCopiedMs);
+    }
+
+    /// Returns the message of a failure that concerns only one segment, and rethrows any other.
+    static String describeUnreadable(StoreException failure) throws StoreException {
+        if (failure.kind() == StoreException.Kind.UNAVAILABLE) {
+            throw failure;
+        }
+        return String.valueOf(failure.getMessage());
+    }
+
+    /// Returns the log end offset after the restore.
+    public long endOffset() {
+        return lineage == null ? 0 : lineage.endOffset();
+    }
+
+    /// Returns the first offsets of the transactions whose markers were not in remote storage yet.
+    public List<Long> openTransactions() {
+        return producers.stream()
+                .map(ProducerEntry::transactionFirstOffset)
+                .filter(offset -> offset >= 0)
+                .sorted()
+                .toList();
+    }
+}
