@@ -1,5 +1,7 @@
 package dev.odradek.log;
 
+import dev.odradek.log.producer.ProducerEntry;
+
 /// The state of a producer, as reported by DescribeProducers.
 ///
 /// @param lastSequence -1 if the producer has written nothing in this epoch
@@ -11,4 +13,14 @@ public record ActiveProducer(
         int lastSequence,
         long lastTimestampMs,
         int coordinatorEpoch,
-        long transactionFirstOffset) {}
+        long transactionFirstOffset) {
+    public static ActiveProducer of(ProducerEntry entry) {
+        return new ActiveProducer(
+                entry.producerId(),
+                entry.epoch(),
+                entry.lastSequence(),
+                entry.lastTimestampMs(),
+                entry.coordinatorEpoch(),
+                entry.transactionFirstOffset());
+    }
+}

@@ -47,8 +47,7 @@ final class BoundarySnapshots {
     void makeDurable(long baseOffset) throws IOException {
         at(baseOffset);
         if (disk.exists(path(baseOffset))) {
-            // The roll may have left the file unsynced, or its sync may have failed.
-            disk.rewriteAndForce(path(baseOffset), 0);
+            disk.force(path(baseOffset));
             disk.syncDirectory(state.directory);
         }
     }

@@ -162,6 +162,10 @@ final class LogState {
         return config.tiering().enabled();
     }
 
+    boolean hasRemoteRecords() {
+        return isTiered() && startOffset < segments.first().baseOffset();
+    }
+
     long localStartOffset() {
         long firstBaseOffset = segments.first().baseOffset();
         return Math.max(startOffset, firstBaseOffset);

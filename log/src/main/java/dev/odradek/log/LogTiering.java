@@ -126,7 +126,7 @@ public final class LogTiering {
 
     /// Whether the log starts before its first local segment.
     public boolean hasRemoteRecords() {
-        return state.isTiered() && state.startOffset < state.segments.first().baseOffset();
+        return state.hasRemoteRecords();
     }
 
     /// Advances the log start offset to at least `offset` and makes it durable, after which remote

@@ -224,7 +224,13 @@ final class LogTrimmer {
         TruncationMark.set(environment.disk(), state.directory);
         // Remove the old segments first, because one of them may have the same name as the new
         // segment.
-        removeFromTheEnd(dropped);
+        if (state.hasRemoteRecords()) {
+            removeFromTheEnd(dropped.subList(1, dropped.size()));
+            removed.markRecordsDeleted(dropped.getFirst());
+            removed.removeAfterRecords(dropped.getFirst());
+        } else {
+            removeFromTheEnd(dropped);
+        }
         producers.restartAt(offset);
         // No old segment may reappear next to the new one after a crash.
         environment.disk().syncDirectory(state.directory);

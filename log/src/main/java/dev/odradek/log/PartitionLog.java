@@ -5,7 +5,6 @@ import dev.odradek.log.checkpoint.PartitionMetadata;
 import dev.odradek.log.epoch.EpochEndOffset;
 import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.producer.AppendOrigin;
-import dev.odradek.log.producer.ProducerEntry;
 import dev.odradek.log.producer.VerificationGuard;
 import dev.odradek.log.producer.VerificationStart;
 import dev.odradek.log.recover.RecoveredLog;
@@ -16,7 +15,6 @@ import dev.odradek.wire.codec.Uuid;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -286,18 +284,7 @@ public final class PartitionLog {
 
     public List<ActiveProducer> activeProducers() {
         synchronized (state.producers) {
-            var active = new ArrayList<ActiveProducer>();
-            for (ProducerEntry entry : state.producers.entries()) {
-                active.add(
-                        new ActiveProducer(
-                                entry.producerId(),
-                                entry.epoch(),
-                                entry.lastSequence(),
-                                entry.lastTimestampMs(),
-                                entry.coordinatorEpoch(),
-                                entry.transactionFirstOffset()));
-            }
-            return active;
+            return state.producers.entries().stream().map(ActiveProducer::of).toList();
         }
     }
 

@@ -1,6 +1,5 @@
 package dev.odradek.log;
 
-import dev.odradek.base.disk.Disk;
 import dev.odradek.log.segment.Segment;
 import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.log.segment.SegmentFiles.Kind;
@@ -33,25 +32,28 @@ final class RemovedSegments {
         deleteLater(segments);
     }
 
-    /// Like [#remove], but first makes the removal of the records durable. If they came back after
-    /// a crash without their indexes and snapshot, recovery would rebuild the producer state from
-    /// these records alone. The caller holds the segments lock, but not the log's lock.
-    void removeDurably(Segment segment) throws IOException {
-        Disk disk = state.environment.disk();
-        String deleted = SegmentFiles.name(segment.baseOffset(), Kind.LOG, Suffix.DELETED);
+    /// Renames only the `.log` file of a segment, ahead of [#removeAfterRecords].
+    void markRecordsDeleted(Segment segment) throws IOException {
+        String name = SegmentFiles.name(segment.baseOffset(), Kind.LOG, Suffix.DELETED);
+        state.environment.disk().rename(segment.logFile(), state.directory.resolve(name));
         segment.retire();
+    }
+
+    /// Makes [#markRecordsDeleted] durable, then removes the segment's other files. If a crash
+    /// brought back the first segment of a tiered log without its indexes or its snapshot, recovery
+    /// would lose the producer state of the remote records. The caller need not hold the log's
+    /// lock.
+    void removeAfterRecords(Segment segment) throws IOException {
         try {
-            disk.rename(segment.logFile(), state.directory.resolve(deleted));
-            disk.syncDirectory(state.directory);
-        } catch (IOException e) {
-            // The file may remain, so no later segment may be deleted.
-            throw state.health.failedPartway("deleting " + segment.logFile(), e);
-        }
-        state.lock.lock();
-        try {
-            remove(List.of(segment));
+            state.environment.disk().syncDirectory(state.directory);
         } finally {
-            state.lock.unlock();
+            // The segment is no longer part of the log, so nothing else would delete its files.
+            state.lock.lock();
+            try {
+                remove(List.of(segment));
+            } finally {
+                state.lock.unlock();
+            }
         }
     }
 

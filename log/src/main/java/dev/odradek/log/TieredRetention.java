@@ -67,9 +67,8 @@ final class TieredRetention {
         }
         // Old timestamps in a local segment do not imply that the remote segments before it have
         // expired. Their own expiry must first bring the log start offset to the local segments.
-        boolean hasRemoteOnly = state.startOffset < state.segments.first().baseOffset();
-        return overdueCount(
-                segments, config.retentionBytes(), hasRemoteOnly ? -1 : config.retentionMs());
+        long limitMs = state.hasRemoteRecords() ? -1 : config.retentionMs();
+        return overdueCount(segments, config.retentionBytes(), limitMs);
     }
 
     private int locallyOverdueCount(List<Candidate> segments) {
@@ -128,13 +127,15 @@ final class TieredRetention {
         // Recovery can no longer rebuild the leader epochs and producer state from these records.
         flush.flushUpTo(nextOffset);
         new BoundarySnapshots(state).makeDurable(nextOffset);
+        var removed = new RemovedSegments(state);
         state.lock.lock();
         try {
+            removed.markRecordsDeleted(first);
             state.dropFirstSegment();
         } finally {
             state.lock.unlock();
         }
-        new RemovedSegments(state).removeDurably(first);
+        removed.removeAfterRecords(first);
     }
 
     /// Rolls the active segment if it is the only one and breaches a limit, so that it can be

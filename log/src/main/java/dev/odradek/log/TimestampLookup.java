@@ -64,9 +64,8 @@ final class TimestampLookup {
     /// @return -1 if the log is not tiered, or has remote records whose end is not known yet
     private long firstPendingUpload() {
         long lastTiered = state.lastTieredOffset();
-        long start = state.startOffset;
-        boolean isKnown = lastTiered >= 0 || start == state.localStartOffset();
-        return state.isTiered() && isKnown ? Math.max(lastTiered + 1, start) : -1;
+        boolean isKnown = lastTiered >= 0 || !state.hasRemoteRecords();
+        return state.isTiered() && isKnown ? Math.max(lastTiered + 1, state.startOffset) : -1;
     }
 
     /// Returns the maximum timestamp of the first batch that ends at or after `offset`, or -1 if

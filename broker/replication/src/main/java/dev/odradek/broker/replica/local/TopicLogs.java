@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Converts topic configs to log configs.
 public final class TopicLogs {
-    private static final String REMOTE_LOG_METADATA = "__remote_log_metadata";
     // The value of `local.retention.*` that stands for `retention.*`.
     private static final long AS_RETENTION = -2;
     // The value of `remote.copy.lag.*` that stands for `local.retention.*`.
@@ -41,7 +40,7 @@ public final class TopicLogs {
         boolean mayBeTiered =
                 hasTiering(broker)
                         && !InternalTopics.isInternal(name)
-                        && !name.equals(REMOTE_LOG_METADATA);
+                        && !name.equals(InternalTopics.REMOTE_LOG_METADATA);
         return mayBeTiered ? of(topic).with(tiering(topic)) : of(topic);
     }
 
