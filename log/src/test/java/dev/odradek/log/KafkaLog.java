@@ -10,10 +10,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.message.AbortedTxn;
 import org.apache.kafka.common.record.internal.FileRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -24,6 +26,7 @@ import org.apache.kafka.server.util.KafkaScheduler;
 import org.apache.kafka.storage.internals.log.AppendOrigin;
 import org.apache.kafka.storage.internals.log.FetchDataInfo;
 import org.apache.kafka.storage.internals.log.LogDirFailureChannel;
+import org.apache.kafka.storage.internals.log.LogOffsetsListener;
 import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
 import org.apache.kafka.storage.internals.log.UnifiedLog;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
@@ -72,21 +75,34 @@ public final class KafkaLog implements AutoCloseable {
                         600_000,
                         new LogDirFailureChannel(1),
                         clean,
-                        Optional.empty());
+                        Optional.empty(),
+                        new ConcurrentHashMap<>(),
+                        config.tiering().enabled(),
+                        LogOffsetsListener.NO_OP_OFFSETS_LISTENER);
     }
 
     private static org.apache.kafka.storage.internals.log.LogConfig config(LogConfig config) {
-        return new org.apache.kafka.storage.internals.log.LogConfig(
-                Map.of(
-                        "internal.segment.bytes",
-                                Integer.toString(config.segments().segmentBytes()),
-                        "index.interval.bytes",
-                                Integer.toString(config.segments().indexIntervalBytes()),
-                        "segment.index.bytes", Integer.toString(config.segments().indexBytes()),
-                        "delete.retention.ms",
-                                Long.toString(config.compaction().deleteRetentionMs()),
-                        "preallocate", Boolean.toString(config.segments().preallocate()),
-                        "file.delete.delay.ms", "3600000"));
+        var settings =
+                new HashMap<>(
+                        Map.of(
+                                "internal.segment.bytes",
+                                        Integer.toString(config.segments().segmentBytes()),
+                                "index.interval.bytes",
+                                        Integer.toString(config.segments().indexIntervalBytes()),
+                                "segment.index.bytes",
+                                        Integer.toString(config.segments().indexBytes()),
+                                "delete.retention.ms",
+                                        Long.toString(config.compaction().deleteRetentionMs()),
+                                "preallocate", Boolean.toString(config.segments().preallocate()),
+                                "file.delete.delay.ms", "3600000"));
+        TieringConfig tiering = config.tiering();
+        if (tiering.enabled()) {
+            settings.put("remote.storage.enable", "true");
+            settings.put("remote.log.copy.disable", Boolean.toString(tiering.copyDisabled()));
+            settings.put("local.retention.bytes", Long.toString(tiering.localRetentionBytes()));
+            settings.put("retention.bytes", Long.toString(config.retention().retentionBytes()));
+        }
+        return new org.apache.kafka.storage.internals.log.LogConfig(settings);
     }
 
     public void append(ByteBuf records, int epoch, boolean marker) {

@@ -3,7 +3,7 @@ package dev.odradek.log.node;
 import dev.odradek.sim.ViolationException;
 import org.jspecify.annotations.Nullable;
 
-/// The invariants of [LogSchedule] and [WriteBackSchedule].
+/// The invariants of [LogSchedule], [TieredLogSchedule] and [WriteBackSchedule].
 enum LogInvariant {
     /// A log that was flushed still exists after a crash, with its topic ID.
     FLUSHED_LOG_KEPT,
@@ -13,6 +13,10 @@ enum LogInvariant {
     RECOVERED_RECORDS_MATCH,
     /// Recovery does not move the log start offset before its checkpoint.
     LOG_START_KEPT,
+    /// The start of a tiered log advances only by retention or on request.
+    REMOTE_RECORDS_KEPT,
+    /// Every offset between the start and the local start of a tiered log has been copied.
+    REMOTE_RECORDS_EXIST,
     /// The recovered high watermark is at least its checkpoint, and at most its highest earlier
     /// value.
     HIGH_WATERMARK_KEPT,

@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 /// truncations and deletions, with process crashes, power losses and disk failures at any call.
 /// After each startup, the log is compared with [LogModel].
 @SuppressWarnings("NullAway.Init") // the log is set once the node has started
-final class LogSchedule {
+final class LogSchedule implements DiskSchedule {
     private static final int STEPS_MIN = 20;
     private static final int STEPS_EXTRA_MAX = 60;
     private static final long[] PLAIN_PRODUCERS = {-1, -1, 1, 2, 3};
@@ -112,11 +112,13 @@ final class LogSchedule {
         disk = node.disk;
     }
 
-    SimDisk disk() {
+    @Override
+    public SimDisk disk() {
         return disk;
     }
 
-    void run() {
+    @Override
+    public void run() {
         node.createDirectory();
         mayBeMissing = true;
         start(false);

@@ -3,6 +3,7 @@ package dev.odradek.log.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.sim.Seeds;
+import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -14,13 +15,22 @@ final class LogScheduleTest {
 
     @Test
     void recoveredStateMatchesModel() {
+        runSeeds(400, LogSchedule::new);
+    }
+
+    @Test
+    void tieredLogMatchesItsLeader() {
+        runSeeds(200, TieredLogSchedule::new);
+    }
+
+    private static void runSeeds(int count, LongFunction<DiskSchedule> schedules) {
         Seeds.forEach(
-                400,
+                count,
                 seed -> {
                     try {
-                        new LogSchedule(seed).run();
+                        schedules.apply(seed).run();
                     } catch (AssertionError | RuntimeException e) {
-                        replay(seed);
+                        replay(schedules.apply(seed));
                         throw new AssertionError("The seed failed, but passed when replayed", e);
                     }
                 });
@@ -38,8 +48,7 @@ final class LogScheduleTest {
         return schedule.disk().traceHash();
     }
 
-    private static void replay(long seed) {
-        var schedule = new LogSchedule(seed);
+    private static void replay(DiskSchedule schedule) {
         schedule.disk().keepTrace();
         try {
             schedule.run();
