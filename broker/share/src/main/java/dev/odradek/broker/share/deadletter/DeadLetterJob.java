@@ -218,7 +218,9 @@ final class DeadLetterJob {
                     onRejected(batch, problem);
             case TOPIC_AUTHORIZATION_FAILED ->
                     giveUp(Long.MAX_VALUE, problem + "; allow the brokers to write to the topic");
-            case INVALID_TIMESTAMP, INVALID_TOPIC_EXCEPTION -> giveUp(Long.MAX_VALUE, problem);
+            case INVALID_TOPIC_EXCEPTION -> giveUp(Long.MAX_VALUE, problem);
+            // Each attempt has a new timestamp, so one succeeds once the clocks agree again.
+            case INVALID_TIMESTAMP -> retry(problem + "; check the clocks of the brokers");
             default -> retry(problem);
         }
     }

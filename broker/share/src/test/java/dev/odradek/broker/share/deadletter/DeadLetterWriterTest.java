@@ -222,7 +222,13 @@ class DeadLetterWriterTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NOT_ENOUGH_REPLICAS", "NETWORK_EXCEPTION", "UNKNOWN_SERVER_ERROR"})
+    @EnumSource(
+            names = {
+                "NOT_ENOUGH_REPLICAS",
+                "NETWORK_EXCEPTION",
+                "UNKNOWN_SERVER_ERROR",
+                "INVALID_TIMESTAMP"
+            })
     void retriesThroughLongOutage(ErrorCode error) {
         topics.failWith(error);
         write(rejected(0, 1));
