@@ -280,7 +280,7 @@ final class LogMove {
     /// Empties the future log, and starts it at the first local record of the source log.
     private void beginAgain() {
         long start = original.logStartOffset();
-        if (start < original.localStartOffset()) {
+        if (original.tiering().hasRemoteRecords()) {
             // If the configs of the two logs differ, the restart is rejected. The next step then
             // updates the config and retries.
             future.tiering().restartFromLocalStartOf(original);

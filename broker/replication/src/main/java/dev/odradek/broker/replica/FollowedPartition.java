@@ -220,19 +220,9 @@ final class FollowedPartition {
                                     leaderEpochEnd.epoch(),
                                     leaderEpochEnd.endOffset(),
                                     followed.highWatermark());
-                            return truncateTo(followed, offset);
+                            return followed.truncateTo(offset);
                         });
         return changed != null && changed;
-    }
-
-    /// The producer state below the local start offset is not on this broker. A log that diverges
-    /// there is emptied at its log start offset, and so starts from remote storage again.
-    private static boolean truncateTo(PartitionLog followed, long offset) {
-        if (followed.tiering().hasRemoteRecords() && offset < followed.localStartOffset()) {
-            followed.truncateFullyAndStartAt(Math.min(offset, followed.logStartOffset()));
-            return true;
-        }
-        return followed.truncateTo(offset);
     }
 
     private static long truncationOffset(PartitionLog followed, EpochEndOffset leaderEpochEnd) {
@@ -270,7 +260,7 @@ final class FollowedPartition {
                                 followed.truncateFullyAndStartAt(leaderStart);
                                 return true;
                             }
-                            return end > leaderEnd && truncateTo(followed, leaderEnd);
+                            return end > leaderEnd && followed.truncateTo(leaderEnd);
                         });
         return changed != null && changed;
     }
