@@ -124,7 +124,7 @@ final class PlantedLogBugs {
                             .plantedBy(
                                     dropCall("log.LogTrimmer", "truncateTo", "truncateTo"),
                                     dropCall("log.node.LogDirectory", "truncated", "lower"))
-                            .foundBy(FLUSHED_RECORDS_KEPT.name(), 4, BUILD)
+                            .foundBy(FLUSHED_RECORDS_KEPT.name(), 17, BUILD)
                             .missedByUnitTests(),
                     bug(19, "FLUSH_FAILURE_FORGOTTEN")
                             .describedAs(

@@ -8,6 +8,7 @@ import static dev.odradek.log.node.LogInvariant.REMOTE_RECORDS_EXIST;
 import static dev.odradek.log.node.LogInvariant.REMOTE_RECORDS_KEPT;
 import static dev.odradek.sim.planted.CodeEdit.dropCall;
 import static dev.odradek.sim.planted.PlantedBug.Tier.BUILD;
+import static dev.odradek.sim.planted.PlantedBug.Tier.LONG;
 import static dev.odradek.sim.planted.PlantedBug.bug;
 
 import dev.odradek.sim.planted.PlantedBug;
@@ -26,7 +27,7 @@ final class PlantedTieredLogBugs {
                             .describedAs(
                                     "like Redpanda #27952: a crash undoes the expiry of remote records")
                             .plantedBy(dropCall("log.LogStartCheckpoint", "write", "writeLogStart"))
-                            .foundBy(LOG_START_KEPT.name(), 1, BUILD),
+                            .foundBy(LOG_START_KEPT.name(), 2, BUILD),
                     bug(16, "SEGMENTS_DELETED_BEFORE_THE_CHECKPOINT")
                             .describedAs(
                                     "after a crash, deleted records that were never copied count as remote")
@@ -35,18 +36,23 @@ final class PlantedTieredLogBugs {
                                             "log.TieredRetention",
                                             "deleteBeforeStart",
                                             "writeIfPossible"))
-                            .foundBy(REMOTE_RECORDS_EXIST.name(), 1, BUILD),
+                            .foundBy(REMOTE_RECORDS_EXIST.name(), 19, BUILD),
                     bug(16, "EPOCHS_OF_REMOTE_RECORDS_NOT_FLUSHED")
                             .describedAs(
                                     "like KAFKA-16541: local retention deletes the only durable trace of an epoch")
-                            .plantedBy(dropCall("log.TieredRetention", "deleteFirst", "flushUpTo"))
-                            .foundBy(EPOCHS_MATCH.name(), 1, BUILD),
+                            .plantedBy(
+                                    dropCall(
+                                            "log.TieredRetention",
+                                            "deleteCopied",
+                                            "writeIfPossible"),
+                                    dropCall("log.TieredRetention", "deleteFirst", "flushUpTo"))
+                            .foundBy(EPOCHS_MATCH.name(), 8, BUILD),
                     bug(17, "SNAPSHOT_AT_THE_LOCAL_START_NOT_FLUSHED")
                             .describedAs(
                                     "like KAFKA-9892: a power cut loses the producers of remote records")
                             .plantedBy(
                                     dropCall("log.TieredRetention", "deleteFirst", "makeDurable"))
-                            .foundBy(PRODUCERS_MATCH.name(), 1, BUILD),
+                            .foundBy(PRODUCERS_MATCH.name(), 6, BUILD),
                     bug(17, "LOCAL_DELETION_NOT_SYNCED")
                             .describedAs(
                                     "like KAFKA-3968: a segment reappears without its producer snapshot")
@@ -55,17 +61,17 @@ final class PlantedTieredLogBugs {
                                             "log.RemovedSegments",
                                             "removeAfterRecords",
                                             "syncDirectory"))
-                            .foundBy(PRODUCERS_MATCH.name(), 1, BUILD),
+                            .foundBy(PRODUCERS_MATCH.name(), 275, LONG),
                     bug(17, "UNFLUSHED_SEGMENT_COPIED")
                             .describedAs(
                                     "a power cut removes records from the log that are in remote storage")
                             .plantedBy(dropCall("log.CopyCandidates", "next", "flushUpTo"))
-                            .foundBy(FLUSHED_RECORDS_KEPT.name(), 1, BUILD),
+                            .foundBy(FLUSHED_RECORDS_KEPT.name(), 139, LONG),
                     bug(16, "RESTART_WITHOUT_DURABLE_EPOCHS")
                             .describedAs(
                                     "like KAFKA-16541: a follower loses the epochs that it took from remote storage")
                             .plantedBy(dropCall("log.LogTrimmer", "restartFrom", "write"))
-                            .foundBy(EPOCHS_MATCH.name(), 1, BUILD),
+                            .foundBy(EPOCHS_MATCH.name(), 55, BUILD),
                     bug(17, "RESTART_WITHOUT_DURABLE_PRODUCERS")
                             .describedAs(
                                     "like KAFKA-9892: a follower loses the producers that it took from remote storage")
@@ -75,7 +81,7 @@ final class PlantedTieredLogBugs {
                             .describedAs(
                                     "like Aiven issue 649: a rebuilt snapshot lacks the producers of remote records")
                             .plantedBy(dropCall("log.BoundarySnapshots", "rebuild", "resume"))
-                            .foundBy(PRODUCERS_MATCH.name(), 1, BUILD));
+                            .foundBy(PRODUCERS_MATCH.name(), 581, LONG));
 
     private PlantedTieredLogBugs() {}
 }
