@@ -3,12 +3,15 @@ package dev.odradek.compat.coordinators;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.Member;
 import dev.odradek.compat.harness.Node.Kind;
 import dev.odradek.compat.harness.SaslLogin;
 import dev.odradek.compat.harness.Shape;
 import dev.odradek.compat.harness.Shape.Role;
+import dev.odradek.compat.traffic.Topics;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,6 +37,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -90,6 +94,38 @@ class DeadLetterTopicsIT {
         }
     }
 
+    @Test
+    void deliversAndCopiesRecordsFromRemoteStorage(@TempDir Path store) throws Exception {
+        Map<String, String> tiering =
+                Map.of(
+                        "remote.log.storage.system.enable", "true",
+                        "rsm.config.storage.root", store.toString(),
+                        "rlmm.config.remote.log.metadata.topic.num.partitions", "1",
+                        "rlmm.config.remote.log.metadata.topic.replication.factor", "1",
+                        "log.local.retention.ms", "1",
+                        "log.initial.task.delay.ms", "100",
+                        "log.retention.check.interval.ms", "100");
+        try (var cluster = cluster("dead-letters-tiered", tiering, Role.COMBINED).format().start();
+                var admin = Admin.create(client(cluster))) {
+            prepare(admin, on(1, TOPIC).configs(Map.of("remote.storage.enable", "true")));
+            produce(cluster, 0, "ACCEPT", "REJECT", "RELEASE");
+            var topics = new Topics(cluster.bootstrap());
+            var _ =
+                    Await.until(
+                            "the records to leave the disk",
+                            () -> topics.localStart(TOPIC, 0),
+                            start -> start == 3);
+
+            try (var member = member(cluster)) {
+                consume(member, 4);
+            }
+
+            assertThat(deadLetters(cluster, 0, 2))
+                    .containsExactly(
+                            "jobs-0@1 REJECT " + REJECTED, "jobs-0@2 RELEASE " + EXHAUSTED);
+        }
+    }
+
     /// The leader is killed while a record is ARCHIVING, and the other implementation takes over.
     @Tag("long")
     @ParameterizedTest
@@ -129,7 +165,11 @@ class DeadLetterTopicsIT {
     }
 
     private static Cluster cluster(String name, Role... roles) {
-        var settings = new HashMap<String, String>();
+        return cluster(name, Map.of(), roles);
+    }
+
+    private static Cluster cluster(String name, Map<String, String> more, Role... roles) {
+        var settings = new HashMap<String, String>(more);
         settings.put(
                 "listener.security.protocol.map",
                 "PLAINTEXT:PLAINTEXT,BROKERS:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT");

@@ -101,6 +101,10 @@ public final class TestLogs implements AutoCloseable {
         return clock;
     }
 
+    public BrokerMeters meters() {
+        return context.meters();
+    }
+
     /// Creates a partition without a leader.
     public Partition partition(int index) {
         return partition(TOPIC, index, LogConfig.defaults());

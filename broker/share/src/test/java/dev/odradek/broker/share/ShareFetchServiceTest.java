@@ -24,6 +24,7 @@ import dev.odradek.broker.partition.metrics.TrafficMetrics;
 import dev.odradek.broker.share.ShareMember.Pending;
 import dev.odradek.broker.share.deadletter.FakeDeadLetterTopics;
 import dev.odradek.log.AppendOutcome;
+import dev.odradek.log.index.AbortedTransaction;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
@@ -251,6 +252,67 @@ class ShareFetchServiceTest {
         // The batch that the other member acquired is not sent.
         assertThat(data(second).records().sizeBytes())
                 .isLessThan(data(first).records().sizeBytes());
+    }
+
+    /// Replaces the partition with one whose first ten offsets are remote.
+    private FakeRemoteReader tier() {
+        var remote = new FakeRemoteReader();
+        partition = logs.tiered(1, 10, remote);
+        return remote;
+    }
+
+    @Test
+    void downloadWakesMembersWhichAcquireDisjointRemoteRecords() {
+        FakeRemoteReader remote = tier();
+        var first = member("m1").fetch(fetchRequest(1, 500));
+        var second = member("m2").fetch(fetchRequest(1, 500));
+        tasks.runForMs(100);
+
+        remote.arrive(batch("a"), batch("b"), batch("c"));
+
+        assertThat(List.of(acquired(complete(first)), acquired(complete(second))))
+                .containsExactlyInAnyOrder(List.of("0-0/1"), List.of("1-1/1"));
+        assertThat(data(first.response()).records().sizeBytes())
+                .isEqualTo(batch("a").readableBytes());
+        assertThat(remote.held).isZero();
+    }
+
+    @Test
+    void abortedRemoteRecordsAreNotDelivered() {
+        config = new ShareFetchConfig(LOCK_MS, 5, 2_000, "earliest", true, true, false);
+        FakeRemoteReader remote = tier();
+        remote.aborted = List.of(new AbortedTransaction(7, 0, 12, 13));
+        remote.arrive(TestLogs.transactional(7, 0, "a"), batch("b"));
+
+        assertThat(acquired(complete(member("m1").fetch(fetchRequest(10, 500)))))
+                .containsExactly("1-1/1");
+    }
+
+    @Test
+    void failureOfRemoteStorageIsReportedAfterTheWait() {
+        FakeRemoteReader remote = tier();
+        remote.error = ErrorCode.KAFKA_STORAGE_ERROR;
+        ShareMember member = member("m1");
+        var fetch = member.fetch(fetchRequest(10, 500));
+        tasks.runForMs(499);
+        assertThat(remote.isAwaited()).isTrue();
+
+        tasks.runForMs(1);
+
+        assertThat(data(fetch.response()).errorCode()).isEqualTo(remote.error.code());
+        assertThat(remote.isAwaited()).isFalse();
+        remote.arrive(batch("a"));
+        assertThat(acquired(complete(member.fetch(fetchRequest(10, 500)))))
+                .containsExactly("0-0/1");
+    }
+
+    @Test
+    void continuesInTheLocalLogAfterCompactedRemoteOffsets() {
+        tier().localStartOffset = 10;
+        append(batch("a"));
+
+        assertThat(acquired(complete(member("m1").fetch(fetchRequest(10, 500)))))
+                .containsExactly("10-10/1");
     }
 
     @Test

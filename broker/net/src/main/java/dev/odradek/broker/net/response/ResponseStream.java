@@ -137,11 +137,12 @@ public final class ResponseStream {
 
     /// Whether the responses hold memory that other connections need.
     public boolean holdsScarceMemory() {
-        return window.holdsScarceMemory()
-                || waiting.stream()
-                        .anyMatch(part ->
-                                part instanceof FramePart.Records(PooledRecords records)
-                                        && records.isScarce());
+        for (FramePart part : waiting) {
+            if (part instanceof FramePart.Records(PooledRecords records) && records.isScarce()) {
+                return true;
+            }
+        }
+        return window.holdsScarceMemory();
     }
 
     /// Writes as much as possible now, without flushing.

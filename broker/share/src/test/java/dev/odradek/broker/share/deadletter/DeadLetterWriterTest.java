@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.entry;
 import dev.odradek.broker.fixture.CapturedLog;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.TestLogs;
+import dev.odradek.broker.share.FakeRemoteReader;
 import dev.odradek.broker.share.deadletter.DeadLetterRange.Cause;
 import dev.odradek.broker.share.deadletter.FakeDeadLetterTopics.Letter;
 import dev.odradek.log.AppendOutcome;
@@ -147,6 +148,30 @@ class DeadLetterWriterTest {
                 .extracting(Letter::value)
                 .containsExactly("b", "c", "d", "e", "g");
         assertThat(topics.stored).extracting(Letter::key).containsOnly("k");
+    }
+
+    @Test
+    void waitsForRemoteRecordsAndCopiesThem() {
+        var remote = new FakeRemoteReader();
+        partition = logs.tiered(1, 2, remote);
+        append("c");
+        write(rejected(0, 2));
+        tasks.runForMs(1_000);
+        assertThat(topics.stored).isEmpty();
+
+        remote.arrive(batch(Compression.NONE, "a"));
+        tasks.runForMs(1_000);
+        assertThat(topics.stored).extracting(Letter::value).containsExactly("a");
+        assertThat(meters().failures().count()).isZero();
+
+        remote.error = ErrorCode.KAFKA_STORAGE_ERROR;
+        tasks.runForMs(1_000);
+        assertThat(log.lines()).isNotEmpty().allMatch(line -> line.contains("from remote storage"));
+
+        remote.arrive(batch(Compression.GZIP, "b"));
+        tasks.runForMs(10_000);
+        assertThat(topics.stored).extracting(Letter::value).containsExactly("a", "b", "c");
+        assertThat(remote.held).isZero();
     }
 
     @Test

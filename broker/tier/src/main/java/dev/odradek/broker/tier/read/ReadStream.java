@@ -203,6 +203,7 @@ final class ReadStream {
         if (last != null && last.endPosition() < last.segment().segment().sizeBytes()) {
             return range(last.segment(), last.endPosition(), 1, rangeBytes, unit);
         }
+        // A new stream begins with a seek even at the start of a segment, to learn the alignment.
         if (last == null ? window.passedBytes() == 0 : !last.segment().isComplete()) {
             return null;
         }

@@ -1,5 +1,6 @@
 package dev.odradek.broker.tier.read;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.RemoteRead;
@@ -29,10 +30,16 @@ final class StreamingReader implements RemoteReader {
     private static final RateLimitedLog gaps =
             RateLimitedLog.forFailures(LoggerFactory.getLogger(StreamingReader.class));
 
+    /// How often waiting fetches check whether the metadata has been loaded.
+    private static final long METADATA_CHECK_MS = 50;
+
     private final ReadContext context;
     private final SegmentCatalog catalog;
     private final ReadStreams streams;
     private final LongSupplier waitMsMax;
+
+    @GuardedBy("this")
+    private @Nullable RemoteWait metadataCheck;
 
     StreamingReader(
             ReadContext context,
@@ -68,7 +75,7 @@ final class StreamingReader implements RemoteReader {
         RemoteSegments segments = catalog.segments(id);
         if (segments == null || offset >= localStartOffset) {
             // In the second case, the log has just been restarted at a lower offset.
-            return waiting(new RemoteWait(), ErrorCode.REPLICA_NOT_AVAILABLE);
+            return waiting(nextMetadataCheck(), ErrorCode.REPLICA_NOT_AVAILABLE);
         }
         var log = new RemoteLog(id, localStartOffset, segments, local.epochs(), partition.meters());
         long untilOffset = Math.min(localStartOffset, bound.offset(local.offsets()));
@@ -81,6 +88,24 @@ final class StreamingReader implements RemoteReader {
             case ReadStreams.Nothing.LOCAL -> new RemoteRead.Local(localStartOffset);
             case ReadStreams.Nothing.NO_SEGMENT -> noSegment(log, offset);
         };
+    }
+
+    /// All waiting fetches share one timer.
+    private synchronized RemoteWait nextMetadataCheck() {
+        if (metadataCheck == null) {
+            var check = new RemoteWait();
+            metadataCheck = check;
+            context.timers()
+                    .schedule(
+                            METADATA_CHECK_MS,
+                            () -> {
+                                synchronized (this) {
+                                    metadataCheck = null;
+                                }
+                                check.signal();
+                            });
+        }
+        return metadataCheck;
     }
 
     /// OFFSET_OUT_OF_RANGE would make consumers skip records that another replica may still find.

@@ -22,7 +22,7 @@ public interface SegmentStore extends AutoCloseable {
             throws StoreException, IOException;
 
     /// Appends exactly `sizeBytes` bytes of the segment, starting at `position`, to `target`. The
-    /// range must lie within the segment.
+    /// range must lie within the segment. The target may be a composite buffer.
     void read(RemoteSegment segment, int position, int sizeBytes, ByteBuf target)
             throws StoreException;
 

@@ -188,11 +188,13 @@ class RemoteFetchTest extends TieredBrokerFixture {
         consumer.settings.maxWaitMs(0);
 
         Result loading = consumer.fetch();
-        broker.catalog.load(TieredBroker.id(0));
+        broker.loop.schedule(100, () -> broker.catalog.load(TieredBroker.id(0)));
 
         assertThat(loading.of(0).error()).isEqualTo(ErrorCode.REPLICA_NOT_AVAILABLE);
         assertThat(loading.tookMs()).isEqualTo(500);
-        assertThat(consumer.fetch().of(0).offsets()).isEqualTo(range(0, 10));
+        Result loaded = consumer.fetch();
+        assertThat(loaded.of(0).offsets()).isEqualTo(range(0, 10));
+        assertThat(loaded.tookMs()).isLessThan(250);
     }
 
     @Test
@@ -361,8 +363,6 @@ class RemoteFetchTest extends TieredBrokerFixture {
 
     @Test
     void readerMetricsHaveKafkasNames() {
-        broker.local(0);
-
         for (var name :
                 List.of(
                         RemoteStorageMetrics.REMOTE_LOG_READER_TASK_QUEUE_SIZE_METRIC,

@@ -5,23 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.broker.tier.store.StoreException;
 import dev.odradek.broker.tier.store.StoreException.Kind;
 import dev.odradek.sim.Seeds;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Runs random consumers against a slow, failing store and a small pool. Each must receive exactly
 /// the batches from its start offset on, and all memory must be freed afterward.
-@SuppressWarnings("NullAway.Init") // initialized by JUnit
 class RemoteReadScheduleTest {
     private static final int MIB = TieredBroker.MIB;
     private static final int PARTITIONS = 3;
-
-    @TempDir Path directory;
 
     @Test
     void everyConsumerReceivesEveryBatchOnce() {
@@ -37,7 +32,7 @@ class RemoteReadScheduleTest {
                         "remote.log.reader.threads", String.valueOf(1 + random.nextInt(10)),
                         "remote.log.reader.max.pending.tasks",
                                 String.valueOf(1 + random.nextInt(20)));
-        try (var broker = new TieredBroker(directory.resolve("seed" + seed), seed, settings)) {
+        try (var broker = new TieredBroker(seed, settings)) {
             var offsets = new ArrayList<Long>();
             TestSegment[] segments = segments(random, offsets);
             for (int i = 0; i < PARTITIONS; i++) {

@@ -3,6 +3,7 @@ package dev.odradek.broker.tier.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.disk.ColdReads;
+import dev.odradek.base.disk.Disk;
 import dev.odradek.base.measure.Metrics;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.Tasks;
@@ -30,12 +31,16 @@ import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.log.remote.IndexType;
 import dev.odradek.log.remote.PartitionId;
 import dev.odradek.log.remote.RemoteSegment;
+import dev.odradek.sim.MetadataOrder;
 import dev.odradek.sim.SimClock;
+import dev.odradek.sim.SimDisk;
 import dev.odradek.sim.SimTasks;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -45,10 +50,12 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.function.LongSupplier;
 
-/// The fetch path of a broker with tiered storage, in virtual time. Its logs are real, and its
-/// store is in memory.
+/// The fetch path of a broker with tiered storage, in virtual time. Its disk and its store are in
+/// memory.
 final class TieredBroker implements AutoCloseable {
     static final int MIB = 1024 * 1024;
+
+    private static final Path DATA = Path.of("/data");
 
     final SimClock clock = new SimClock();
     final SimTasks tasks;
@@ -69,11 +76,11 @@ final class TieredBroker implements AutoCloseable {
     private BrokerConfig config;
     private long segmentCount;
 
-    TieredBroker(Path directory, long seed, Map<String, String> settings) {
+    TieredBroker(long seed, Map<String, String> settings) {
         tasks = new SimTasks(clock, new Random(seed));
         loop = tasks.queue("loop", 100_000);
-        logs = new TestLogs(directory);
-        properties = new HashMap<>(QuickStart.properties(directory, List.of()));
+        logs = new TestLogs(DATA, disk(seed));
+        properties = new HashMap<>(QuickStart.properties(DATA, List.of()));
         properties.putAll(settings);
         config = BrokerConfig.of(properties);
         reads = new RemoteReads(new DelayedPools(), clock, () -> config, store, catalog, health);
@@ -91,6 +98,16 @@ final class TieredBroker implements AutoCloseable {
                         new ColdReads(tasks.pool("cold-read", 1), 4, clock),
                         clock,
                         new FetchService.Limits(55 * MIB, 300_000));
+    }
+
+    private Disk disk(long seed) {
+        Disk disk = new SimDisk(new Random(seed), clock, MetadataOrder.JOURNALLED).mount();
+        try {
+            disk.createDirectories(DATA);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return disk;
     }
 
     /// Changes a setting of the running broker.
@@ -169,7 +186,7 @@ final class TieredBroker implements AutoCloseable {
     }
 
     private void addMetrics(Metrics target) {
-        BrokerMeters meters = partition(0).meters().broker();
+        BrokerMeters meters = logs.meters();
         reads.addMetrics(target);
         TrafficMetrics.addTiered(target, meters);
         PurgatoryMetrics.add(target, meters, fetches);
