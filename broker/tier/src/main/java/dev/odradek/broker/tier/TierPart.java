@@ -11,7 +11,6 @@ import dev.odradek.broker.replica.ReplicationPart;
 import dev.odradek.broker.tier.copy.CopyManager;
 import dev.odradek.log.remote.PartitionId;
 import dev.odradek.wire.InternalTopics;
-import dev.odradek.wire.codec.Uuid;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +45,7 @@ public final class TierPart implements NodePart {
         this.loadedLogs =
                 replication.logs().all().stream()
                         .map(log -> new PartitionId(log.topicId(), log.topicPartition()))
-                        .filter(id -> !id.topicId().equals(Uuid.ZERO))
+                        .filter(id -> !id.topicId().isZero())
                         .filter(id -> !InternalTopics.isInternal(id.topic()))
                         .toList();
     }
@@ -75,6 +74,11 @@ public final class TierPart implements NodePart {
     public void onStarted() {
         copies.start(loadedLogs);
         loadedLogs = List.of();
+    }
+
+    @Override
+    public void stop() {
+        copies.stop();
     }
 
     @Override

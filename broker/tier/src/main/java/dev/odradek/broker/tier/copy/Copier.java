@@ -95,7 +95,7 @@ final class Copier {
         context.queue()
                 .await(
                         TierQueue.call(
-                                context.copies().pool(),
+                                context.disk(),
                                 () -> context.leases().open(term.replica(), request.fromOffset())),
                         next -> onLease(request, next),
                         failure -> {

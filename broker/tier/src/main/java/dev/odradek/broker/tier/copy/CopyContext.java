@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The dependencies shared by the tiered partitions of a broker.
 ///
-/// @param disk runs work on the local disk, which must not wait for a store that hangs
+/// @param disk runs work on the local disk, which must not wait for a store that hangs. Its threads
+///   are never interrupted, because that would close files of the log
 /// @param ids creates segment IDs
 record CopyContext(
         CopySettings settings,

@@ -63,6 +63,7 @@ public final class CopyManager implements MetadataPublisher.Subscriber {
     private final CopyContext context;
     private final Partitions replicas;
     private final Sweep sweep;
+    private final PendingDeletions pendingDeletions;
     // The catalog's listener reads this map on other threads.
     private final Map<PartitionId, TieredPartition> partitions = new ConcurrentHashMap<>();
     // Whether the catalog was told that this broker leads a partition.
@@ -76,7 +77,7 @@ public final class CopyManager implements MetadataPublisher.Subscriber {
         this.queue = new TierQueue(thread, settings, environment.random());
         this.replicas = broker.partitions();
         var metrics = new CopyMetrics(broker.meters());
-        WorkerPool disk = environment.tasks().pool("remote-log-disk", settings.diskThreads());
+        WorkerPool disk = environment.tasks().pool("remote-log-disk", settings::diskThreads);
         this.context =
                 new CopyContext(
                         settings,
@@ -94,6 +95,12 @@ public final class CopyManager implements MetadataPublisher.Subscriber {
                         metrics,
                         environment::randomId);
         this.sweep = new Sweep(context.barrier(), id -> topics.topic(id) != null, this::onSwept);
+        this.pendingDeletions =
+                new PendingDeletions(
+                        queue,
+                        disk,
+                        environment.disk(),
+                        broker.config().get().logDirs().getFirst());
     }
 
     private StoreLane lane(
@@ -115,6 +122,7 @@ public final class CopyManager implements MetadataPublisher.Subscriber {
             context.catalog().start(this::onCatalogChange);
             new StoreProbe(context).run();
             loadedLogs.forEach(sweep::examine);
+            pendingDeletions.load(sweep::examine);
             context.catalog().custody().forEach(sweep::examine);
             partitions.values().forEach(TieredPartition::wake);
         });
@@ -157,7 +165,7 @@ public final class CopyManager implements MetadataPublisher.Subscriber {
             // Each of these partitions was in an earlier image, so its absence is certain.
             partitions.forEach((id, partition) -> {
                 if (topics.topic(id.topicId()) == null) {
-                    partition.onTopicDeleted(changes.ledBeforeDeletion().contains(id));
+                    onDeleted(partition, changes.ledBeforeDeletion().contains(id));
                 }
             });
             context.catalog().custody().forEach(sweep::examine);
@@ -175,7 +183,12 @@ public final class CopyManager implements MetadataPublisher.Subscriber {
         if (!partitions.containsKey(id)) {
             assign(Map.of(id, false));
         }
-        track(id).onTopicDeleted(false);
+        onDeleted(track(id), false);
+    }
+
+    private void onDeleted(TieredPartition partition, boolean wasLeader) {
+        pendingDeletions.add(partition.id());
+        partition.onTopicDeleted(wasLeader);
     }
 
     /// Brings the given partitions in line with the replicas that this broker hosts.
@@ -228,6 +241,7 @@ public final class CopyManager implements MetadataPublisher.Subscriber {
         PartitionId id = partition.id();
         partitions.remove(id);
         assigned.remove(id);
+        pendingDeletions.remove(id);
         // A change that the catalog reported just before the removal has reached no one.
         examineIfInCustody(id);
         context.catalog().release(Set.of(id));
@@ -242,10 +256,14 @@ public final class CopyManager implements MetadataPublisher.Subscriber {
         context.metrics().register(metrics, context.copies().slots());
     }
 
-    /// Stops all work. Calls that hang in the store are interrupted and abandoned; the next leader
-    /// deletes what they leave.
-    public void close(NodePart.Shutdown shutdown) {
+    /// Starts no further work, and ignores the results of work in flight.
+    public void stop() {
         thread.close();
+    }
+
+    /// Called after [#stop]. Calls that hang in the store are interrupted and abandoned; the next
+    /// leader deletes what they leave.
+    public void close(NodePart.Shutdown shutdown) {
         context.copies().pool().close(CLOSE_TIMEOUT_MS);
         context.deletes().pool().close(CLOSE_TIMEOUT_MS);
         shutdown.step(

@@ -25,8 +25,16 @@ record CopySettings(Supplier<BrokerConfig> config) {
                 .get(TieredStorageSettings.REMOTE_LOG_MANAGER_EXPIRATION_THREAD_POOL_SIZE);
     }
 
+    /// Each copy may be leasing its segment, which must leave threads for the other disk work.
     int diskThreads() {
-        return config.get().get(TieredStorageSettings.REMOTE_LOG_MANAGER_THREAD_POOL_SIZE);
+        return (int)
+                Math.min(
+                        Integer.MAX_VALUE,
+                        (long) copyThreads()
+                                + config.get()
+                                        .get(
+                                                TieredStorageSettings
+                                                        .REMOTE_LOG_MANAGER_THREAD_POOL_SIZE));
     }
 
     /// The period of the few checks that no event triggers.

@@ -23,8 +23,7 @@ final class Follower implements Role {
         }
         long stableOffset = term.log().lastStableOffset();
         TierCoverage coverage = term.coverage(segments);
-        long tiered = term.log().tiering().lastTieredOffset();
-        tiered = coverage.lastTieredOffset(tiered);
+        long tiered = coverage.lastTieredOffset(term.log().tiering().lastTieredOffset());
         term.log().tiering().tieredUpTo(tiered, coverage.epochs());
 
         // A segment may count only after the replica has fetched the later epochs in it.

@@ -4,11 +4,15 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.log.LogTiering;
 import dev.odradek.log.remote.RemoteSegments;
 import dev.odradek.log.remote.TierCoverage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Copies and expires the segments of a tiered partition. It does neither before the catalog
 /// includes everything that earlier leaders have recorded.
 @OwnedBy("the tier queue")
 final class Leader implements Role {
+    private static final Logger log = LoggerFactory.getLogger(CopyManager.class);
+
     private final Term term;
     private final Copier copier;
     private final LogStart logStart;
@@ -31,7 +35,16 @@ final class Leader implements Role {
 
     private void onLoaded(RemoteSegments segments) {
         isLoaded = true;
-        inheritedStartOffset = term.coverage(segments).firstRemoteOffset();
+        TierCoverage coverage = term.coverage(segments);
+        inheritedStartOffset = coverage.firstRemoteOffset();
+        if (inheritedStartOffset > coverage.startOffset()) {
+            log.info(
+                    "Raising the log start offset of {} from {} to {}, because the remote log"
+                            + " metadata lists no earlier records",
+                    term.id(),
+                    coverage.startOffset(),
+                    inheritedStartOffset);
+        }
         term.wake();
     }
 

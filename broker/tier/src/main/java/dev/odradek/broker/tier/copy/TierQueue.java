@@ -3,6 +3,7 @@ package dev.odradek.broker.tier.copy;
 import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.retry.ExponentialBackoff;
+import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.tier.store.StoreException;
@@ -121,7 +122,8 @@ final class TierQueue {
         return Math.max(1, (long) (backoff.onFailure() * (1 + jitter)));
     }
 
-    /// Logs a failure that will be retried. Failures of the same activity share a rate limit.
+    /// Logs a failure that will be retried. Failures of the same activity share a rate limit. A
+    /// failure that only means that the node is stopping is not logged.
     void report(String activity, Object object, Throwable failure) {
         if (failure instanceof StoreException
                 || failure instanceof IOException
@@ -131,7 +133,7 @@ final class TierQueue {
                     () ->
                             "Failed while %s of %s: %s. Retrying"
                                     .formatted(activity, object, failure.getMessage()));
-        } else {
+        } else if (!(failure instanceof QueueClosedException)) {
             bugs.report(activity, " of " + object, failure);
         }
     }

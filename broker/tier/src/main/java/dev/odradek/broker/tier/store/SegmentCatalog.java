@@ -39,6 +39,8 @@ public interface SegmentCatalog extends AutoCloseable {
     /// Records a new segment, or the new state of a known one. Completes when the change is durable
     /// and, for a partition that is still followed, visible in [#segments]. After a failure, the
     /// change may still take effect.
+    ///
+    /// The topic must have been created first: brokers delete the segments of unknown topics.
     CompletableFuture<Void> record(RemoteSegment segment);
 
     /// Returns the partitions whose segments this broker deletes if their topic no longer exists,

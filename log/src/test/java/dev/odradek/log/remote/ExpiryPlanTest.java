@@ -1,0 +1,73 @@
+package dev.odradek.log.remote;
+
+import static dev.odradek.log.remote.TestSegments.epochs;
+import static dev.odradek.log.remote.TestSegments.of;
+import static dev.odradek.log.remote.TestSegments.segment;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.log.epoch.EpochEntry;
+import dev.odradek.log.epoch.LeaderEpochs;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ExpiryPlanTest {
+    private static final long NEVER = ExpiryPlan.NEVER;
+
+    private static ExpiryPlan plan(
+            RemoteSegments segments, long untieredBytes, long ms, long bytes, long nowMs) {
+        var log = new TierCoverage(segments, epochs(0), 0, 0, 1_000);
+        return ExpiryPlan.of(
+                log,
+                log.lastTieredOffset(-1),
+                untieredBytes,
+                new ExpiryPlan.Limits(ms, bytes),
+                nowMs);
+    }
+
+    @Test
+    void expiresASegmentWhenTheRestReachesTheSizeLimit() {
+        RemoteSegments segments = of(segment(0, 9), segment(10, 19), segment(20, 29));
+
+        assertThat(plan(segments, 4, -1, 25, 0)).isEqualTo(new ExpiryPlan(0, NEVER, 5));
+        assertThat(plan(segments, 5, -1, 25, 0)).isEqualTo(new ExpiryPlan(10, NEVER, 15));
+        assertThat(plan(segments, 25, -1, 25, 0)).isEqualTo(new ExpiryPlan(30, NEVER, NEVER));
+    }
+
+    @Test
+    void countsOverlappingSegmentsOnce() {
+        RemoteSegments segments =
+                of(
+                        segment(0, 9),
+                        segment(10, 19),
+                        segment(10, 19),
+                        segment(15, 24),
+                        segment(20, 29));
+
+        assertThat(plan(segments, 0, -1, 21, 0).startOffset()).isZero();
+        assertThat(plan(segments, 0, -1, 20, 0).startOffset()).isEqualTo(10);
+    }
+
+    @Test
+    void stopsAtTheFirstSegmentThatIsRetainedByTime() {
+        RemoteSegments segments = of(segment(0, 9), segment(10, 19), segment(20, 29));
+
+        assertThat(plan(segments, 0, 100, -1, 118)).isEqualTo(new ExpiryPlan(10, 119, NEVER));
+        assertThat(plan(segments, 0, Long.MAX_VALUE, -1, 118).nextExpiryMs()).isEqualTo(NEVER);
+    }
+
+    @Test
+    void doesNotPassLocalRecordsThatAreMissingRemotely() {
+        assertThat(plan(of(segment(0, 9), segment(20, 29)), 0, 0, 0, 1_000).startOffset())
+                .isEqualTo(10);
+    }
+
+    @Test
+    void keepsEverythingIfTheEpochsDoNotReachBackToTheLogStart() {
+        var cut = LeaderEpochs.of(List.of(new EpochEntry(3, 20)));
+        var log = new TierCoverage(of(segment(0, 9), segment(10, 19)), cut, 0, 20, 30);
+
+        assertThat(log.firstRemoteOffset()).isZero();
+        assertThat(log.ofAbandonedEpochs()).isEmpty();
+        assertThat(log.obsolete()).isEmpty();
+    }
+}
