@@ -15,6 +15,7 @@ import dev.odradek.log.AppendOutcome;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.producer.AppendOrigin;
+import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.ErrorCode;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -317,6 +318,28 @@ class RemoteStartTest {
 
         remote.onDownload = Download::succeed;
         cluster.tasks.runForMs(SETTLE_MS);
+        assertInSync(1, 2, 10);
+    }
+
+    /// The connection fails during the query for offsets, or during that for epochs.
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void retriesAfterQueryToLeaderFails(int delayMs) {
+        tierLog(0);
+        cluster.unreachable.remove(2);
+        cluster.tasks.runUntil(() -> !cluster.listOffsetsRequests.isEmpty(), SETTLE_MS);
+        cluster.tasks.runForMs(delayMs);
+        cluster.unreachable.add(2);
+        cluster.tasks.runForMs(10);
+
+        connect(2);
+
+        assertThat(warnings.lines())
+                .singleElement()
+                .asString()
+                .contains(
+                        (delayMs == 0 ? ApiKey.LIST_OFFSETS : ApiKey.OFFSET_FOR_LEADER_EPOCH)
+                                + " request to the leader failed");
         assertInSync(1, 2, 10);
     }
 

@@ -15,6 +15,7 @@ import dev.odradek.broker.tier.store.MemoryStore.Call;
 import dev.odradek.broker.tier.store.StoreException;
 import dev.odradek.broker.tier.store.StoreException.Kind;
 import dev.odradek.broker.tier.store.StoreHealth.Operation;
+import dev.odradek.log.MessageConfig;
 import dev.odradek.log.remote.IndexType;
 import dev.odradek.log.remote.SegmentState;
 import dev.odradek.wire.ErrorCode;
@@ -22,6 +23,7 @@ import dev.odradek.wire.compress.Codec;
 import dev.odradek.wire.compress.Compression;
 import dev.odradek.wire.message.ListOffsetsRequest;
 import dev.odradek.wire.record.RecordBatchBuilder;
+import dev.odradek.wire.record.TimestampType;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
@@ -243,6 +245,23 @@ class TimestampSearchTest {
         copy.records()[position] ^= 0x40;
 
         assertThat(search(15)).isEqualTo(STORE_ERROR);
+    }
+
+    @Test
+    void rejectsRemoteRecordThatDecompressesBeyondTheLimit() {
+        appendBatch(Compression.GZIP, 2_000, 10);
+        remoteSegment();
+        var limited =
+                new MessageConfig(
+                        100_000,
+                        1_000,
+                        TimestampType.CREATE_TIME,
+                        Long.MAX_VALUE,
+                        Long.MAX_VALUE,
+                        null);
+        tier.log.reconfigure(tier.log.config().with(limited));
+
+        assertThat(search(5)).isEqualTo(new Failed(ErrorCode.INVALID_RECORD));
     }
 
     @Test
