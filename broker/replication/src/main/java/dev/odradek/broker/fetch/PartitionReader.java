@@ -211,7 +211,14 @@ final class PartitionReader {
                     slice.release();
                     yield withheld(requested, slice.offsets());
                 }
-                case LogSlice slice -> found(requested, partition, slice, params);
+                case LogSlice slice ->
+                        found(
+                                requested,
+                                partition,
+                                slice.offsets(),
+                                slice,
+                                slice.abortedTransactions(),
+                                params);
                 case LogRead.OutOfRange _ -> failed(requested, ErrorCode.OFFSET_OUT_OF_RANGE);
                 case LogRead.Remote(LogOffsets offsets) when fetcher.isFollower() ->
                         movedToTieredStorage(requested, offsets);
@@ -315,12 +322,6 @@ final class PartitionReader {
                         .preferredReadReplica(brokerId);
         data.abortedTransactions(null);
         return new PartitionRead(requested, data, partition);
-    }
-
-    private static PartitionRead found(
-            SessionPartition requested, Partition partition, LogSlice slice, FetchParams params) {
-        return found(
-                requested, partition, slice.offsets(), slice, slice.abortedTransactions(), params);
     }
 
     private static PartitionRead found(

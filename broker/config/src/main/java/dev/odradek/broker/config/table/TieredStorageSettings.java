@@ -80,8 +80,8 @@ public final class TieredStorageSettings {
                     .clusterWide()
                     .low()
                     .doc(
-                            "The disk space for caching index files that are fetched from"
-                                    + " remote storage.");
+                            "The size of the cache for the indexes of remote segments. The"
+                                    + " cache is on the heap, and takes at most 1/16 of it.");
 
     public static final Setting<Long> REMOTE_LOG_INDEX_FILE_CACHE_TTL_MS =
             TABLE.longOf("remote.log.index.file.cache.ttl.ms", 900_000)
@@ -198,8 +198,8 @@ public final class TieredStorageSettings {
             TABLE.intOf("remote.log.reader.max.pending.tasks", 100)
                     .atLeast(1)
                     .doc(
-                            "The maximum number of queued remote reads. Further fetches from"
-                                    + " remote storage fail with an error.");
+                            "The maximum number of remote reads that are queued for a reader"
+                                    + " thread. Further reads wait for their turn.");
 
     public static final Setting<Integer> REMOTE_FETCH_MAX_WAIT_MS =
             TABLE.intOf("remote.fetch.max.wait.ms", 500)

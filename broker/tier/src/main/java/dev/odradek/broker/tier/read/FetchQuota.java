@@ -20,7 +20,7 @@ final class FetchQuota {
     FetchQuota(Clock clock, LongSupplier bytesPerSecond, long windowMs, int windows) {
         this.clock = clock;
         this.bytesPerSecond = bytesPerSecond;
-        this.rate = new RateLimiter(windowMs, windowMs * windows);
+        this.rate = new RateLimiter(windowMs, Math.min(windowMs, Integer.MAX_VALUE) * windows);
         this.throttleTimesMs = new Histogram(clock, 1);
     }
 
