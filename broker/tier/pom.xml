@@ -21,6 +21,8 @@
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-storage-api</artifactId><version>${kafka.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-storage</artifactId><version>${kafka.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>io.aiven</groupId><artifactId>tiered-storage-for-apache-kafka-core</artifactId><version>1.0.0</version><scope>test</scope></dependency>
+    <dependency><groupId>io.aiven</groupId><artifactId>tiered-storage-for-apache-kafka-storage-filesystem</artifactId><version>1.0.0</version><scope>test</scope></dependency>
   </dependencies>
 
   <build>
@@ -31,6 +33,43 @@
         <executions>
           <execution><id>test-fixtures</id><goals><goal>test-jar</goal></goals></execution>
         </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <!-- Aiven's plug-in needs classes that Kafka 4.4 moved. This jar is last on the class path, so it supplies only those. -->
+          <execution>
+            <id>moved-classes</id>
+            <phase>generate-test-resources</phase>
+            <goals><goal>copy</goal></goals>
+            <configuration>
+              <skip>${maven.test.skip}</skip>
+              <artifactItems>
+                <artifactItem><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.previous.version}</version></artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}/previous</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <id>check-dependencies</id>
+            <configuration>
+              <!-- Loaded by name. -->
+              <ignoredUnusedDeclaredDependencies combine.children="append">
+                <dependency>io.aiven:*-filesystem</dependency>
+              </ignoredUnusedDeclaredDependencies>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <additionalClasspathElements>
+            <element>${project.build.directory}/previous/kafka-clients-${kafka.previous.version}.jar</element>
+          </additionalClasspathElements>
+        </configuration>
       </plugin>
     </plugins>
   </build>

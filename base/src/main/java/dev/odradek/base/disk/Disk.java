@@ -35,6 +35,11 @@ public interface Disk {
 
     boolean isDirectory(Path path);
 
+    /// Whether the path itself is a symbolic link, which [#delete] removes whatever it points to.
+    default boolean isSymbolicLink(Path path) {
+        return false;
+    }
+
     /// @return the length of the file in bytes
     long sizeBytes(Path file) throws IOException;
 

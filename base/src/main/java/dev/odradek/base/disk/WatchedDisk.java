@@ -73,6 +73,13 @@ public final class WatchedDisk implements Disk {
     }
 
     @Override
+    public boolean isSymbolicLink(Path path) {
+        try (var _ = begin(STAT, path)) {
+            return disk.isSymbolicLink(path);
+        }
+    }
+
+    @Override
     public long sizeBytes(Path file) throws IOException {
         try (var _ = begin(STAT, file)) {
             return disk.sizeBytes(file);

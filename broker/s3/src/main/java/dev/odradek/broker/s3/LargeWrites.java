@@ -17,7 +17,7 @@ import org.apache.hc.core5.http.io.entity.HttpEntityWrapper;
 import org.apache.hc.core5.http.protocol.HttpContext;
 
 /// Makes Apache's HTTP client write request bodies in large blocks. By itself, it makes a system
-/// call for every 4 KiB. A route planner is the only hook that the SDK offers with access to the
+/// call for every 8 KiB. A route planner is the only hook that the SDK offers with access to the
 /// request; the routes are the default ones, without a proxy.
 final class LargeWrites implements HttpRoutePlanner {
     private final HttpRoutePlanner direct =

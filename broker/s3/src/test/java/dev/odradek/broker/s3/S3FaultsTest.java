@@ -5,18 +5,25 @@ import static dev.odradek.broker.tier.bucket.BucketFixtures.failure;
 import static dev.odradek.broker.tier.bucket.BucketFixtures.readAll;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.odradek.broker.tier.bucket.BucketFixtures;
 import dev.odradek.broker.tier.bucket.ObjectStore.Content;
 import dev.odradek.broker.tier.store.StoreException;
 import dev.odradek.broker.tier.store.StoreException.Kind;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Path;
+import java.security.KeyStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -302,6 +309,61 @@ class S3FaultsTest {
 
         failure(Kind.UNAVAILABLE, () -> store.get("a"));
         assertThat(server.requests()).hasSize(1);
+    }
+
+    @Test
+    void rejectsUntrustedCertificateUnlessTheCheckIsDisabled(@TempDir Path directory)
+            throws Exception {
+        try (var secure = new ScriptedServer(selfSigned(directory).getServerSocketFactory())) {
+            secure.script(exchange -> exchange.respond(200, ""));
+            String endpoint = "storage.s3.endpoint.url=https://127.0.0.1:" + secure.port();
+
+            assertThat(failure(Kind.UNAVAILABLE, () -> store(endpoint).get("a")))
+                    .contains("TLS handshake failed");
+            store(endpoint, "storage.aws.certificate.check.enabled=false")
+                    .put("a", Content.of(new byte[MIB]));
+            assertThat(secure.requests())
+                    .singleElement()
+                    .asString()
+                    .contains("x-amz-content-sha256: streaming-unsigned-payload-trailer");
+        }
+    }
+
+    private static SSLContext selfSigned(Path directory) throws Exception {
+        Path file = directory.resolve("server.p12");
+        String password = "made-up";
+        var command =
+                new ArrayList<>(
+                        List.of(
+                                Path.of(System.getProperty("java.home"), "bin", "keytool")
+                                        .toString()));
+        command.addAll(
+                List.of("-genkeypair -keyalg EC -dname CN=test -ext san=ip:127.0.0.1".split(" ")));
+        command.addAll(List.of("-keystore", file.toString(), "-storepass", password));
+        assertThat(new ProcessBuilder(command).start().waitFor()).isZero();
+        KeyManagerFactory keys =
+                KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+        keys.init(
+                KeyStore.getInstance(file.toFile(), password.toCharArray()),
+                password.toCharArray());
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(keys.getKeyManagers(), null, null);
+        return context;
+    }
+
+    @Test
+    void emptyCredentialsChainIsExplainedByItsRelevantProviders() throws Exception {
+        assumeTrue(
+                System.getenv().keySet().stream()
+                        .noneMatch(name -> name.matches("AWS_(ACCESS|CONTAINER|ROLE|WEB)_.*")),
+                "Unset the AWS_* variables that supply credentials");
+        try (S3Store store =
+                TestStores.open(BucketFixtures.config(TestStores.location(server.port())))) {
+            assertThat(failure(Kind.MISCONFIGURED, () -> store.get("a")))
+                    .contains(
+                            "no credentials from the default AWS credentials chain: [WebIdentity",
+                            "InstanceProfileCredentialsProvider");
+        }
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.net.ServerSocketFactory;
 
 /// An HTTP server on the loopback interface whose responses, or lack of them, a test writes itself.
 /// It serves one request per connection.
@@ -61,13 +62,17 @@ final class ScriptedServer implements AutoCloseable {
         }
     }
 
-    private final ServerSocket listener =
-            new ServerSocket(0, 50, InetAddress.getByAddress(new byte[] {127, 0, 0, 1}));
+    private final ServerSocket listener;
     private final CountDownLatch closed = new CountDownLatch(1);
     private final List<String> heads = new CopyOnWriteArrayList<>();
     private volatile Script script = Exchange::hang;
 
     ScriptedServer() throws IOException {
+        this(ServerSocketFactory.getDefault());
+    }
+
+    ScriptedServer(ServerSocketFactory sockets) throws IOException {
+        listener = sockets.createServerSocket(0, 50, InetAddress.ofLiteral("127.0.0.1"));
         Thread.ofPlatform().daemon().start(this::accept);
     }
 

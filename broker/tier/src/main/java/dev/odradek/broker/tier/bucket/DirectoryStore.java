@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileSystemException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -141,13 +141,17 @@ public final class DirectoryStore implements ObjectStore {
     }
 
     private boolean deleteIfEmpty(Path directory) throws IOException {
+        if (disk.isSymbolicLink(directory)) {
+            return false;
+        }
         if (!disk.isDirectory(directory)) {
             return true;
         }
         try {
             disk.delete(directory);
             return true;
-        } catch (DirectoryNotEmptyException _) {
+        } catch (FileSystemException _) {
+            // It is not empty, or is a mount point, or belongs to another user.
             return false;
         }
     }

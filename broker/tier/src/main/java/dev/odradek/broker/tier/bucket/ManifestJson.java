@@ -19,7 +19,7 @@ import java.util.List;
 
 /// The JSON form of a [Manifest], which also holds the metadata of the segment.
 ///
-/// Aiven's plug-in rejects a manifest with any other field.
+/// Aiven's plug-in rejects a manifest with any other top-level field.
 final class ManifestJson {
     /// Bounds the memory for parsing. A typical manifest has 1 or 2 KB.
     static final int BYTES_MAX = 2 * 1024 * 1024;
@@ -89,7 +89,7 @@ final class ManifestJson {
         out.name("segmentLeaderEpochs").open();
         segment.epochs()
                 .forEach(each -> out.field(Integer.toString(each.epoch()), each.startOffset()));
-        out.close();
+        out.close().field("txnIdxEmpty", segment.transactionIndexEmpty());
     }
 
     private static String name(IndexType type) {

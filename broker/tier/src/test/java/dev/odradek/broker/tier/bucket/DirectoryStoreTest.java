@@ -57,6 +57,18 @@ class DirectoryStoreTest extends ObjectStoreContract {
         assertThat(outside).doesNotExist();
     }
 
+    @Test
+    void keepsALinkToADirectoryOnAnotherVolume() throws Exception {
+        Files.createSymbolicLink(
+                root.resolve("t"), Files.createDirectory(root.resolveSibling("volume")));
+        store().put("t/0/a", Content.of(new byte[1]));
+        store().put("t/1/a", Content.of(new byte[1]));
+
+        store().delete(List.of("t/0/a"));
+
+        assertThat(store().list("", "", 10)).containsExactly("t/1/a");
+    }
+
     /// An unmounted file system must not look like a store whose objects have been deleted.
     @Test
     void missingRootFailsEveryCall() throws Exception {
