@@ -19,6 +19,7 @@ import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.QuorumInfo;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
@@ -183,6 +184,21 @@ public record Topics(String bootstrap) {
     /// Returns the first offset of a partition on its leader's disk.
     public long localStart(String topic, int partition) {
         return offset(topic, partition, OffsetSpec.earliestLocal());
+    }
+
+    /// Returns the last offset of a partition that is in remote storage, or -1.
+    public long lastTiered(String topic, int partition) {
+        return offset(topic, partition, OffsetSpec.latestTiered());
+    }
+
+    /// Deletes the records of a partition below an offset.
+    public void deleteRecords(String topic, int partition, long offset) {
+        execute(admin ->
+                admin.deleteRecords(
+                                Map.of(
+                                        new TopicPartition(topic, partition),
+                                        RecordsToDelete.beforeOffset(offset)))
+                        .all());
     }
 
     /// Returns the latest offset of a partition.

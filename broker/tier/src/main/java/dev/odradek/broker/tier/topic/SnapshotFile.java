@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 /// other effect than a slower start. Methods block on the disk.
 final class SnapshotFile {
     /// Kafka ignores regular files in a log directory.
-    static final String NAME = "remote-log-metadata.cache";
+    static final String NAME = ".odradek-remote-segments";
 
     private static final Logger log = LoggerFactory.getLogger(TopicCatalog.class);
     private static final long SIZE_BYTES_MAX = 1L << 30;
