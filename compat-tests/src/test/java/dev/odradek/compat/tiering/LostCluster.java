@@ -63,7 +63,7 @@ final class LostCluster {
     /// | orders-0 | offsets 2 to 8, in two leader epochs; 0 and 1 were deleted |
     /// | orders-1 | nothing |
     /// | orders-2 | offsets 0 to 1 |
-    /// | payments-0 | a committed, an aborted and the start of another transaction |
+    /// | payments-0 | a committed, an aborted and a transaction without its marker |
     ///
     /// @return the copied records of orders-0
     static List<Entry> fill(String name, Map<String, String> settings) {
@@ -80,7 +80,7 @@ final class LostCluster {
             transact(node.bootstrap());
             awaitCopied(topics, ORDERS, 0, 8);
             awaitCopied(topics, ORDERS, 2, 1);
-            awaitCopied(topics, PAYMENTS, 0, 5);
+            awaitCopied(topics, PAYMENTS, 0, 6);
             List<Entry> orders = read(node.bootstrap(), ORDERS, 0);
             node.kill();
             Folders.deleteTree(node.dataDirectory());
@@ -130,7 +130,7 @@ final class LostCluster {
             send(producer, PAYMENTS, 0, "aborted");
             producer.abortTransaction();
             producer.beginTransaction();
-            List.of("undecided0", "undecided1", "lost")
+            List.of("undecided0", "undecided1", "undecided2")
                     .forEach(key -> send(producer, PAYMENTS, 0, key));
             producer.commitTransaction();
         }

@@ -71,6 +71,8 @@ class TopicSettingsTest {
                     // GroupCommitTest, WriteBackTest
                     "flush.messages",
                     "flush.ms",
+                    // RestoredTopicsTest, RestoreHoldsTest
+                    "odradek.restore",
                     // DeadLetterRouteTest
                     "errors.deadletterqueue.group.enable",
                     // PartitionTest

@@ -33,6 +33,19 @@ class ProducerIdsTest {
     }
 
     @Test
+    void skipsTheIdsOfRestoredProducersEvenInABlockInFlight() {
+        next();
+        ids.skipBelow(5_000);
+        respond(ErrorCode.NONE, 0, 1_000);
+        assertThat(allocated).isEmpty();
+        respond(ErrorCode.NONE, 5_000, 1_000);
+        ids.skipBelow(5_500);
+        next();
+
+        assertThat(allocated).containsExactly("5000 NONE", "5500 NONE");
+    }
+
+    @Test
     void waitersShareOneRequestUntilBlockIsExhausted() {
         next();
         next();

@@ -70,7 +70,8 @@ public record CatalogSettings(
         String named = config.get(TieredStorageSettings.REMOTE_LOG_METADATA_MANAGER_LISTENER_NAME);
         String listener =
                 named == null ? config.listeners().interBroker() : named.toUpperCase(Locale.ROOT);
-        if (!ListenerPlan.names(config.listeners().boundForBroker()).contains(listener)) {
+        if (named != null
+                && !ListenerPlan.names(config.listeners().boundForBroker()).contains(listener)) {
             throw InvalidSettingException.of(
                     TieredStorageSettings.REMOTE_LOG_METADATA_MANAGER_LISTENER_NAME.name(),
                     listener,

@@ -59,9 +59,9 @@ final class CatalogState {
         return published.get(partition);
     }
 
-    /// May be called on any thread.
+    /// Returns a live view. May be called on any thread.
     Set<PartitionId> custody() {
-        return new LinkedHashSet<>(custody);
+        return Collections.unmodifiableSet(custody);
     }
 
     boolean isOpen() {
@@ -148,7 +148,7 @@ final class CatalogState {
                 review(shard);
             }
         }
-        for (PartitionId partition : custody()) {
+        for (PartitionId partition : custody) {
             publish(shardOf(partition), partition);
         }
     }

@@ -45,12 +45,15 @@ final class ClusterBrokers implements Brokers {
     private final Map<Key, Connection> connections = new HashMap<>();
     private String listener;
 
+    /// @param producer the channels for writes to other brokers
+    /// @param consumer the channels for reads from other brokers
     /// @param workers read local records from the disk
-    /// @throws InvalidSettingException if the client settings cannot be used
     ClusterBrokers(
             NodeContext node,
             ControllerClient controller,
             CatalogSettings settings,
+            PeerChannels producer,
+            PeerChannels consumer,
             TaskQueue queue,
             WorkerPool workers) {
         this.node = node;
@@ -58,8 +61,8 @@ final class ClusterBrokers implements Brokers {
         this.settings = settings;
         this.queue = queue;
         this.listener = settings.listener();
-        this.producer = node.clients().channels(listener, settings.producer());
-        this.consumer = node.clients().channels(listener, settings.consumer());
+        this.producer = producer;
+        this.consumer = consumer;
         this.local =
                 new LocalRequests(
                         node.dispatcher(),
@@ -72,7 +75,7 @@ final class ClusterBrokers implements Brokers {
     @Override
     public void open(Runnable onReady) {
         if (settings.bootstrapServers().isEmpty()) {
-            queue.execute(onReady);
+            queue.tryExecute(onReady);
             return;
         }
         new ListenerDiscovery(
@@ -103,7 +106,7 @@ final class ClusterBrokers implements Brokers {
         BrokerRegistration broker = node.image().broker(brokerId);
         Endpoint endpoint = broker == null ? null : broker.endpoint(listener).orElse(null);
         if (endpoint == null) {
-            queue.execute(() ->
+            queue.tryExecute(() ->
                     onDone.accept(
                             new PeerOutcome.Failed<>(
                                     false, "the broker has no listener " + listener)));
@@ -170,7 +173,7 @@ final class ClusterBrokers implements Brokers {
     public void createTopics(
             CreateTopicsRequest request, Consumer<CreateTopicsResponse> onResponse) {
         controller.createTopics(
-                request, response -> queue.execute(() -> onResponse.accept(response)));
+                request, response -> queue.tryExecute(() -> onResponse.accept(response)));
     }
 
     /// The channels to other brokers close with the node's network.

@@ -8,6 +8,7 @@ import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.node.ControllerClient;
 import dev.odradek.broker.node.NodeContext;
+import dev.odradek.broker.peer.PeerChannels;
 import dev.odradek.broker.tier.store.SegmentCatalog;
 import dev.odradek.broker.tier.store.StoreException;
 import dev.odradek.log.remote.PartitionId;
@@ -87,6 +88,8 @@ public final class TopicCatalog implements SegmentCatalog {
     /// @throws InvalidSettingException if an `rlmm.config.*` setting cannot be used
     public static TopicCatalog open(NodeContext node, ControllerClient controller) {
         var settings = CatalogSettings.of(node.config());
+        PeerChannels producer = node.clients().channels(settings.listener(), settings.producer());
+        PeerChannels consumer = node.clients().channels(settings.listener(), settings.consumer());
         var catalog =
                 new TopicCatalog(
                         node.nodeId(),
@@ -96,7 +99,14 @@ public final class TopicCatalog implements SegmentCatalog {
                         new SnapshotFile(
                                 node.environment().disk(), node.config().logDirs().getFirst()),
                         (queue, workers) ->
-                                new ClusterBrokers(node, controller, settings, queue, workers));
+                                new ClusterBrokers(
+                                        node,
+                                        controller,
+                                        settings,
+                                        producer,
+                                        consumer,
+                                        queue,
+                                        workers));
         node.metadata().publisher().subscribe(catalog::onImage);
         return catalog;
     }
@@ -212,7 +222,8 @@ public final class TopicCatalog implements SegmentCatalog {
         return state.segments(partition);
     }
 
-    /// Returns only partitions that have segments and whose topic this broker does not know.
+    /// Returns a live view of only those partitions that have segments and whose topic this broker
+    /// does not know.
     @Override
     public Set<PartitionId> custody() {
         return state.custody();

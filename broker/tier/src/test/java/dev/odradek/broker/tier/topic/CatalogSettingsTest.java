@@ -5,6 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.broker.config.setting.HostPort;
 import dev.odradek.broker.config.setting.InvalidSettingException;
+import dev.odradek.broker.metadata.LiveConfig;
+import dev.odradek.broker.replica.local.TopicLogs;
+import dev.odradek.controller.config.ConfigControl;
+import dev.odradek.log.LogConfig;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.ConfigResource;
+import dev.odradek.metadata.ImageDelta;
+import dev.odradek.metadata.Provenance;
+import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.message.CreateTopicsRequest;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -90,6 +99,22 @@ class CatalogSettingsTest {
                 .containsEntry("security.protocol", "PLAINTEXT");
         assertThat(settings.consumer()).containsEntry("sasl.jaas.config", "common-secret");
         assertThat(settings.toString()).doesNotContain("secret");
+    }
+
+    @Test
+    void replicasFlushTheTopicAndNeverTierIt() {
+        var delta = new ImageDelta(ClusterImage.EMPTY);
+        var topic = ConfigResource.topic(InternalTopics.REMOTE_LOG_METADATA);
+        delta.replay(ConfigControl.record(topic, "flush.messages", "1000"));
+        delta.replay(ConfigControl.record(topic, "remote.storage.enable", "true"));
+        var live =
+                new LiveConfig(
+                        CatalogFixture.config(Map.of("remote.log.storage.system.enable", "true")));
+
+        LogConfig config = TopicLogs.of(live.topic(delta.apply(Provenance.NONE), topic.name()));
+
+        assertThat(config.flush().messages()).isOne();
+        assertThat(config.tiering().enabled()).isFalse();
     }
 
     @ParameterizedTest

@@ -1,0 +1,258 @@
+package dev.odradek.broker.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.odradek.base.disk.Disk;
+import dev.odradek.base.disk.DiskFile;
+import dev.odradek.base.disk.HandleCache;
+import dev.odradek.base.disk.RealDisk;
+import dev.odradek.base.task.Tasks;
+import dev.odradek.base.task.ThreadTasks;
+import dev.odradek.base.task.WorkerPool;
+import dev.odradek.base.time.Clock;
+import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.NodeEnvironment;
+import dev.odradek.broker.config.file.QuickStart;
+import dev.odradek.broker.tier.bucket.BucketSettings;
+import dev.odradek.broker.tier.bucket.BucketStore;
+import dev.odradek.broker.tier.bucket.BucketStores;
+import dev.odradek.broker.tier.restore.BucketSurvey;
+import dev.odradek.log.checkpoint.EpochCheckpoint;
+import dev.odradek.log.epoch.EpochEntry;
+import dev.odradek.log.producer.ProducerSnapshot;
+import dev.odradek.log.remote.IndexType;
+import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemoteSegment;
+import dev.odradek.log.remote.SegmentSource;
+import dev.odradek.log.remote.SegmentState;
+import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.codec.Uuid;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import net.sourceforge.argparse4j.inf.ArgumentParserException;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Dry runs on a bucket in a directory. `RestoreIT` has the steps that need a cluster.
+@SuppressWarnings("NullAway.Init") // JUnit initializes the fields.
+class RestoreTest {
+    private static final Uuid OLD = new Uuid(1, 1);
+    private static final Uuid NEW = new Uuid(1, 0);
+
+    private final Disk disk = new RealDisk();
+    private final Tasks tasks = new ThreadTasks(Clock.system(), (_, _) -> {});
+    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+    @TempDir Path directory;
+    private Path bucket;
+    private BucketStore store;
+    private long copies;
+
+    @BeforeEach
+    void open() throws IOException {
+        bucket = Files.createDirectory(directory.resolve("bucket"));
+        store =
+                BucketStores.open(
+                        BucketSettings.parse(Map.of("storage.root", bucket.toString())),
+                        new NodeEnvironment(
+                                Clock.system(),
+                                tasks,
+                                new HandleCache(disk, 4),
+                                new SecureRandom()));
+    }
+
+    @AfterEach
+    void close() {
+        store.close();
+    }
+
+    /// Copies ten offsets, and returns the path of the objects without their suffix.
+    private String copy(String topic, Uuid topicId, int partition, long startOffset)
+            throws Exception {
+        var segment =
+                new RemoteSegment(
+                        new PartitionId(topicId, new TopicPartition(topic, partition)),
+                        new Uuid(2, ++copies),
+                        startOffset,
+                        startOffset + 9,
+                        0,
+                        4,
+                        List.of(new EpochEntry(0, startOffset)),
+                        true,
+                        null,
+                        SegmentState.COPY_STARTED,
+                        1,
+                        copies);
+        Path path = Files.write(directory.resolve("segment"), new byte[4]);
+        try (DiskFile records = disk.open(path, Disk.Access.READ)) {
+            store.copy(segment, new Source(records, path));
+        }
+        return "%s/%s-%s/%d/%020d-%s"
+                .formatted(bucket, topic, topicId, partition, startOffset, segment.id());
+    }
+
+    private record Source(DiskFile records, Path recordsPath) implements SegmentSource {
+        @Override
+        public byte @Nullable [] index(IndexType type) {
+            return switch (type) {
+                case OFFSET, TIMESTAMP -> new byte[0];
+                case PRODUCER_SNAPSHOT -> ProducerSnapshot.encode(List.of());
+                case LEADER_EPOCH -> EpochCheckpoint.encode(List.of(new EpochEntry(0, 0)));
+                case TRANSACTION -> null;
+            };
+        }
+
+        @Override
+        public @Nullable Path indexPath(IndexType type) {
+            return null;
+        }
+    }
+
+    private static RestoreOptions options(String... arguments) throws ArgumentParserException {
+        return RestoreOptions.parse(
+                RestoreOptions.parser(),
+                Stream.concat(Stream.of("server.properties", "--dry-run"), Stream.of(arguments))
+                        .toList());
+    }
+
+    private boolean dryRun(String... arguments) throws Exception {
+        out.reset();
+        RestoreOptions options = options(arguments);
+        try (WorkerPool downloads = tasks.pool("download", 2)) {
+            return new Restore(
+                            options,
+                            new BucketSurvey(store, downloads, options::selects),
+                            null,
+                            new RestoreReport(new PrintStream(out, true, StandardCharsets.UTF_8)))
+                    .run();
+        }
+    }
+
+    private String report() {
+        return out.toString(StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void reportsWhatIsMissing() throws Exception {
+        copy("orders", OLD, 2, 0);
+        Files.delete(Path.of(copy("orders", OLD, 2, 10) + ".log"));
+        copy("orders", OLD, 2, 20);
+        Files.delete(Path.of(copy("orders", OLD, 3, 0) + ".rsm-manifest"));
+
+        assertThat(dryRun()).isTrue();
+
+        assertThat(report())
+                .contains(
+                        "4 partitions",
+                        "Partitions 0 to 1: no objects",
+                        "Partition 2: offsets 0 to 29 in 2 segments",
+                        "Missing: offsets 10 to 19",
+                        "1 incomplete segment",
+                        "Partition 3: no usable segment",
+                        "group offsets");
+    }
+
+    @Test
+    void restoresATopicWithUnreadableSegmentsOnlyOnRequest() throws Exception {
+        copy("orders", OLD, 0, 0);
+        Files.writeString(Path.of(copy("orders", OLD, 0, 10) + ".rsm-manifest"), "{");
+        copy("payments", NEW, 0, 0);
+
+        assertThat(dryRun()).isFalse();
+        assertThat(report())
+                .contains(
+                        "Unreadable: ",
+                        "Cannot restore topic orders",
+                        "--skip-unreadable",
+                        "1 of 2 topics");
+
+        assertThat(dryRun("--skip-unreadable")).isTrue();
+        assertThat(dryRun("--topic", "pay.*")).isTrue();
+    }
+
+    @Test
+    void choosesTheIncarnationThatWasCopiedLastUnlessOneIsNamed() throws Exception {
+        copy("orders", OLD, 0, 0);
+        copy("orders", OLD, 0, 10);
+        copy("orders", NEW, 0, 0);
+
+        assertThat(dryRun()).isTrue();
+        assertThat(report())
+                .contains(
+                        "Topic orders, ID " + NEW,
+                        "another topic of this name, with the ID " + OLD);
+
+        assertThat(dryRun("--topic-id", OLD.toString())).isTrue();
+        assertThat(report()).contains("Topic orders, ID " + OLD, "offsets 0 to 19");
+    }
+
+    @Test
+    void doesNotFallBackToAnOlderIncarnationIfAnotherIsUnreadable() throws Exception {
+        copy("orders", OLD, 0, 0);
+        Files.writeString(Path.of(copy("orders", NEW, 0, 0) + ".rsm-manifest"), "{");
+
+        assertThat(dryRun()).isFalse();
+        assertThat(dryRun("--topic-id", OLD.toString())).isTrue();
+    }
+
+    @Test
+    void failsIfASelectionMatchesNothing() throws Exception {
+        assertThat(dryRun()).isFalse();
+        copy("orders", OLD, 0, 0);
+
+        assertThat(dryRun("--topic", "orders", "--topic", "order")).isFalse();
+        assertThat(report()).contains("no topic that matches order.");
+        assertThat(dryRun("--topic-id", NEW.toString())).isFalse();
+    }
+
+    @Test
+    void retainsForeverButBoundsTheLocalDisksUnlessRetentionIsGiven() throws Exception {
+        BrokerConfig broker =
+                BrokerConfig.of(QuickStart.properties(directory, List.of("log.retention.hours=1")));
+
+        assertThat(options().configsFor(broker))
+                .isEqualTo(
+                        Map.of(
+                                "remote.storage.enable",
+                                "true",
+                                "cleanup.policy",
+                                "delete",
+                                "retention.ms",
+                                "-1",
+                                "retention.bytes",
+                                "-1",
+                                "local.retention.ms",
+                                "3600000"));
+        assertThat(options("--config", "retention.ms=5").configsFor(broker))
+                .containsEntry("retention.ms", "5")
+                .doesNotContainKey("local.retention.ms");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "--topic=(",
+                "--topic-id=x",
+                "--config=x",
+                "--config=remote.storage.enable=false",
+                "--replication-factor=0"
+            })
+    void rejectsInvalidArguments(String argument) {
+        assertThatThrownBy(() -> options(argument))
+                .isInstanceOf(ArgumentParserException.class)
+                .hasMessageContaining(argument.split("=", 2)[0]);
+    }
+}
