@@ -105,7 +105,9 @@ class ManualExamplesTest {
     private static String nodeProblem(String name, String value) {
         Setting<?> setting = Settings.find(Scope.BROKER, BrokerSynonyms.baseName(name));
         if (setting == null) {
-            return AUTHORIZER_SETTINGS.contains(name) ? "" : "is unknown";
+            // The remote store and its catalog parse their settings in a module above this one.
+            boolean isRemoteStorage = name.matches("(rsm|rlmm)\\.config\\..+");
+            return isRemoteStorage || AUTHORIZER_SETTINGS.contains(name) ? "" : "is unknown";
         }
         if (setting.supportLevel() == SupportLevel.NO_EFFECT) {
             return "has no effect";
