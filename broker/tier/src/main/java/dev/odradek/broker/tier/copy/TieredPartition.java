@@ -126,7 +126,12 @@ final class TieredPartition {
     /// Also reads the replica, because the update that ends the term may still be queued.
     @SuppressWarnings("ReferenceEquality") // A later term may have an equal standing.
     private boolean isCurrent(Standing ofTerm) {
-        return standing == ofTerm && ofTerm.equals(standingOf(ofTerm.replica()));
+        if (standing == ofTerm && !ofTerm.equals(standingOf(ofTerm.replica()))) {
+            // The caller drops its work, so the term must end even if the config changes back.
+            standing = null;
+            wake();
+        }
+        return standing == ofTerm;
     }
 
     private void endTerm() {

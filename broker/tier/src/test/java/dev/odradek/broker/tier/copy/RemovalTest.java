@@ -18,6 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.logging.Level;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Disabling tiered storage, deleting the topic, and the sweep.
 class RemovalTest {
@@ -71,6 +73,26 @@ class RemovalTest {
                 IntStream.range(0, 40)
                         .mapToObj(i -> 10 * i + "-" + (10 * i + 9))
                         .toArray(String[]::new));
+    }
+
+    /// A pending step can see that tiering is enabled, while the partition's update does not.
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3, 4})
+    void deletionSurvivesABriefEnabling(int tasksWhileEnabled) {
+        broker.tier(2);
+        broker.catchUp = new CompletableFuture<>();
+        broker.disableTiering();
+        broker.run();
+        broker.catchUp.complete(null);
+
+        broker.configure("remote.storage.enable", true);
+        for (int i = 0; i < tasksWhileEnabled; i++) {
+            broker.tasks.runOne();
+        }
+        broker.disableTiering();
+        broker.run();
+
+        broker.assertRemote();
     }
 
     @Test
