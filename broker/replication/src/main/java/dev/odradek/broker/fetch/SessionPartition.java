@@ -137,10 +137,10 @@ final class SessionPartition {
                 || data.divergingEpoch().epoch() >= 0;
     }
 
-    /// Records the offsets sent in a response. After an error, the next response includes the
-    /// partition again.
+    /// Records the offsets sent in a response. After an error or a diverging epoch, the next
+    /// response includes the partition again, because the fetcher ignores the offsets of those.
     void markSent(PartitionData data) {
-        if (data.errorCode() != 0) {
+        if (data.errorCode() != 0 || data.divergingEpoch().epoch() >= 0) {
             sentHighWatermark = NEVER_SENT;
             sentLogStartOffset = NEVER_SENT;
         } else {

@@ -273,6 +273,25 @@ class QuietPartitionsTest {
                 .containsExactly(ErrorCode.FENCED_LEADER_EPOCH.code());
     }
 
+    /// A follower ignores the high watermark of a response that makes it truncate.
+    @Test
+    void repeatsHighWatermarkAfterDivergingEpoch() {
+        append(0);
+        var diverged = request(positions(5, 0, 0));
+        diverged.topics().getFirst().partitions().getFirst().lastFetchedEpoch(0);
+        fetch(0, diverged);
+        assertThat(returnedPartitions().getFirst().divergingEpoch().endOffset()).isEqualTo(1);
+        sessionId = responses.getLast().sessionId();
+        epoch = 1;
+        responses.clear();
+
+        fetch(0, request(Map.of(0, 1L)));
+
+        assertThat(returnedPartitions())
+                .extracting(PartitionData::highWatermark)
+                .containsExactly(1L);
+    }
+
     @Test
     void reportsNewLogStartOffset() {
         append(0);
