@@ -333,7 +333,37 @@ final class KnownFaults {
                                             + " node runs",
                                     "OlderPeerFieldsTest.everyFieldThatSomeReleaseLacksIsDeclared",
                                     "MetadataRecordLevelsTest.everyReleaseReadsTheRecordsOfItsLevels",
-                                    "LevelCheckingCodecTest.everyReleaseReadsTheRecordsOfItsLevels")));
+                                    "LevelCheckingCodecTest.everyReleaseReadsTheRecordsOfItsLevels")),
+                    section(
+                            "Tiered storage",
+                            tested(
+                                    50,
+                                    "KAFKA-20732, KAFKA-17062: records are deleted locally before"
+                                            + " their copy is complete and durable, or expire although no"
+                                            + " retention limit covers them",
+                                    "TierSimulationTest.everySeedKeepsInvariantsAndCatchesUp"),
+                            tested(
+                                    51,
+                                    "KIP-405, KAFKA-15241: a follower that starts from the remote"
+                                            + " tier has other epochs or producers than its leader; a new"
+                                            + " leader does not copy the records after an unclean election",
+                                    "TierSimulationTest.everySeedKeepsInvariantsAndCatchesUp"),
+                            tested(
+                                    52,
+                                    "Redpanda #7819, KAFKA-17552, KAFKA-19462, KAFKA-19763: remote"
+                                            + " reads expose aborted records, miss timestamps, exceed the"
+                                            + " fetch limit or exhaust memory",
+                                    "TierSimulationTest.everySeedKeepsInvariantsAndCatchesUp"),
+                            tested(
+                                    53,
+                                    "Redpanda #8331, KAFKA-16711: a slow store delays local records"
+                                            + " or a shutdown; copying or local retention stops for good",
+                                    "TierSimulationTest.everySeedKeepsInvariantsAndCatchesUp"),
+                            tested(
+                                    54,
+                                    "KAFKA-17428, AutoMQ #806: objects remain after a failed copy,"
+                                            + " a failed deletion or the deletion of their topic",
+                                    "TierSimulationTest.everySeedKeepsInvariantsAndCatchesUp")));
 
     private KnownFaults() {}
 

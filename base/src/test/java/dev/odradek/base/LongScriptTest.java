@@ -31,7 +31,11 @@ class LongScriptTest {
 
     /// The script runs these simulations with `bin/odradek-simulate.sh` instead.
     private static final Set<String> SIMULATIONS =
-            Set.of("ClusterSimulationTest", "SlowSimulationTest", "QuorumSimulationTest");
+            Set.of(
+                    "ClusterSimulationTest",
+                    "SlowSimulationTest",
+                    "TierSimulationTest",
+                    "QuorumSimulationTest");
 
     /// Source code by simple class name. Classes with the same name are concatenated.
     private static final Map<String, String> SOURCES = new HashMap<>();

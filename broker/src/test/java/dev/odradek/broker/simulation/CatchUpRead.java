@@ -190,6 +190,9 @@ final class CatchUpRead {
 
     private static void onError(Cursor cursor, ErrorCode error) {
         ObservedPartition partition = cursor.replica.partition();
+        if (!partition.isPredictable()) {
+            return;
+        }
         if (cursor.offset < partition.retainedFrom()) {
             cursor.offset =
                     Math.max(
@@ -201,9 +204,7 @@ final class CatchUpRead {
         boolean isInRange =
                 cursor.replica.isCurrent() && cursor.offset <= cursor.replica.log().logEndOffset();
         ViolationException.check(
-                error == ErrorCode.OFFSET_OUT_OF_RANGE
-                        ? !isInRange
-                        : error.retriable() || partition.isTopicDeleted(),
+                error == ErrorCode.OFFSET_OUT_OF_RANGE ? !isInRange : error.retriable(),
                 ObservedPartition.COMMITTED_READABLE,
                 "a fetch of %s returned %s",
                 cursor,
@@ -211,37 +212,40 @@ final class CatchUpRead {
     }
 
     private void onRecords(Cursor cursor, ByteBuf records, AbortFilter filter) {
-        ObservedPartition partition = cursor.replica.partition();
         var scanner = new BatchScanner().over(records);
         while (scanner.next()) {
             RecordBatchView batch = scanner.batch();
-            CommittedLog.Batch expected = partition.committed.at(batch.baseOffset());
-            ViolationException.check(
-                    expected.matches(batch)
-                            && batch.nextOffset() > cursor.offset
-                            && (batch.baseOffset()
-                                            <= Math.max(cursor.offset, partition.retainedFrom())
-                                    || partition.isTopicDeleted()),
-                    ObservedPartition.COMMITTED_READABLE,
-                    "a fetch of %s returned %s",
-                    cursor,
-                    batch);
-            boolean isVisible = filter.isVisible(batch);
-            if (isCommittedOnly && !partition.isTopicDeleted()) {
-                ViolationException.check(
-                        isVisible == (expected.status == Status.VISIBLE),
-                        isVisible
-                                ? TransactionHistory.ABORTED_UNREAD
-                                : TransactionHistory.COMMITTED_READ,
-                        "a read_committed fetch of %s %s %s",
-                        cursor,
-                        isVisible ? "exposes" : "hides",
-                        expected);
-                if (expected.status == Status.ABORTED && batch.baseOffset() < cursor.localStart) {
-                    events.count(Event.REMOTE_READ_OF_ABORTED_RECORDS);
-                }
+            if (cursor.replica.partition().isPredictable()) {
+                check(cursor, batch, filter.isVisible(batch));
             }
             cursor.offset = batch.nextOffset();
+        }
+    }
+
+    private void check(Cursor cursor, RecordBatchView batch, boolean isVisible) {
+        ObservedPartition partition = cursor.replica.partition();
+        CommittedLog.Batch expected = partition.committed.at(batch.baseOffset());
+        ViolationException.check(
+                expected.matches(batch)
+                        && batch.nextOffset() > cursor.offset
+                        && batch.baseOffset() <= Math.max(cursor.offset, partition.retainedFrom()),
+                ObservedPartition.COMMITTED_READABLE,
+                "a fetch of %s returned %s",
+                cursor,
+                batch);
+        if (isCommittedOnly) {
+            ViolationException.check(
+                    isVisible == (expected.status == Status.VISIBLE),
+                    isVisible
+                            ? TransactionHistory.ABORTED_UNREAD
+                            : TransactionHistory.COMMITTED_READ,
+                    "a read_committed fetch of %s %s %s",
+                    cursor,
+                    isVisible ? "exposes" : "hides",
+                    expected);
+            if (expected.status == Status.ABORTED && batch.baseOffset() < cursor.localStart) {
+                events.count(Event.REMOTE_READ_OF_ABORTED_RECORDS);
+            }
         }
     }
 

@@ -75,7 +75,7 @@ final class CommittedLog {
         }
     }
 
-    /// Adds the batch at [#endOffset].
+    /// Adds the batch at [#endOffset], or the first one.
     void append(RecordBatchView view) {
         var batch = new Batch(view, sizeBytes);
         batches.put(batch.baseOffset, batch);
@@ -105,29 +105,23 @@ final class CommittedLog {
         return endOffset;
     }
 
-    /// Returns the offset before which all transactions are decided.
-    long stableOffset() {
-        long stable = endOffset;
-        for (List<Batch> transaction : open.values()) {
-            stable = Math.min(stable, transaction.getFirst().baseOffset);
-        }
-        return stable;
-    }
-
-    /// Returns the batch that contains an offset, which must be below [#endOffset].
+    /// Returns the batch that contains an offset, which this log must have.
     Batch at(long offset) {
         return batches.floorEntry(offset).getValue();
     }
 
     /// Returns the batches that have offsets in a range.
     Collection<Batch> between(long from, long until) {
-        return from >= Math.min(until, endOffset)
-                ? List.of()
-                : batches.subMap(at(from).baseOffset, until).values();
+        if (from >= Math.min(until, endOffset)) {
+            return List.of();
+        }
+        Long first = batches.floorKey(from);
+        return batches.subMap(first == null ? from : first, until).values();
     }
 
     /// Returns the size of the batches before the one that contains `offset`.
     long bytesBefore(long offset) {
-        return offset < endOffset ? at(offset).position : sizeBytes;
+        Collection<Batch> rest = between(offset, endOffset);
+        return rest.isEmpty() ? sizeBytes : rest.iterator().next().position;
     }
 }

@@ -67,11 +67,12 @@ final class HistoryReader {
     }
 
     private void search(Replica leader) {
-        CommittedLog committed = leader.partition().committed;
+        List<CommittedLog.Batch> batches =
+                List.copyOf(leader.partition().committed.between(0, Long.MAX_VALUE));
         long timestampMs =
-                random.nextInt(4) == 0
+                batches.isEmpty() || random.nextInt(4) == 0
                         ? OffsetForTime.MAX_TIMESTAMP
-                        : committed.at(random.nextLong(committed.endOffset())).timestampMs
+                        : batches.get(random.nextInt(batches.size())).timestampMs
                                 + random.nextInt(2);
         new TimeSearch(leader, timestampMs, events).run(client, this::begin);
     }

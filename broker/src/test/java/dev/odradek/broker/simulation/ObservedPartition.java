@@ -14,7 +14,9 @@ final class ObservedPartition {
     private static final int BYTES_PER_OFFSET_MAX = 80;
 
     final PartitionId id;
-    final CommittedLog committed = new CommittedLog();
+    final LogBranches branches = new LogBranches();
+    // With unclean elections, empty until settleOn is called.
+    CommittedLog committed = new CommittedLog();
     private final TierPlan plan;
     private final StoredSegments stored;
     // The highest offsets that any replica has had.
@@ -25,17 +27,20 @@ final class ObservedPartition {
     // An upper bound of the bytes that any replica has received, including uncommitted ones.
     private long receivedBytes;
     private boolean isTopicDeleted;
+    private boolean mayFork;
 
     ObservedPartition(PartitionId id, TierPlan plan, StoredSegments stored) {
         this.id = id;
         this.plan = plan;
         this.stored = stored;
+        this.mayFork = plan.hasUncleanElections();
     }
 
     /// Returns the offset from which all committed records must be readable. A replica may still
     /// report a lower log start offset, because the replicas do not agree on it at once.
     long retainedFrom() {
-        return Math.max(logStart, discardedBefore);
+        // A request may have discarded the records of another branch.
+        return plan.hasUncleanElections() ? logStart : Math.max(logStart, discardedBefore);
     }
 
     /// Records a DeleteRecords request.
@@ -56,6 +61,27 @@ final class ObservedPartition {
         return isTopicDeleted;
     }
 
+    /// Whether [#committed] and [#retainedFrom] determine what brokers must respond.
+    boolean isPredictable() {
+        return !isTopicDeleted && !mayFork;
+    }
+
+    /// Ends the unclean elections, and takes the branch of the last leader as the committed log.
+    void settleOn(PartitionLog leader) {
+        ViolationException.check(
+                leader.logStartOffset() == 0
+                        || plan.retentionMs() != TierPlan.UNLIMITED
+                        || plan.retentionBytes() != TierPlan.UNLIMITED
+                        || discardedBefore > 0
+                        || branches.hasSeveralRoots(),
+                LOG_START_JUSTIFIED,
+                "%s has lost its first records, although no retention limit or request covers them",
+                leader);
+        committed = branches.branchOf(leader);
+        logStart = leader.logStartOffset();
+        mayFork = false;
+    }
+
     void onAppend(PartitionLog log) {
         long uncommitted = log.logEndOffset() - log.highWatermark();
         receivedBytes =
@@ -68,8 +94,7 @@ final class ObservedPartition {
     /// Checks that each record that a replica has dropped from its log was due.
     ///
     /// @param nowMs the latest wall-clock time that any broker has had
-    /// @return whether retention has moved the highest log start offset
-    boolean onLogStart(ClusterNode node, long offset, long nowMs) {
+    void checkExpired(ClusterNode node, long offset, long nowMs) {
         long from = retainedFrom();
         for (CommittedLog.Batch batch : committed.between(from, offset)) {
             boolean isOld =
@@ -89,8 +114,10 @@ final class ObservedPartition {
                     offset,
                     batch);
         }
+    }
+
+    void onLogStart(long offset) {
         logStart = Math.max(logStart, offset);
-        return offset > from;
     }
 
     void onLocalStart(long offset) {

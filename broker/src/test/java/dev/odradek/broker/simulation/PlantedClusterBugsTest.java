@@ -18,7 +18,8 @@ class PlantedClusterBugsTest extends PlantedBugSuite {
                 cluster(ClientKind.IN_GROUPS, PlantedGroupBugs.ALL),
                 cluster(ClientKind.SHARING, PlantedShareBugs.ALL),
                 cluster(ClientKind.UPGRADING, PlantedUpgradeBugs.ALL),
-                new Simulation(seed -> new SlowWorld(seed).run(), MAX_SEEDS, PlantedSlowBugs.ALL));
+                new Simulation(seed -> new SlowWorld(seed).run(), MAX_SEEDS, PlantedSlowBugs.ALL),
+                new Simulation(seed -> new TierWorld(seed).run(), MAX_SEEDS, PlantedTierBugs.ALL));
     }
 
     /// Excludes the console, net and security tests. They do not exercise replication, and some

@@ -17,6 +17,7 @@ final class TierEvents {
         REMOTE_SEARCH_BY_TIME,
         REPLICA_REBUILT,
         REPLICA_MOVED,
+        LOG_FORKED,
         RETENTION_APPLIED,
         RECORDS_DELETED,
         TIERING_DISABLED,

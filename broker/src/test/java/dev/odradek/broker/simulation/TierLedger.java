@@ -125,7 +125,9 @@ final class TierLedger {
         if (hasChanged) {
             checkedDeletions = stored.deletions();
             noteDeletedTopics();
-            partitions.values().forEach(ObservedPartition::checkStored);
+            if (!plan.hasUncleanElections()) {
+                partitions.values().forEach(ObservedPartition::checkStored);
+            }
         }
     }
 
@@ -149,7 +151,16 @@ final class TierLedger {
     private boolean inspect(Replica replica, Observation seen) {
         PartitionLog log = replica.log();
         ObservedPartition partition = replica.partition();
-        if (log.highWatermark() > partition.committed.endOffset()) {
+        if (plan.hasUncleanElections()) {
+            if (log.logEndOffset() > seen.logEnd) {
+                ReplicaFiles.scan(
+                        replica.node().machine.disk(),
+                        log,
+                        seen.logEnd,
+                        log.logEndOffset(),
+                        partition.branches::add);
+            }
+        } else if (log.highWatermark() > partition.committed.endOffset()) {
             recordCommits(replica);
         }
         boolean isTiered = log.config().tiering().enabled();
@@ -167,9 +178,11 @@ final class TierLedger {
         seen.isTiered = isTiered;
         if (hasNewStart) {
             seen.logStart = log.logStartOffset();
-            if (partition.onLogStart(replica.node(), seen.logStart, latestWallMs)) {
+            if (!plan.hasUncleanElections() && seen.logStart > partition.retainedFrom()) {
+                partition.checkExpired(replica.node(), seen.logStart, latestWallMs);
                 events.count(Event.RETENTION_APPLIED);
             }
+            partition.onLogStart(seen.logStart);
         }
         if (hasNewLocalStart) {
             seen.localStart = log.localStartOffset();
@@ -188,11 +201,37 @@ final class TierLedger {
             seen.log = log;
             seen.needsStateCheck = true;
         }
-        if (seen.needsStateCheck && isAtRest(replica)) {
+        if (seen.needsStateCheck && partition.isPredictable() && isAtRest(replica)) {
             seen.needsStateCheck = false;
             ReplicaStateCheck.check(replica.node(), log, partition);
         }
         return hasNewLocalStart;
+    }
+
+    /// Takes the logs of the leaders as the committed ones. Called after the last unclean election.
+    ///
+    /// @throws ViolationException if a follower does not agree with its leader
+    void settle() {
+        List<Replica> all = replicas();
+        for (Replica leader : all) {
+            if (leader.local().isLeader()) {
+                for (Replica each : all) {
+                    ViolationException.check(
+                            !each.partition().equals(leader.partition())
+                                    || (each.log().logStartOffset() >= leader.log().logStartOffset()
+                                            && each.log().highWatermark()
+                                                    == leader.log().logEndOffset()),
+                            ReplicaContents.LOGS_MATCH,
+                            "%s does not follow %s",
+                            each,
+                            leader);
+                }
+                leader.partition().settleOn(leader.log());
+                all.stream()
+                        .filter(each -> each.partition().equals(leader.partition()))
+                        .forEach(each -> each.partition().onLogStart(each.log().logStartOffset()));
+            }
+        }
     }
 
     /// Compares the epochs and producers of all replicas at rest with the committed logs.

@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 ///
 /// @param cluster one controller and up to three brokers
 /// @param hasOnlyStoreFaults whether machines, links and leaders stay undisturbed
+/// @param hasUncleanElections whether the tiered topics may lose committed records
 /// @param logDirs the number of log directories of each broker
 /// @param retentionMs -1 for no limit, like the other three retention limits
 /// @param copyLagMs `remote.copy.lag.ms` (KIP-1241)
@@ -21,6 +22,7 @@ import java.util.stream.Collectors;
 record TierPlan(
         ClusterPlan cluster,
         boolean hasOnlyStoreFaults,
+        boolean hasUncleanElections,
         boolean hasTransactions,
         int logDirs,
         int segmentBytes,
@@ -36,20 +38,25 @@ record TierPlan(
     private static final int MAX_LAG_MS = 1_500;
 
     static TierPlan draw(SplittableRandom random) {
-        int brokers = random.nextInt(8) == 0 ? 1 : random.nextInt(2, 4);
-        int replicas = Math.min(brokers, random.nextInt(4) == 0 ? 3 : 2);
+        boolean isUnclean = random.nextInt(6) == 0;
+        boolean hasOnlyStoreFaults = !isUnclean && random.nextInt(7) == 0;
+        // An unclean election needs a third broker, to keep the remote log metadata available.
+        int brokers = isUnclean ? 3 : random.nextInt(8) == 0 ? 1 : random.nextInt(2, 4);
+        int replicas = Math.min(brokers, isUnclean || random.nextInt(4) == 0 ? 3 : 2);
+        boolean isCombined = !isUnclean && random.nextInt(3) == 0;
         boolean isLocalBySize = random.nextBoolean();
         return new TierPlan(
                 new ClusterPlan(
                         1,
-                        random.nextInt(3) == 0,
+                        isCombined,
                         brokers,
                         replicas,
                         Math.min(replicas, 2),
                         random.nextBoolean(),
                         MAX_LAG_MS),
-                random.nextInt(8) == 0,
-                random.nextInt(3) == 0,
+                hasOnlyStoreFaults,
+                isUnclean,
+                !isUnclean && random.nextInt(5) < 2,
                 random.nextInt(3) == 0 ? 2 : 1,
                 random.nextInt(300, 900),
                 isLocalBySize ? UNLIMITED : random.nextLong(200, 1_500),
@@ -72,6 +79,10 @@ record TierPlan(
         }
         Set<FaultKind> kinds = cluster.survivableFaults();
         kinds.add(FaultKind.REPLACED_DISK);
+        if (hasUncleanElections) {
+            // UncleanElections would kill brokers while they have the only copy of the metadata.
+            kinds.removeAll(Set.of(FaultKind.REPLACED_DISK, FaultKind.LONE_POWER_CUT));
+        }
         if (logDirs > 1) {
             // The broker would keep running with an offline directory, which healing does not fix.
             kinds.remove(FaultKind.DISK_ERROR);
@@ -103,6 +114,11 @@ record TierPlan(
             // durable.
             values.put("log.flush.interval.messages", Long.toString(Long.MAX_VALUE));
         }
+        if (hasUncleanElections) {
+            // The replication factor of the tiered topics. The internal ones have their own.
+            values.put("default.replication.factor", "2");
+            values.put("unclean.leader.election.interval.ms", "300");
+        }
         values.put("remote.log.storage.system.enable", "true");
         values.put("remote.log.manager.task.interval.ms", "1000");
         values.put("remote.log.manager.task.retry.backoff.ms", "100");
@@ -128,6 +144,10 @@ record TierPlan(
         values.put("retention.bytes", Long.toString(retentionBytes));
         if (copyLagMs > 0) {
             values.put("remote.copy.lag.ms", Long.toString(copyLagMs));
+        }
+        if (hasUncleanElections) {
+            values.put("unclean.leader.election.enable", "true");
+            values.put("min.insync.replicas", "1");
         }
         if (cluster.flushes()) {
             values.put("flush.messages", "1");

@@ -23,8 +23,9 @@ final class TierWorkload {
     private static final int RECORDS_MAX = 5;
     private static final long WRITE_GAP_MS_MAX = 200;
     private static final long TIMESTAMP_DELAY_MS_MAX = 400;
-    private static final int RECREATED_TOPIC_PRODUCER = 1;
-    private static final int FIRST_PROBE_PRODUCER = 2;
+    private static final int FIRST_PROBE_PRODUCER = 1;
+    private static final long FIRST_UNREGISTERED_PRODUCER_ID = 1_000_000;
+    private static final int UNREGISTERED_PRODUCERS = 8;
 
     private final ClusterState cluster;
     private final TierPlan plan;
@@ -41,6 +42,7 @@ final class TierWorkload {
     private final List<TopicPartition> partitions = new ArrayList<>();
     private final List<LatencyProbe> probes = new ArrayList<>();
     private final int partitionCount;
+    private short nextProducerEpoch;
     private boolean isStopped;
 
     /// @param clients creates a client on a machine of its own
@@ -164,29 +166,34 @@ final class TierWorkload {
     private void write() {
         int count = 1 + random.nextInt(RECORDS_MAX);
         TopicPartition partition = partitions.get(random.nextInt(partitions.size()));
-        if (producer.hasRoom(partition)) {
+        if (!plan.hasUncleanElections() && producer.hasRoom(partition)) {
             producer.write(partition, count);
         }
-        var recreated = new TopicPartition(TierAdmin.RECREATED_TOPIC, 0);
-        for (Replica replica : random.nextBoolean() ? ledger.replicas() : List.<Replica>of()) {
-            if (replica.local().isLeader() && replica.local().topicPartition().equals(recreated)) {
-                var batch =
-                        new ClientBatch(
-                                null,
-                                -1,
-                                (short) -1,
-                                -1,
-                                History.value(RECREATED_TOPIC_PRODUCER, 0),
-                                3 * count);
-                ProduceRequest request =
-                        batch.request(recreated, replica.local().topicId(), client.timestampMs());
-                client.send(
-                        ClusterPlan.brokerAddress(replica.node().id),
-                        Apis.PRODUCE,
-                        _ -> request.acks((short) 1),
-                        _ -> {});
+        for (Replica replica : ledger.replicas()) {
+            boolean mayLoseRecords =
+                    plan.hasUncleanElections()
+                            || replica.partition().id.topic().equals(TierAdmin.RECREATED_TOPIC);
+            if (mayLoseRecords && replica.local().isLeader() && random.nextBoolean()) {
+                writeOnce(replica, 3 * count);
             }
         }
+    }
+
+    /// Writes without a retry. Each batch has a new producer epoch, so it does not depend on
+    /// earlier ones, and still leaves producer state.
+    private void writeOnce(Replica leader, int count) {
+        long producerId = FIRST_UNREGISTERED_PRODUCER_ID + random.nextInt(UNREGISTERED_PRODUCERS);
+        var batch = new ClientBatch(null, producerId, nextProducerEpoch++, 0, 0, count);
+        ProduceRequest request =
+                batch.request(
+                        leader.local().topicPartition(),
+                        leader.local().topicId(),
+                        client.timestampMs());
+        client.send(
+                ClusterPlan.brokerAddress(leader.node().id),
+                Apis.PRODUCE,
+                _ -> request.acks((short) 1),
+                _ -> {});
     }
 
     void end() {

@@ -53,6 +53,7 @@ final class TierWorld implements SimulatedRun {
     private final StoreFaults storeFaults;
     private final SimObjectStore store;
     private final FaultSwarm faults;
+    private final UncleanElections elections;
     private final TierWorkload workload;
     private @Nullable Throwable failure;
 
@@ -96,6 +97,7 @@ final class TierWorld implements SimulatedRun {
                         this::newClient,
                         losesNothing,
                         random.split());
+        this.elections = new UncleanElections(operator, ledger, random.split());
         faults.clientMachines(clientMachines);
     }
 
@@ -140,6 +142,7 @@ final class TierWorld implements SimulatedRun {
         store.notes(notes);
         workload.notes(notes);
         ledger.notes(notes);
+        elections.notes(notes);
         if (Boolean.getBoolean("frames")) {
             network.trace(lines);
         }
@@ -152,9 +155,11 @@ final class TierWorld implements SimulatedRun {
             runWithFaults();
             heal();
             readEverything();
-            workload.check();
+            if (!plan.hasUncleanElections()) {
+                workload.check();
+            }
             new ReplicaContents().check(nodes);
-            countCopies();
+            countEvents();
             stop();
         } finally {
             tasks.endBlockedTasks();
@@ -173,11 +178,15 @@ final class TierWorld implements SimulatedRun {
         workload.begin();
         storeFaults.begin();
         faults.begin();
+        if (plan.hasUncleanElections()) {
+            elections.begin();
+        }
         runFor(FAULTS_MS);
     }
 
     private void heal() {
         workload.end();
+        elections.end();
         storeFaults.heal();
         faults.heal();
         nodes.forEach(node -> node.machine.skewWallMs(0));
@@ -192,6 +201,9 @@ final class TierWorld implements SimulatedRun {
                     "the healed cluster has not finished writing and replicating: %s, not in sync %s",
                     workload,
                     cluster.notInSync());
+            if (plan.hasUncleanElections()) {
+                ledger.settle();
+            }
             healed.check();
         });
     }
@@ -225,11 +237,12 @@ final class TierWorld implements SimulatedRun {
         ledger.checkReplicas();
     }
 
-    private void countCopies() {
+    private void countEvents() {
         ledger.noteDeletedTopics();
         for (ObservedPartition partition : ledger.partitions()) {
             long copies = stored.copies(partition.id);
             events.count(Event.SEGMENT_COPIED, copies);
+            events.count(Event.LOG_FORKED, partition.branches.hasForked() ? 1 : 0);
             events.count(
                     Event.DELETED_TOPIC_SWEPT, partition.isTopicDeleted() && copies > 0 ? 1 : 0);
         }
@@ -299,7 +312,9 @@ final class TierWorld implements SimulatedRun {
         boolean met =
                 tasks.runUntil(
                         () -> {
-                            replication.inspect();
+                            if (!plan.hasUncleanElections()) {
+                                replication.inspect();
+                            }
                             ledger.inspect();
                             return failure != null || condition.getAsBoolean();
                         },

@@ -58,7 +58,8 @@ final class TimeSearch {
                 outcome -> {
                     // The request names the topic, so another incarnation might have responded.
                     if (outcome instanceof PeerOutcome.Responded<ListOffsetsResponse> responded
-                            && leader.isCurrent()) {
+                            && leader.isCurrent()
+                            && leader.partition().isPredictable()) {
                         onResponse(
                                 responded.response().topics().getFirst().partitions().getFirst());
                     }
@@ -69,7 +70,15 @@ final class TimeSearch {
     private void onResponse(ListOffsetsPartitionResponse found) {
         ErrorCode error = ErrorCode.of(found.errorCode());
         if (error != ErrorCode.NONE) {
-            check(error.retriable(), found, "the error is not retriable");
+            // As in Kafka, a failed call to the store is an unknown error.
+            check(
+                    error.retriable() || error == ErrorCode.UNKNOWN_SERVER_ERROR,
+                    found,
+                    "the error is unexpected");
+            return;
+        }
+        if (timestampMs == OffsetForTime.MAX_TIMESTAMP && found.offset() < logStart) {
+            // As in Kafka, the record may be a deleted one in a local segment, or be uncommitted.
             return;
         }
         CommittedLog committed = leader.partition().committed;
@@ -89,7 +98,7 @@ final class TimeSearch {
             for (CommittedLog.Batch batch : committed.between(retainedFrom, until)) {
                 check(batch.timestampMs < timestampMs, found, batch);
             }
-        } else if (found.offset() >= 0) {
+        } else {
             for (CommittedLog.Batch batch : committed.between(retainedFrom, highWatermark)) {
                 check(batch.timestampMs <= found.timestamp(), found, batch);
             }
@@ -99,7 +108,7 @@ final class TimeSearch {
     /// @param objection a reason, or the batch that is a better result
     private void check(boolean holds, ListOffsetsPartitionResponse found, Object objection) {
         ViolationException.check(
-                holds || leader.partition().isTopicDeleted(),
+                holds,
                 SEARCHES_CORRECT,
                 "the search for timestamp %d in %s returned %s, which is wrong: %s",
                 timestampMs,

@@ -1,0 +1,170 @@
+package dev.odradek.broker.simulation;
+
+import static dev.odradek.sim.planted.CodeEdit.dropCall;
+import static dev.odradek.sim.planted.CodeEdit.replaceCall;
+import static dev.odradek.sim.planted.PlantedBug.Tier.BUILD;
+import static dev.odradek.sim.planted.PlantedBug.Tier.LONG;
+import static dev.odradek.sim.planted.PlantedBug.bug;
+
+import dev.odradek.broker.partition.RemoteReader;
+import dev.odradek.sim.planted.CodeEdit;
+import dev.odradek.sim.planted.PlantedBug;
+import java.util.List;
+
+/// Bugs in tiered storage, for [TierWorld].
+final class PlantedTierBugs {
+    // The rows of sim/faults.md.
+    private static final int LOSS = 50;
+    private static final int STATE = 51;
+    private static final int READS = 52;
+    private static final int STALLS = 53;
+    private static final int ORPHANS = 54;
+
+    private static final String REPLACEMENTS = "broker.simulation.PlantedTier#";
+
+    static final List<PlantedBug> ALL =
+            List.of(
+                    bug(LOSS, "FAILED_UPLOAD_FINISHED")
+                            .describedAs(
+                                    "a copy is recorded as finished although its upload failed")
+                            .plantedBy(
+                                    replaceCall(
+                                            "broker.tier.copy.SegmentCopy",
+                                            "upload",
+                                            "copy",
+                                            REPLACEMENTS + "copyIgnoringFailure"))
+                            .foundBy(ObservedPartition.COMMITTED_READABLE, 1, BUILD),
+                    bug(LOSS, "FOLLOWER_DELETES_UNCOPIED_RECORDS")
+                            .describedAs(
+                                    "a follower applies local retention to records that the leader has not copied")
+                            .plantedBy(
+                                    replaceCall(
+                                            "broker.tier.copy.Follower",
+                                            "update",
+                                            "tieredUpTo",
+                                            REPLACEMENTS + "allTiered"))
+                            .foundBy(ObservedPartition.COMMITTED_READABLE, 1, LONG),
+                    bug(LOSS, "REMOTE_METADATA_NOT_FLUSHED")
+                            .describedAs(
+                                    "a power failure keeps the deletion of a local segment and loses the record of its copy")
+                            .plantedBy(
+                                    replaceCall(
+                                            "broker.metadata.LiveConfig",
+                                            "overrides",
+                                            "put",
+                                            REPLACEMENTS + "putExceptFlush"))
+                            .foundBy(ReplicationLedger.LEADER_COMPLETENESS, 1, LONG),
+                    bug(LOSS, "BYTES_IN_BOTH_TIERS_COUNTED_TWICE")
+                            .describedAs(
+                                    "KAFKA-20732: retention.bytes counts records that are both local and remote twice")
+                            .plantedBy(
+                                    replaceCall(
+                                            "broker.tier.copy.Expirer",
+                                            "retainedFrom",
+                                            "bytesAfter",
+                                            REPLACEMENTS + "allLocalBytes"))
+                            .foundBy(ObservedPartition.LOG_START_JUSTIFIED, 3, LONG),
+                    bug(LOSS, "LOCAL_RETENTION_MOVES_THE_LOG_START")
+                            .describedAs(
+                                    "the deletion of a local segment advances the log start offset")
+                            .plantedBy(
+                                    dropCall("log.LogState", "dropRemoteUnlessTiered", "isTiered"))
+                            .foundBy(ObservedPartition.LOG_START_JUSTIFIED, 3, BUILD),
+                    bug(STATE, "REBUILT_WITHOUT_PRODUCERS")
+                            .describedAs(
+                                    "a follower that starts from the remote tier ignores the producer snapshot")
+                            .plantedBy(dropCall("log.LogTrimmer", "restartFrom", "resume"))
+                            .foundBy(ReplicaStateCheck.PRODUCERS_MATCH, 2, LONG),
+                    bug(STATE, "REBUILT_WITH_ONE_EPOCH")
+                            .describedAs(
+                                    "a follower that starts from the remote tier keeps only the latest leader epoch")
+                            .plantedBy(
+                                    replaceCall(
+                                            "log.LogTiering",
+                                            "restartFrom",
+                                            "truncateFromStart",
+                                            REPLACEMENTS + "latestEpochOnly"))
+                            .foundBy(ReplicaStateCheck.EPOCHS_MATCH, 7, LONG),
+                    bug(READS, "LOCAL_ABORT_MARKERS_IGNORED")
+                            .describedAs(
+                                    "Redpanda #7819: remote records are exposed if the marker that aborts them is local")
+                            .plantedBy(
+                                    dropCall("broker.tier.read.StreamingReader", "aborted", "add"))
+                            .foundBy(TransactionHistory.ABORTED_UNREAD, 22, LONG),
+                    bug(READS, "SEARCH_SKIPS_THE_REMOTE_TIER")
+                            .describedAs(
+                                    "KAFKA-17552: a search by timestamp considers only local records")
+                            .plantedBy(
+                                    dropCall(
+                                            "broker.tier.lookup.TimestampSearch",
+                                            "firstCandidate",
+                                            "candidateFrom"))
+                            .foundBy(TimeSearch.SEARCHES_CORRECT, 2, BUILD),
+                    bug(READS, "REMOTE_READS_IGNORE_THE_FETCH_LIMIT")
+                            .describedAs(
+                                    "KAFKA-19462: remote records do not count toward fetch.max.bytes")
+                            .plantedBy(
+                                    new CodeEdit(
+                                            CodeEdit.Kind.CALL,
+                                            "broker.fetch.PartitionReader",
+                                            "readAt",
+                                            "read",
+                                            RemoteReader.class.getName(),
+                                            REPLACEMENTS + "readWithoutLimit"))
+                            .foundBy(CatchUpRead.FETCH_LIMIT_KEPT, 2, LONG),
+                    bug(READS, "FAILED_DOWNLOAD_LEAKS")
+                            .describedAs("a download that fails keeps its buffers")
+                            .plantedBy(
+                                    dropCall(
+                                            "broker.tier.read.StreamTasks",
+                                            "runDownload",
+                                            "release"))
+                            .foundBy(TierWorld.BUFFERS_RELEASED, 7, LONG),
+                    bug(STALLS, "LOCAL_RECORDS_WAIT_FOR_REMOTE_ONES")
+                            .describedAs(
+                                    "a fetch with local records waits for the download of another partition")
+                            .plantedBy(
+                                    dropCall(
+                                            "broker.fetch.FetchInProgress",
+                                            "canCompleteRemote",
+                                            "canComplete"))
+                            .foundBy(LatencyProbe.HEALTHY_REQUESTS_SERVED, 9, LONG),
+                    bug(STALLS, "STOP_WAITS_FOR_THE_STORE")
+                            .describedAs(
+                                    "Redpanda #8331: a broker does not stop while a remote read hangs")
+                            .plantedBy(
+                                    replaceCall(
+                                            "broker.tier.read.ReaderPool",
+                                            "close",
+                                            "close",
+                                            REPLACEMENTS + "closeWithoutLimit"))
+                            .foundBy(TierWorld.STOPS_PROMPTLY, 2, LONG),
+                    bug(STALLS, "FAILED_COPY_ENDS_TIERING")
+                            .describedAs("a leader stops copying after its first failed upload")
+                            .plantedBy(dropCall("broker.tier.copy.Copier", "onEnd", "schedule"))
+                            .foundBy(HealedTier.CATCHES_UP, 7, LONG),
+                    bug(STALLS, "FOLLOWERS_KEEP_COPIED_RECORDS")
+                            .describedAs(
+                                    "followers never learn that they may delete local segments")
+                            .plantedBy(
+                                    dropCall("broker.tier.copy.Follower", "update", "tieredUpTo"))
+                            .foundBy(HealedTier.CATCHES_UP, 4, LONG),
+                    bug(ORPHANS, "FAILED_DELETION_NOT_RETRIED")
+                            .describedAs(
+                                    "KAFKA-17428: a segment stays in the store after its deletion has failed once")
+                            .plantedBy(dropCall("broker.tier.copy.Deletions", "retry", "add"))
+                            .foundBy(HealedTier.NO_ORPHANS, 1, LONG),
+                    bug(ORPHANS, "LATE_UPLOAD_OUTLIVES_ITS_DELETION")
+                            .describedAs(
+                                    "a failed copy is forgotten before its last request has taken effect")
+                            .plantedBy(dropCall("broker.tier.copy.Deletions", "finish", "settleMs"))
+                            .foundBy(HealedTier.NO_ORPHANS, 7, LONG),
+                    bug(ORPHANS, "DELETED_TOPICS_NOT_SWEPT")
+                            .describedAs(
+                                    "segments remain if their topic is deleted while its replicas are down")
+                            .plantedBy(
+                                    dropCall("broker.tier.copy.Sweep", "examine", "afterCatchUp"))
+                            .foundBy(HealedTier.NO_ORPHANS, 1, LONG));
+
+    private PlantedTierBugs() {}
+}
