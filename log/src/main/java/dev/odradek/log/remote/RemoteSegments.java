@@ -219,12 +219,8 @@ public final class RemoteSegments {
                         .iterator();
     }
 
-    /// Returns the highest end offset of a complete counted segment, or -1 if there is none.
-    public long lastOffset(LeaderEpochs epochs) {
-        return lastOffsetBefore(Long.MAX_VALUE, epochs);
-    }
-
-    /// Like [#lastOffset], among the segments that end before `offset`.
+    /// Returns the highest end offset of a complete counted segment that ends before `offset`, or
+    /// -1 if there is none.
     public long lastOffsetBefore(long offset, LeaderEpochs epochs) {
         for (var entry = finished.lowerEntry(End.lowest(offset));
                 entry != null;

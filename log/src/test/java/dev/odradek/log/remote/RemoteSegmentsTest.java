@@ -21,7 +21,7 @@ class RemoteSegmentsTest {
         assertThat(segments.containing(120, epochs(0, 150)))
                 .isEqualTo(new CountedSegment(diverged, 149));
         assertThat(segments.containing(150, epochs(0, 150))).isNull();
-        assertThat(segments.lastOffset(epochs(0, 150))).isEqualTo(99);
+        assertThat(segments.lastOffsetBefore(300, epochs(0, 150))).isEqualTo(99);
     }
 
     @Test
@@ -43,9 +43,9 @@ class RemoteSegmentsTest {
                                 new EpochEntry(1, 40),
                                 new EpochEntry(2, 40)));
 
-        assertThat(of(first).lastOffset(LeaderEpochs.of(List.of(new EpochEntry(2, 50)))))
+        assertThat(of(first).lastOffsetBefore(300, LeaderEpochs.of(List.of(new EpochEntry(2, 50)))))
                 .isEqualTo(99);
-        assertThat(of(first).lastOffset(LeaderEpochs.EMPTY)).isEqualTo(-1);
+        assertThat(of(first).lastOffsetBefore(300, LeaderEpochs.EMPTY)).isEqualTo(-1);
     }
 
     @Test

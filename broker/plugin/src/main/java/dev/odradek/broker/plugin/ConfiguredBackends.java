@@ -29,8 +29,14 @@ final class ConfiguredBackends implements TierBackends {
 
     private final Plugins plugins;
 
-    ConfiguredBackends(Plugins plugins) {
+    private ConfiguredBackends(Plugins plugins) {
         this.plugins = plugins;
+    }
+
+    /// Kept out of [Plugins], whose verification would otherwise load [TierBackends] on every node.
+    static TierBackends of(Plugins plugins) {
+        var configured = new ConfiguredBackends(plugins);
+        return PluginGuard.isEnabled() ? new RehearsedBackends(configured) : configured;
     }
 
     @Override

@@ -242,11 +242,7 @@ public final class Plugins implements SecurityPlugins, AutoCloseable {
 
     /// Returns the factory of the remote store and of its catalog.
     public TierBackends tierBackends() {
-        if (hostBackends != null) {
-            return hostBackends;
-        }
-        var configured = new ConfiguredBackends(this);
-        return PluginGuard.isEnabled() ? new RehearsedBackends(configured) : configured;
+        return hostBackends == null ? ConfiguredBackends.of(this) : hostBackends;
     }
 
     /// Locates a plug-in of tiered storage without loading it.

@@ -301,13 +301,26 @@ final class CopyFixture {
         }
     }
 
-    /// Adds segments as the follower of a leader in `epoch`.
+    /// Appends ten committed records as the follower of a leader in `epoch`.
+    void replicate(int epoch) {
+        ByteBuf batch = records(clock.wallMs());
+        batch.setLong(0, log().logEndOffset()).setInt(LEADER_EPOCH_POSITION, epoch);
+        Partition follower = partition(0);
+        AppendOutcome outcome =
+                follower.writeAsFollower(
+                        follower.leadership().epoch(),
+                        SEGMENT_BYTES,
+                        log -> {
+                            AppendOutcome appended = log.appendAsFollower(batch);
+                            log.highWatermark(log.logEndOffset());
+                            return appended;
+                        });
+        assertThat(outcome).isInstanceOf(AppendOutcome.Appended.class);
+    }
+
     void replicateSegments(int count, int epoch) {
         for (int i = 0; i < count; i++) {
-            ByteBuf batch = records(clock.wallMs());
-            batch.setLong(0, log().logEndOffset()).setInt(LEADER_EPOCH_POSITION, epoch);
-            assertThat(log().appendAsFollower(batch)).isInstanceOf(AppendOutcome.Appended.class);
-            log().highWatermark(log().logEndOffset());
+            replicate(epoch);
             log().roll();
         }
     }
@@ -350,6 +363,11 @@ final class CopyFixture {
 
     /// Adds a copy by broker 2 of records in one leader epoch.
     RemoteSegment addForeign(long startOffset, long endOffset, int epoch, SegmentState state) {
+        return addForeign(List.of(new EpochEntry(epoch, startOffset)), endOffset, state);
+    }
+
+    RemoteSegment addForeign(List<EpochEntry> epochs, long endOffset, SegmentState state) {
+        long startOffset = epochs.getFirst().startOffset();
         var segment =
                 new RemoteSegment(
                         ID,
@@ -358,7 +376,7 @@ final class CopyFixture {
                         endOffset,
                         clock.wallMs(),
                         (int) (endOffset + 1 - startOffset) * SEGMENT_BYTES / 10,
-                        List.of(new EpochEntry(epoch, startOffset)),
+                        epochs,
                         true,
                         null,
                         SegmentState.COPY_STARTED,

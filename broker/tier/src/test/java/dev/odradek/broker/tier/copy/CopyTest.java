@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.broker.fixture.CapturedLog;
 import dev.odradek.broker.tier.store.StoreException.Kind;
 import dev.odradek.broker.tier.store.StoreHealth.Operation;
+import dev.odradek.log.epoch.EpochEntry;
 import dev.odradek.log.remote.CustomMetadata;
 import dev.odradek.log.remote.RemoteSegment;
 import java.util.List;
@@ -141,6 +142,21 @@ class CopyTest {
 
         assertThat(broker.lastTieredOffset()).isEqualTo(29);
         assertThat(broker.store.calls(Operation.COPY)).isEmpty();
+    }
+
+    @Test
+    void laggingFollowerCountsASegmentOnceItHasFetchedItsEpochs() {
+        broker.elect(2);
+        broker.elect(2);
+        broker.replicateSegments(1, 1);
+        broker.addForeign(List.of(new EpochEntry(1, 0), new EpochEntry(2, 10)), 19, COPY_FINISHED);
+        broker.run();
+        assertThat(broker.lastTieredOffset()).isEqualTo(-1);
+
+        broker.replicate(2);
+        broker.run();
+
+        assertThat(broker.lastTieredOffset()).isEqualTo(19);
     }
 
     @Test
