@@ -77,6 +77,14 @@ class TopicSettingsTest {
                     "errors.deadletterqueue.group.enable",
                     // PartitionTest
                     "min.insync.replicas",
+                    // TopicLogsTest, LocalRetentionTest, SegmentLeaseTest, TieredStartTest
+                    "local.retention.bytes",
+                    "local.retention.ms",
+                    "remote.copy.lag.bytes",
+                    "remote.copy.lag.ms",
+                    "remote.log.copy.disable",
+                    "remote.log.delete.on.disable",
+                    "remote.storage.enable",
                     // PreallocateTest
                     "preallocate",
                     // ReplicaApplierTest

@@ -41,6 +41,18 @@ class TopicLogsTest {
     }
 
     @Test
+    void readsTheSettingsForDisabling() {
+        var topic = new HashMap<>(TIERED);
+        topic.put("remote.log.copy.disable", "true");
+        assertThat(tiering(true, "orders", topic).copies()).isFalse();
+        assertThat(tiering(true, "orders", topic).deleteOnDisable()).isFalse();
+        assertThat(
+                        tiering(true, "orders", Map.of("remote.log.delete.on.disable", "true"))
+                                .deleteOnDisable())
+                .isTrue();
+    }
+
+    @Test
     void anyLogMayBeTieredUntilItsTopicIsKnown() {
         assertThat(TopicLogs.beforeMetadata(broker(true)).tiering())
                 .isEqualTo(TieringConfig.UNKNOWN);
