@@ -16,6 +16,7 @@ import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /// Configures the logging of this process: standard output plus Kafka's log files if
 /// `kafka.logs.dir` names a directory, or the appenders of a custom logging configuration.
@@ -60,6 +61,10 @@ public final class NodeLog {
             // SLF4J's notice about it.
             System.setProperty(PROVIDER_PROPERTY, "org.slf4j.jul.JULServiceProvider");
             System.setProperty("slf4j.internal.verbosity", "WARN");
+            // The S3 client and plug-ins may have their own SLF4J, which lacks this provider and
+            // would print a stack trace.
+            var _ = LoggerFactory.getILoggerFactory();
+            System.clearProperty(PROVIDER_PROPERTY);
         }
     }
 
