@@ -4,7 +4,6 @@ import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.TopicConfig;
 import dev.odradek.broker.config.setting.Setting;
 import dev.odradek.broker.config.table.TopicSettings;
-import dev.odradek.metadata.TopicRestore;
 import dev.odradek.wire.codec.Uuid;
 import java.nio.file.Path;
 import java.util.List;
@@ -155,7 +154,7 @@ record RestoreOptions(
                 throw new IllegalArgumentException(
                         "--config " + pair + " must have the form NAME=VALUE");
             }
-            if (parts[0].equals(TopicRestore.CONFIG)
+            if (parts[0].equals(TopicSettings.RESTORE.name())
                     || parts[0].equals(TopicSettings.REMOTE_STORAGE_ENABLE.name())) {
                 throw new IllegalArgumentException(
                         "--config cannot set " + parts[0] + ", which the restore determines");

@@ -4,6 +4,7 @@ import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.setting.Setting;
 import dev.odradek.broker.config.table.TieredStorageSettings;
+import dev.odradek.broker.config.table.TopicSettings;
 import dev.odradek.broker.plugin.ClusterClient;
 import dev.odradek.broker.plugin.ClusterClient.RequestFailedException;
 import dev.odradek.broker.plugin.RestoreClient;
@@ -92,7 +93,7 @@ final class TargetCluster {
         return TopicRestore.parse(
                 client.topicSettings(Set.of(topic))
                         .getOrDefault(topic, Map.of())
-                        .get(TopicRestore.CONFIG));
+                        .get(TopicSettings.RESTORE.name()));
     }
 
     RecordedSegments recordedSegments(List<TopicPlan> plans) {
@@ -118,7 +119,8 @@ final class TargetCluster {
                     "the bucket has newer segments than when its restore began. Stop the cluster that writes them");
         }
         client.write(InternalTopics.REMOTE_LOG_METADATA, recorded.missing(plan));
-        client.setTopicConfig(plan.name(), TopicRestore.CONFIG, restore.recorded().toString());
+        client.setTopicConfig(
+                plan.name(), TopicSettings.RESTORE.name(), restore.recorded().toString());
     }
 
     private TopicRestore create(TopicPlan plan, RecordedSegments recorded) {
@@ -127,7 +129,7 @@ final class TargetCluster {
                     "it was deleted in this cluster, which is deleting its segments");
         }
         var configs = new TreeMap<>(topicConfigs);
-        configs.put(TopicRestore.CONFIG, plan.restore().toString());
+        configs.put(TopicSettings.RESTORE.name(), plan.restore().toString());
         client.createTopic(
                 plan.name(),
                 plan.partitionCount(),
@@ -146,7 +148,7 @@ final class TargetCluster {
                         plan.name(), partition.partition().partition(), partition.endOffset());
             }
         }
-        client.setTopicConfig(plan.name(), TopicRestore.CONFIG, null);
+        client.setTopicConfig(plan.name(), TopicSettings.RESTORE.name(), null);
     }
 
     /// Describes a partition that is not served by all its replicas yet, or returns null.
