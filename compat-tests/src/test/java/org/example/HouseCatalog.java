@@ -17,14 +17,10 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate;
 import org.apache.kafka.server.log.remote.storage.RemotePartitionDeleteMetadata;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Keeps the metadata of remote segments in memory, for a single node. The setting `database` makes
 /// its `configure()` fail: `down` as in an outage, and `invalid` as for a wrong value.
 public final class HouseCatalog implements RemoteLogMetadataManager, BrokerReadyCallback {
-    private static final Logger log = LoggerFactory.getLogger(HouseCatalog.class);
-
     private final Map<RemoteLogSegmentId, RemoteLogSegmentMetadata> segments =
             new ConcurrentHashMap<>();
     private final Set<TopicIdPartition> assigned = ConcurrentHashMap.newKeySet();
@@ -35,7 +31,7 @@ public final class HouseCatalog implements RemoteLogMetadataManager, BrokerReady
         switch (String.valueOf(configs.get("database"))) {
             case "down" -> throw new UncheckedIOException(new ConnectException("no database"));
             case "invalid" -> throw new ConfigException("database", "invalid", "is no URL");
-            default -> log.info("HouseCatalog has {}", new TreeMap<>(configs));
+            default -> System.out.println("HouseCatalog has " + new TreeMap<>(configs));
         }
     }
 
@@ -112,6 +108,6 @@ public final class HouseCatalog implements RemoteLogMetadataManager, BrokerReady
 
     @Override
     public void close() {
-        log.info("HouseCatalog is closed");
+        System.out.println("HouseCatalog is closed");
     }
 }
