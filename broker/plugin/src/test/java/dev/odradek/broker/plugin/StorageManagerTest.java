@@ -157,7 +157,7 @@ class StorageManagerTest {
     void startsWithAnUnreachableStoreAndConfiguresANewInstanceLater() throws Exception {
         failOn("configure", new IllegalArgumentException(new ConnectException("down")));
         SegmentStore store = managers.store();
-        assertFails(() -> store.delete(SEGMENT), Kind.UNAVAILABLE, "failed to start");
+        assertFails(store::probe, Kind.UNAVAILABLE, "failed to start");
 
         managers.script = _ -> "";
         managers.skippedMs.set(30_000);

@@ -89,12 +89,12 @@ public final class TieredStorageSettings {
                     .in(Unit.MILLISECONDS)
                     .low()
                     .internal()
-                    .doc("How long an unused index file stays in the remote index cache.");
+                    .doc("How long an unused index of a remote segment stays cached.");
 
     public static final Setting<Integer> REMOTE_LOG_MANAGER_THREAD_POOL_SIZE =
             TABLE.intOf("remote.log.manager.thread.pool.size", 2)
                     .atLeast(1)
-                    .doc("The number of threads for general remote log tasks.");
+                    .doc("The number of threads for the local disk work of copying and expiry.");
 
     public static final Setting<Integer> REMOTE_LOG_MANAGER_COPIER_THREAD_POOL_SIZE =
             TABLE.intOf("remote.log.manager.copier.thread.pool.size", 10)
@@ -113,15 +113,17 @@ public final class TieredStorageSettings {
                     .atLeast(1)
                     .clusterWide()
                     .doc(
-                            "The number of threads that track the remote log state of follower"
-                                    + " replicas.");
+                            "The number of threads that list the segments of a custom remote log metadata"
+                                    + " manager. The built-in one does not need them.");
 
     public static final Setting<Long> REMOTE_LOG_MANAGER_TASK_INTERVAL_MS =
             TABLE.longOf("remote.log.manager.task.interval.ms", 30_000)
                     .atLeast(1)
                     .in(Unit.MILLISECONDS)
                     .low()
-                    .doc("How often the remote log tasks of each partition run.");
+                    .doc(
+                            "The period of the checks of tiered storage that no event triggers, and of the"
+                                    + " queries to a custom metadata manager. Copies do not wait for it.");
 
     public static final Setting<Long> REMOTE_LOG_MANAGER_TASK_RETRY_BACKOFF_MS =
             TABLE.longOf("remote.log.manager.task.retry.backoff.ms", 500)

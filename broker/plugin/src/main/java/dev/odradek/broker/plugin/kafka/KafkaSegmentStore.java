@@ -191,6 +191,12 @@ final class KafkaSegmentStore extends StreamingStore {
         }
     }
 
+    /// The interface offers no test, so this fails only while the plug-in has not started.
+    @Override
+    public void probe() throws StoreException {
+        var _ = plugin.call("start", _ -> true);
+    }
+
     @Override
     public void close() {
         plugin.close();

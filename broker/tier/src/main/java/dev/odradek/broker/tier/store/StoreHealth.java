@@ -74,7 +74,8 @@ public final class StoreHealth {
             return;
         }
         failures.remove(operation);
-        // The probe of a plug-in does nothing, so its success proves nothing about other calls.
+        // The probe of a plug-in does not contact its store, so its success proves nothing about
+        // other calls.
         if (operation != Operation.PROBE) {
             failures.remove(Operation.PROBE);
             failures.values().removeIf(failure -> failure.kind() == Kind.UNAVAILABLE);
