@@ -7,12 +7,16 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.domain.JavaField;
+import com.tngtech.archunit.core.domain.JavaMember;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import dev.odradek.ProductClasses;
 import dev.odradek.broker.config.setting.Scope;
 import dev.odradek.broker.config.setting.Setting;
 import dev.odradek.broker.config.setting.SupportLevel;
 import dev.odradek.broker.config.table.Settings;
+import dev.odradek.broker.config.table.TopicSettings;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.TopicRestore;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.EnumSet;
@@ -82,6 +86,12 @@ class SettingReadersTest {
                 }
             }
         }
+        // The controller's module cannot see the table, so it reads this setting by name.
+        readers.put(
+                TopicSettings.RESTORE,
+                readers(
+                        CLASSES.get(TopicRestore.class)
+                                .getMethod("of", ClusterImage.class, String.class)));
         return readers;
     }
 
@@ -94,10 +104,10 @@ class SettingReadersTest {
         }
     }
 
-    private static Set<String> readers(JavaField constant) {
-        return constant.getAccessesToSelf().stream()
+    private static Set<String> readers(JavaMember member) {
+        return member.getAccessesToSelf().stream()
                 .map(JavaAccess::getOriginOwner)
-                .filter(reader -> !reader.equals(constant.getOwner()))
+                .filter(reader -> !reader.equals(member.getOwner()))
                 .map(SettingReadersTest::outermost)
                 .map(JavaClass::getSimpleName)
                 .filter(reader -> !VALIDATORS.contains(reader))
