@@ -11,12 +11,14 @@ import dev.odradek.compat.store.LocalTieredStorage;
 import dev.odradek.compat.store.S3Proxy;
 import dev.odradek.compat.traffic.Topics;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.config.provider.FileConfigProvider;
 import org.example.HouseCatalog;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -83,6 +85,7 @@ class PluginStoreIT {
 
     private Map<String, String> catalog() throws IOException {
         HouseJar.make(jars.resolve("house.jar"));
+        Path secrets = Files.writeString(jars.resolve("secrets"), "key=value");
         return Map.of(
                 "remote.log.metadata.manager.class.name",
                 HouseCatalog.class.getName(),
@@ -90,8 +93,12 @@ class PluginStoreIT {
                 jars + "/*",
                 "remote.log.metadata.manager.listener.name",
                 "PLAINTEXT",
+                "config.providers",
+                "file",
+                "config.providers.file.class",
+                FileConfigProvider.class.getName(),
                 "rlmm.config.own",
-                "value");
+                "${file:" + secrets + ":key}");
     }
 
     /// @param objects the directory in which the store keeps its objects

@@ -155,6 +155,20 @@ class TieringChecksTest {
     }
 
     @Test
+    void dedicatedControllerIgnoresTheSettingsOfBrokers() {
+        BrokerConfig controller =
+                BrokerConfig.of(
+                        parse(
+                                ENABLED
+                                        + " process.roles=controller node.id=1 controller.listener.names=CONTROLLER"
+                                        + " listeners=CONTROLLER://localhost:1 controller.quorum.voters=1@localhost:1"
+                                        + " remote.log.metadata.manager.listener.name=PLAINTEXT"));
+
+        assertThat(new ConfigChanges(controller).replace(Scope.TOPIC, "t", Map.of(), parse(TIERED)))
+                .isInstanceOf(Accepted.class);
+    }
+
+    @Test
     void settingsOfStoreAndCatalogAreKnownAndHidden() {
         BrokerConfig broker =
                 node(ENABLED + " rsm.config.storage.aws.access.key.id=hush rlmm.config.x=hush");

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.management.ThreadMXBean;
 import dev.odradek.base.disk.RealDisk;
 import dev.odradek.base.time.Clock;
+import dev.odradek.broker.tier.store.StoreException;
 import dev.odradek.broker.tier.store.StoreException.Kind;
 import dev.odradek.log.remote.CustomMetadata;
 import dev.odradek.log.remote.IndexType;
@@ -349,5 +350,26 @@ class BucketStoreTest {
             assertThat(failure(Kind.UNAVAILABLE, () -> store.copy(local.segment(), local)))
                     .contains("shutdown");
         }
+    }
+
+    @Test
+    void probeFailsIfSegmentsCanBeListedButNotRead() throws Exception {
+        var unreadable =
+                new RecordingObjects() {
+                    @Override
+                    public InputStream get(String key, long position, long sizeBytes)
+                            throws StoreException {
+                        throw new StoreException(StoreException.Kind.MISCONFIGURED, "denied");
+                    }
+                };
+        BucketStore store = unreadable.store(List.of());
+        unreadable.objects.put("unrelated.txt", new byte[1]);
+        store.probe();
+
+        unreadable.objects.clear();
+        try (var local = LocalSegment.create(directory, 100, 100)) {
+            var _ = store.copy(local.segment(), local);
+        }
+        assertThatThrownBy(store::probe).hasMessage("denied");
     }
 }
