@@ -217,7 +217,7 @@ final class FakeMetadataTopic {
         return new Brokers() {
             @Override
             public void open(Runnable onReady) {
-                queue.execute(onReady);
+                queue.tryExecute(onReady);
             }
 
             @Override
@@ -274,7 +274,7 @@ final class FakeMetadataTopic {
                         new CreateTopicsResponse.CreatableTopicResult()
                                 .errorCode(creationError.code())
                                 .errorMessage(null);
-                queue.execute(() ->
+                queue.tryExecute(() ->
                         onResponse.accept(new CreateTopicsResponse().topics(List.of(result))));
             }
 
