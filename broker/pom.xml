@@ -30,7 +30,6 @@
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-net</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-replication</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-share</artifactId><type>test-jar</type></dependency>
-    <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-tier</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-console</artifactId><type>test-jar</type></dependency>
     <!-- Not on the broker's class path, but built before it: a complete broker has the S3 client. -->
     <dependency>

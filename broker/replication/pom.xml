@@ -13,6 +13,7 @@
 
   <dependencies>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-cluster</artifactId></dependency>
+    <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId></dependency>
 
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-rpc</artifactId><type>test-jar</type></dependency>
   </dependencies>
