@@ -291,7 +291,7 @@ public final class LogMaintenance {
 
     void reconfigure(LogConfig config) {
         boolean flushesSooner = config.flush().messages() < state.config.flush().messages();
-        boolean becomesTiered = config.tiering().enabled() && !state.isTiered();
+        boolean togglesTiering = config.tiering().enabled() != state.isTiered();
         boolean droppedRemote = state.reconfigure(config);
         if (droppedRemote) {
             log.info(
@@ -299,8 +299,9 @@ public final class LogMaintenance {
                     state.startOffset,
                     state.topicPartition);
         }
-        if (droppedRemote || (becomesTiered && state.startOffset > 0)) {
+        if (togglesTiering && (state.startOffset > 0 || !state.isTiered())) {
             // If the log is tiered at the next startup, its first segment does not imply its start.
+            // If it is not, its leader epochs stop waiting for checkpoints after this one.
             state.environment.scheduler().run(startCheckpoint::writeIfPossible);
         }
         if (flushesSooner) {

@@ -32,16 +32,23 @@ final class LogStartCheckpoint {
     /// @throws LogFailureException if the log is closed or the disk fails
     long write() {
         long offset = state.startOffset;
+        boolean isTiered = state.isTiered();
+        checkpoints.writeLogStart(partitionLog);
+        checkWritten();
+        state.onStartCheckpointed(offset, isTiered);
         try {
-            checkpoints.writeLogStart(partitionLog);
             epochFile.write();
         } catch (IOException e) {
             throw state.health.failed("checkpointing the log start offset " + offset, e);
         }
-        // Both writes skip a log that is closed or has failed.
+        checkWritten();
+        return offset;
+    }
+
+    /// Both writes skip a log that is closed or has failed.
+    private void checkWritten() {
         state.health.checkOpen();
         state.health.checkNotFailed();
-        return offset;
     }
 
     /// Like [#write], but only a failed log directory is an error. In particular a full disk must

@@ -70,6 +70,9 @@ final class LogState {
     volatile @Nullable Runnable onLogStartRaised;
     // Guarded by the state lock.
     private boolean isTruncating;
+    // Whether a crash may take the log start offset back to the checkpointed one, below the first
+    // segment. The leader epochs must then reach back that far. Guarded by the state lock.
+    private boolean startsAtCheckpoint;
 
     LogState(
             LogEnvironment environment,
@@ -94,6 +97,7 @@ final class LogState {
         this.startOffset = recovered.logStartOffset();
         this.highWatermark = localStartOffset();
         this.epochs = recovered.epochs();
+        this.startsAtCheckpoint = config.tiering().enabled();
         updateFirstUnstableOffset();
     }
 
@@ -138,7 +142,9 @@ final class LogState {
             }
             startOffset = offset;
             highWatermark = Math.max(highWatermark, offset);
-            epochs = epochs.truncateFromStart(offset);
+            if (!startsAtCheckpoint) {
+                epochs = epochs.truncateFromStart(offset);
+            }
             producers.logStartOffset(offset);
             updateFirstUnstableOffset();
         }
@@ -147,6 +153,20 @@ final class LogState {
             listener.run();
         }
         return true;
+    }
+
+    /// Drops the leader epochs before a log start offset that has been checkpointed.
+    ///
+    /// @param wasTiered whether the log was tiered when that checkpoint began
+    void onStartCheckpointed(long offset, boolean wasTiered) {
+        synchronized (producers) {
+            startsAtCheckpoint = wasTiered || isTiered();
+            if (!isTruncating) {
+                epochs =
+                        epochs.truncateFromStart(
+                                startsAtCheckpoint ? Math.min(offset, startOffset) : startOffset);
+            }
+        }
     }
 
     /// Sets whether a truncation is in progress, during which only the holder of the write lock may
@@ -188,6 +208,7 @@ final class LogState {
     boolean reconfigure(LogConfig newConfig) {
         synchronized (producers) {
             config = newConfig;
+            startsAtCheckpoint |= isTiered();
             return dropRemoteUnlessTiered();
         }
     }

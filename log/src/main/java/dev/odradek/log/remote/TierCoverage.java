@@ -53,7 +53,16 @@ public record TierCoverage(
     /// none. It is above the log start offset if another leader has deleted the records before it.
     public long firstRemoteOffset() {
         if (!hasAllEpochs()) {
-            return startOffset;
+            // Any finished segment may belong to the log, but no other one does.
+            return segments.all().stream()
+                    .filter(segment ->
+                            segment.state() == SegmentState.COPY_FINISHED
+                                    && segment.endOffset() >= startOffset)
+                    .findFirst()
+                    .map(segment ->
+                            Math.max(
+                                    startOffset, Math.min(segment.startOffset(), localStartOffset)))
+                    .orElse(localStartOffset);
         }
         CountedSegment first = segments.containing(startOffset, epochs);
         return first == null || first.startOffset() >= endOffset

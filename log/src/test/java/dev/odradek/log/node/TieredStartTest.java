@@ -66,6 +66,21 @@ final class TieredStartTest {
         assertThat(checkpoint()).isEqualTo(Map.of(MovingNode.ORDERS, 5L));
     }
 
+    /// Without their epochs, the remote records would be in the log, but unreadable.
+    @Test
+    void epochsReachBackToALogStartThatACrashRestores() throws IOException {
+        tiered.appendSegments(3);
+        tiered.tier(19);
+        tiered.log().deleteRecordsBefore(15);
+        tiered.appendSegments(1);
+        tiered.log().maintenance().flush();
+
+        tiered.cutPowerAndStart();
+
+        assertThat(tiered.log().epochs().epochForOffset(tiered.log().logStartOffset()))
+                .isNotNegative();
+    }
+
     @Test
     void lostEpochsDoNotAdvanceTheLogStart() throws IOException {
         tiered.appendSegments(3);
@@ -111,9 +126,9 @@ final class TieredStartTest {
         tiered.configure(TieringConfig.DISABLED);
         assertThat(tiered.offsets()).containsExactly(20L, 20L, 30L);
         assertThat(tiered.tiering().lastTieredOffset()).isEqualTo(-1);
-        assertThat(tiered.log().epochs().entries()).containsExactly(new EpochEntry(2, 20));
         tiered.log().maintenance().flush();
         assertThat(tiered.tiering().raiseLogStart(20)).isTrue();
+        assertThat(tiered.log().epochs().entries()).containsExactly(new EpochEntry(2, 20));
         tiered.configureForNextStart(TieredNode.TIERED);
         tiered.cutPowerAndStart();
         assertThat(tiered.offsets()).containsExactly(20L, 20L, 30L);

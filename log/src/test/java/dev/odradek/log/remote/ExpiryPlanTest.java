@@ -70,4 +70,14 @@ class ExpiryPlanTest {
         assertThat(log.ofAbandonedEpochs()).isEmpty();
         assertThat(log.obsolete()).isEmpty();
     }
+
+    @Test
+    void findsDeletedRecordsEvenIfTheEpochsDoNotReachBackToThem() {
+        var cut = LeaderEpochs.of(List.of(new EpochEntry(3, 20)));
+
+        assertThat(new TierCoverage(of(segment(10, 19)), cut, 0, 20, 30).firstRemoteOffset())
+                .isEqualTo(10);
+        assertThat(new TierCoverage(RemoteSegments.EMPTY, cut, 0, 20, 30).firstRemoteOffset())
+                .isEqualTo(20);
+    }
 }
