@@ -139,18 +139,21 @@ final class History implements PartitionReader.Sink {
         });
     }
 
-    private static void checkOrder(TopicPartition partition, Partition known) {
-        Map<Long, Long> last = new HashMap<>();
-        known.valueAt.forEach((offset, value) -> {
-            Long before = last.put(value >>> NUMBER_BITS, value);
-            ViolationException.check(
-                    before == null || before < value || !offset.equals(known.offsetOf.get(value)),
-                    ORDER_KEPT,
-                    "%s has value %x at offset %d after %x",
-                    partition,
-                    value,
-                    offset,
-                    before);
-        });
+    private void checkOrder(TopicPartition partition, Partition known) {
+        long expiredBefore = retainedFrom.applyAsLong(partition);
+        Map<Long, Map.Entry<Long, Long>> last = new HashMap<>();
+        for (Map.Entry<Long, Long> each : known.valueAt.entrySet()) {
+            Map.Entry<Long, Long> before = last.put(each.getValue() >>> NUMBER_BITS, each);
+            if (before != null && before.getKey() >= expiredBefore) {
+                ViolationException.check(
+                        before.getValue() < each.getValue(),
+                        ORDER_KEPT,
+                        "%s has value %x at offset %d after %x",
+                        partition,
+                        each.getValue(),
+                        each.getKey(),
+                        before.getValue());
+            }
+        }
     }
 }

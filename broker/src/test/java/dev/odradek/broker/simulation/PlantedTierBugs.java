@@ -4,6 +4,7 @@ import static dev.odradek.sim.planted.CodeEdit.dropCall;
 import static dev.odradek.sim.planted.CodeEdit.replaceCall;
 import static dev.odradek.sim.planted.PlantedBug.Tier.BUILD;
 import static dev.odradek.sim.planted.PlantedBug.Tier.LONG;
+import static dev.odradek.sim.planted.PlantedBug.Tier.SEARCH;
 import static dev.odradek.sim.planted.PlantedBug.bug;
 
 import dev.odradek.broker.partition.RemoteReader;
@@ -46,14 +47,14 @@ final class PlantedTierBugs {
                             .foundBy(ObservedPartition.COMMITTED_READABLE, 1, LONG),
                     bug(LOSS, "REMOTE_METADATA_NOT_FLUSHED")
                             .describedAs(
-                                    "a power failure keeps the deletion of a local segment and loses the record of its copy")
+                                    "a power failure loses records of the catalog that brokers have acted on")
                             .plantedBy(
                                     replaceCall(
                                             "broker.metadata.LiveConfig",
                                             "overrides",
                                             "put",
                                             REPLACEMENTS + "putExceptFlush"))
-                            .foundBy(ReplicationLedger.LEADER_COMPLETENESS, 1, LONG),
+                            .foundBy(HealedTier.NO_ORPHANS, 19, SEARCH),
                     bug(LOSS, "BYTES_IN_BOTH_TIERS_COUNTED_TWICE")
                             .describedAs(
                                     "KAFKA-20732: retention.bytes counts records that are both local and remote twice")
@@ -164,7 +165,7 @@ final class PlantedTierBugs {
                                     "segments remain if their topic is deleted while its replicas are down")
                             .plantedBy(
                                     dropCall("broker.tier.copy.Sweep", "examine", "afterCatchUp"))
-                            .foundBy(HealedTier.NO_ORPHANS, 1, LONG));
+                            .foundBy(HealedTier.NO_ORPHANS, 5, LONG));
 
     private PlantedTierBugs() {}
 }

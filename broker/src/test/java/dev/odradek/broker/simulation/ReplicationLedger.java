@@ -160,7 +160,7 @@ final class ReplicationLedger {
             }
         }
         known.committed = Math.max(known.committed, highWatermark);
-        // After a crash, a tiered log may claim remote records whose epochs it has already dropped.
+        // A tiered log that crashes while it restarts may claim remote records without epochs.
         if (highWatermark > log.localStartOffset()) {
             int epoch = log.epochs().epochForOffset(highWatermark - 1);
             Integer elsewhere = known.epochBefore.putIfAbsent(highWatermark, epoch);

@@ -178,7 +178,10 @@ final class TierLedger {
         seen.isTiered = isTiered;
         if (hasNewStart) {
             seen.logStart = log.logStartOffset();
-            if (!plan.hasUncleanElections() && seen.logStart > partition.retainedFrom()) {
+            noteDeletedTopics();
+            if (!plan.hasUncleanElections()
+                    && !partition.isTopicDeleted()
+                    && seen.logStart > partition.retainedFrom()) {
                 partition.checkExpired(replica.node(), seen.logStart, latestWallMs);
                 events.count(Event.RETENTION_APPLIED);
             }
