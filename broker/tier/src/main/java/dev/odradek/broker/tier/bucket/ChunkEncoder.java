@@ -21,6 +21,7 @@ final class ChunkEncoder extends BulkInputStream {
     private final ChunkIndex original;
     private final @Nullable ZstdCompressCtx zstd;
     private final @Nullable SegmentCipher segmentCipher;
+    private final EncryptedBlocks encryptedBlocks;
     private final byte[] block;
     private final ByteBuffer compressed;
     private final ByteBuffer encrypted;
@@ -35,16 +36,19 @@ final class ChunkEncoder extends BulkInputStream {
     private long encodedBytes;
 
     /// @param original the chunks of the file
+    /// @param encryptedBlocks shared by all encoders with the same `cipher`
     ChunkEncoder(
             DiskFile file,
             ChunkIndex original,
             int firstChunk,
             boolean compresses,
-            @Nullable SegmentCipher cipher) {
+            @Nullable SegmentCipher cipher,
+            EncryptedBlocks encryptedBlocks) {
         this.file = file;
         this.original = original;
         this.chunk = firstChunk;
         this.segmentCipher = cipher;
+        this.encryptedBlocks = encryptedBlocks;
         this.positions = new long[original.count() + 1];
         this.block = new byte[Math.min(BLOCK_BYTES, original.originalBytes(0))];
         int outputBytes = OUTPUT_BYTES - 2 * (BLOCK_BYTES - block.length);
@@ -75,9 +79,8 @@ final class ChunkEncoder extends BulkInputStream {
     private void encodeBlock() throws IOException {
         int chunkBytes = original.originalBytes(chunk);
         int count = Math.min(block.length, chunkBytes - chunkReadBytes);
-        FileRangeStream.borrowing(
-                        file, (long) chunk * original.chunkBytes() + chunkReadBytes, count)
-                .readNBytes(block, 0, count);
+        long position = (long) chunk * original.chunkBytes() + chunkReadBytes;
+        FileRangeStream.borrowing(file, position, count).readNBytes(block, 0, count);
         boolean isFirst = chunkReadBytes == 0;
         chunkReadBytes += count;
         boolean isLast = chunkReadBytes == chunkBytes;
@@ -90,6 +93,7 @@ final class ChunkEncoder extends BulkInputStream {
             pending = compress(zstd, pending, isLast);
         }
         if (segmentCipher != null) {
+            encryptedBlocks.add(position, ByteBuffer.wrap(block, 0, count));
             encrypted.clear();
             if (isFirst) {
                 cipher = segmentCipher.encryptor(chunk);

@@ -65,6 +65,7 @@ final class SegmentCipher {
 
     /// Returns a cipher for a chunk. The IV ends with the chunk's number, so it is unique under
     /// this key, and a chunk that is encrypted again for a retry yields the same bytes.
+    /// [EncryptedBlocks] ensures that its content has not changed.
     Cipher encryptor(int chunk) {
         return cipher(
                 Cipher.ENCRYPT_MODE,

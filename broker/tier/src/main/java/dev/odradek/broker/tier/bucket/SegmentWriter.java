@@ -95,11 +95,12 @@ final class SegmentWriter {
         var chunks =
                 new ChunkIndex.Fixed(
                         chunkBytes, sizeBytes, cipher == null ? 0 : SegmentCipher.OVERHEAD_BYTES);
+        var encryptedBlocks = new EncryptedBlocks(file.path());
         if (!compresses) {
-            put(key, new UncompressedContent(file, chunks, cipher));
+            put(key, new UncompressedContent(file, chunks, cipher, encryptedBlocks));
             return chunks;
         }
-        try (var encoder = new ChunkEncoder(file, chunks, 0, true, cipher)) {
+        try (var encoder = new ChunkEncoder(file, chunks, 0, true, cipher, encryptedBlocks)) {
             objects.put(key, throttle == null ? encoder : throttle.limit(encoder));
             return encoder.encodedChunks();
         }

@@ -9,7 +9,11 @@ import org.jspecify.annotations.Nullable;
 /// can send any part of it straight from the file.
 ///
 /// @param cipher null if the segment is not encrypted
-record UncompressedContent(DiskFile file, ChunkIndex.Fixed chunks, @Nullable SegmentCipher cipher)
+record UncompressedContent(
+        DiskFile file,
+        ChunkIndex.Fixed chunks,
+        @Nullable SegmentCipher cipher,
+        EncryptedBlocks encryptedBlocks)
         implements ObjectStore.Content {
     @Override
     public long sizeBytes() {
@@ -22,7 +26,7 @@ record UncompressedContent(DiskFile file, ChunkIndex.Fixed chunks, @Nullable Seg
             return FileRangeStream.borrowing(file, position, sizeBytes);
         }
         int firstChunk = (int) (position / (chunks.chunkBytes() + chunks.overheadBytes()));
-        var encoder = new ChunkEncoder(file, chunks, firstChunk, false, cipher);
+        var encoder = new ChunkEncoder(file, chunks, firstChunk, false, cipher, encryptedBlocks);
         encoder.skipNBytes(position - chunks.storedPosition(firstChunk));
         return new BulkInputStream() {
             private long leftBytes = sizeBytes;

@@ -16,6 +16,7 @@ import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.record.BatchLayout;
 import io.netty.buffer.Unpooled;
+import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,6 +24,7 @@ import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -254,6 +256,28 @@ class BucketStoreTest {
         }
         assertThat(ivs).hasSize(28).doesNotHaveDuplicates();
         assertThat(keys).hasSize(2);
+    }
+
+    @Test
+    void retryNeverEncryptsChangedRecordsUnderTheSameIv() throws Exception {
+        try (var local = LocalSegment.create(directory, 0, 1000)) {
+            var retried = new ByteArrayOutputStream();
+            var retrying =
+                    new RecordingObjects() {
+                        @Override
+                        public void put(String key, Content content) throws IOException {
+                            BucketFixtures.readAll(content.open(0, 100));
+                            Files.write(local.recordsPath(), new byte[1000]);
+                            content.open(0, content.sizeBytes()).transferTo(retried);
+                        }
+                    };
+            BucketStore store = retrying.store(Encoding.ENCRYPTED.settings(directory));
+
+            assertThatThrownBy(() -> store.copy(local.segment(), local))
+                    .isInstanceOf(IOException.class)
+                    .hasMessage(local.recordsPath() + " changed during the copy");
+            assertThat(retried.size()).isZero();
+        }
     }
 
     @Test
