@@ -2,6 +2,7 @@ package dev.odradek.broker.tier.bucket;
 
 import dev.odradek.broker.config.file.LocalPath;
 import dev.odradek.broker.config.setting.InvalidSettingException;
+import dev.odradek.broker.config.setting.Password;
 import dev.odradek.broker.config.setting.Setting;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -37,6 +38,11 @@ final class RsmValues {
         String text = values.getOrDefault(name, "").trim();
         if (text.isEmpty()) {
             throw new InvalidSettingException("Missing required configuration " + name);
+        }
+        // Errors quote the path, which must therefore not be a key that was pasted in its place.
+        if (text.contains("-----BEGIN")) {
+            throw InvalidSettingException.of(
+                    name, Password.HIDDEN, "must be the path of a file, not its content");
         }
         return LocalPath.of(text, "configuration " + name);
     }

@@ -102,6 +102,7 @@ class BucketSettingsTest {
                     encryption.enabled=true                                    | requires rsm.config.encryption.key.pair.id
                     encryption.enabled=true encryption.key.pair.id=k           | must be listed
                     encryption.key.pairs=k                                     | encryption.key.pairs.k.public.key.file
+                    encryption.key.pairs=k encryption.key.pairs.k.public.key.file=f encryption.key.pairs.k.private.key.file=-----BEGIN-made-up | not its content
                     custom.metadata.fields.include=SIZE                        | REMOTE_SIZE, OBJECT_PREFIX, OBJECT_KEY
                     upload.rate.limit.bytes.per.second=1                       | from 1048576
                     storage.s3.bucket.name=s3://b/p                            | must be only the name
