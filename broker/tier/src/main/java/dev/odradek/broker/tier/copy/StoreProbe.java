@@ -6,8 +6,9 @@ import dev.odradek.broker.tier.store.StoreException;
 import dev.odradek.broker.tier.store.StoreHealth;
 import dev.odradek.broker.tier.store.StoreHealth.Operation;
 
-/// Tests the store in the background when the broker starts, and again until the test passes. Wrong
-/// credentials then show at once, and not only when the first segment is closed.
+/// Tests the store in the background when the broker starts, and again until the test or another
+/// call succeeds. Wrong credentials then show at once, and not only when the first segment is
+/// closed.
 @OwnedBy("the tier queue")
 final class StoreProbe {
     private final CopyContext context;
@@ -34,6 +35,10 @@ final class StoreProbe {
     }
 
     private void onFailure(Throwable failure) {
+        // Only the test lists the bucket, so a store can work without permitting that.
+        if (health.hasWorked()) {
+            return;
+        }
         if (failure instanceof StoreException ofStore) {
             health.onFailure(Operation.PROBE, ofStore);
         } else {

@@ -45,6 +45,9 @@ public final class StoreHealth {
     @GuardedBy("this")
     private final Map<Operation, Failure> failures = new EnumMap<>(Operation.class);
 
+    @GuardedBy("this")
+    private boolean hasWorked;
+
     public StoreHealth(Clock clock) {
         this.clock = clock;
         this.messages = RateLimitedLog.perInterval(log, clock, 1, LOG_INTERVAL_MS);
@@ -57,9 +60,7 @@ public final class StoreHealth {
         Kind kind = failure.kind();
         switch (kind) {
             case UNAVAILABLE -> messages.warn(kind, () -> message + ". Retrying");
-            case MISCONFIGURED ->
-                    messages.error(
-                            kind, () -> message + ". Check the settings of the store. Retrying");
+            case MISCONFIGURED -> messages.error(kind, () -> message + ". Retrying");
             case NOT_FOUND, DAMAGED -> messages.error(message);
         }
         if (kind == Kind.UNAVAILABLE || kind == Kind.MISCONFIGURED) {
@@ -70,6 +71,7 @@ public final class StoreHealth {
 
     /// Reports a successful call.
     public synchronized void onSuccess(Operation operation) {
+        hasWorked |= operation != Operation.PROBE;
         if (failures.isEmpty()) {
             return;
         }
@@ -83,6 +85,11 @@ public final class StoreHealth {
         if (failures.isEmpty()) {
             messages.info(() -> "Remote storage is available again");
         }
+    }
+
+    /// Whether a copy, a read or a deletion has ever succeeded.
+    public synchronized boolean hasWorked() {
+        return hasWorked;
     }
 
     /// Returns a one-line description of why the store is failing, or null if it is not.

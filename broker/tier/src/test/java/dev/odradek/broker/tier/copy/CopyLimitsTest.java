@@ -85,6 +85,17 @@ class CopyLimitsTest {
     }
 
     @Test
+    void storeThatDeniesOnlyListingIsHealthyAfterACopy() {
+        broker.store.fail(Kind.MISCONFIGURED, Operation.PROBE);
+        broker.start();
+        broker.createTopic(1);
+        broker.tier(1);
+        broker.tasks.runForMs(600_000);
+
+        assertThat(broker.health.failure()).isNull();
+    }
+
+    @Test
     void reportsWrongCredentialsBeforeAnySegmentIsClosed() {
         broker.store.fail(Kind.MISCONFIGURED, Operation.PROBE);
         broker.start();

@@ -40,6 +40,17 @@ class StoreHealthTest {
     }
 
     @Test
+    void addsNoAdviceToThatOfTheStore() {
+        try (var log = new CapturedLog(StoreHealth.class.getName(), Level.INFO)) {
+            fail(Operation.PROBE, Kind.MISCONFIGURED, "NoSuchBucket. Create the bucket");
+
+            assertThat(log.lines())
+                    .containsExactly(
+                            "Failed to access remote storage: NoSuchBucket. Create the bucket. Retrying");
+        }
+    }
+
+    @Test
     void forgetsAFailureThatIsNotRepeated() {
         fail(Operation.READ, Kind.UNAVAILABLE, "timed out");
         new SimTasks(clock, new Random(1)).runForMs(5 * 60_000);
