@@ -18,6 +18,7 @@ import dev.odradek.broker.tier.bucket.BucketSettings;
 import dev.odradek.broker.tier.bucket.BucketStore;
 import dev.odradek.broker.tier.bucket.BucketStores;
 import dev.odradek.broker.tier.restore.BucketSurvey;
+import dev.odradek.broker.tier.store.StoreException;
 import dev.odradek.log.checkpoint.EpochCheckpoint;
 import dev.odradek.log.epoch.EpochEntry;
 import dev.odradek.log.producer.ProducerSnapshot;
@@ -181,6 +182,19 @@ class RestoreTest {
 
         assertThat(dryRun("--skip-unreadable")).isTrue();
         assertThat(dryRun("--topic", "pay.*")).isTrue();
+    }
+
+    @Test
+    void doesNotTakeLostAccessToTheStoreForUnreadableSegments() throws Exception {
+        copy("orders", OLD, 0, 0);
+        try (WorkerPool downloads = tasks.pool("download", 2)) {
+            var survey = new BucketSurvey(store, downloads, _ -> true);
+            Files.move(bucket, directory.resolve("unmounted"));
+
+            assertThatThrownBy(() -> survey.plan("orders", OLD))
+                    .isInstanceOf(StoreException.class)
+                    .hasMessageContaining("is not a directory");
+        }
     }
 
     @Test

@@ -144,6 +144,11 @@ public final class BucketStore implements SegmentStore {
         }
     }
 
+    /// Fails if the bucket cannot be listed. Unlike [#probe], it depends on no particular object.
+    public void probeListing() throws StoreException {
+        var _ = list("", 1);
+    }
+
     private void readFirstByte(String key) throws StoreException {
         try (InputStream content = objects.get(key, 0, 1)) {
             var _ = content.read();

@@ -83,7 +83,13 @@ public final class BucketSurvey {
             }
             throw e;
         }
-        return new TopicPlan(topic, id, partitions);
+        var plan = new TopicPlan(topic, id, partitions);
+        if (plan.unreadableSegments() > 0) {
+            // The credentials may have expired since the listing. Intact segments must not be
+            // skipped for that reason, because they cannot be added later.
+            store.probeListing();
+        }
+        return plan;
     }
 
     /// A segment's metadata, or else the reason why it cannot be read.
