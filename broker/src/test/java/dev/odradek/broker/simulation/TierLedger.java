@@ -176,6 +176,9 @@ final class TierLedger {
             events.count(Event.TIERING_DISABLED, seen.isTiered ? 1 : 0);
         }
         seen.isTiered = isTiered;
+        if (log.logEndOffset() != seen.logEnd) {
+            partition.onAppend(log);
+        }
         if (hasNewStart) {
             seen.logStart = log.logStartOffset();
             noteDeletedTopics();
@@ -195,10 +198,7 @@ final class TierLedger {
                 seen.needsStateCheck = true;
             }
         }
-        if (log.logEndOffset() != seen.logEnd) {
-            seen.logEnd = log.logEndOffset();
-            partition.onAppend(log);
-        }
+        seen.logEnd = log.logEndOffset();
         if (!log.equals(seen.log)) {
             events.count(Event.REPLICA_MOVED, seen.log == null ? 0 : 1);
             seen.log = log;

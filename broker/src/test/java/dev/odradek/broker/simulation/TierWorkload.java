@@ -102,6 +102,7 @@ final class TierWorkload {
 
     void createTopics() {
         admin.createTopics(partitionCount);
+        producer.sendOneAtATime();
         producer.begin();
     }
 
