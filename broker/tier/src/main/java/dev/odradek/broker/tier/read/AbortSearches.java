@@ -71,6 +71,10 @@ final class AbortSearches {
             found =
                     context.pool()
                             .call(() -> SegmentAborts.search(log, segment, context.indexes()));
+            if (found == null) {
+                awaitGapCheck(context, log, search);
+                return;
+            }
         } catch (StoreException e) {
             log.meters().markNow(Traffic.FAILED_REMOTE_FETCHES, 1);
             context.health().onFailure(Operation.READ, e);
@@ -87,5 +91,29 @@ final class AbortSearches {
             }
         }
         arrival.signal();
+    }
+
+    /// Lets the next read after the check repeat the search.
+    private void awaitGapCheck(ReadContext context, RemoteLog log, Search search) {
+        synchronized (this) {
+            search.attempts = 0;
+            if (search.state.aborts() != null) {
+                return;
+            }
+            search.state = new State(null, search.state.arrival(), ErrorCode.REPLICA_NOT_AVAILABLE);
+        }
+        context.gaps().check(log).watch(() -> onGapChecked(search));
+    }
+
+    private void onGapChecked(Search search) {
+        State waiting;
+        synchronized (this) {
+            waiting = search.state;
+            if (waiting.aborts() == null) {
+                search.state = new State(null, new RemoteWait(), waiting.error());
+                search.retryAtMs = Long.MIN_VALUE;
+            }
+        }
+        waiting.arrival().signal();
     }
 }

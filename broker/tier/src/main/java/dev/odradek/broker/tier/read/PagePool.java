@@ -28,6 +28,8 @@ final class PagePool {
 
     private final long limitBytes;
     private final Runnable onRoom;
+
+    /// The memory that unsent responses hold. Even the smallest slice holds a whole page.
     private final AtomicLong lentBytes = new AtomicLong();
 
     @GuardedBy("this")
@@ -180,7 +182,7 @@ final class PagePool {
     /// Wraps slices of pages for a response, which takes ownership of them.
     RemoteRecords lend(List<ByteBuf> slices) {
         int sizeBytes = slices.stream().mapToInt(ByteBuf::readableBytes).sum();
-        lentBytes.addAndGet(sizeBytes);
+        lentBytes.addAndGet(footprint(slices));
         return new Loan(slices, sizeBytes);
     }
 
@@ -188,6 +190,11 @@ final class PagePool {
     /// of half the pool. Each stalled client therefore holds less than the one before it.
     int responseBytesMax() {
         return Math.clamp((limitBytes / 2 - lentBytes.get()) / 4, 0, Integer.MAX_VALUE);
+    }
+
+    /// Returns the memory that slices of pages hold, at most.
+    static long footprint(List<ByteBuf> slices) {
+        return (long) slices.size() * PAGE_BYTES;
     }
 
     private static long footprint(long sizeBytes) {
@@ -243,7 +250,7 @@ final class PagePool {
 
         @Override
         public void release() {
-            lentBytes.addAndGet(-sizeBytes);
+            lentBytes.addAndGet(-footprint(slices));
             Slices.release(slices);
         }
     }

@@ -155,7 +155,7 @@ final class RangeScan {
             // then has to confirm that no requested offset was skipped.
             if (isWanted || position() + nextBatchBytes == segment.sizeBytes()) {
                 throw damaged(
-                        "(offsets %d to %d) does not match its checksum"
+                        "does not match its checksum; its header has the offsets %d to %d"
                                 .formatted(batch.baseOffset(), batch.lastOffset()));
             }
             origin = Origin.DAMAGED_BATCH;

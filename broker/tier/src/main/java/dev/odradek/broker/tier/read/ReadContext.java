@@ -15,6 +15,7 @@ record ReadContext(
         StoreHealth health,
         ReaderPool pool,
         RemoteIndexes indexes,
+        GapChecks gaps,
         TaskQueue timers,
         Clock clock,
         Timer downloadTimes) {}

@@ -339,7 +339,7 @@ final class ReadStream {
 
     /// Returns the memory that the incomplete batch holds.
     long remainderFootprint() {
-        return (long) remainder.size() * PagePool.PAGE_BYTES;
+        return PagePool.footprint(remainder);
     }
 
     /// Frees the incomplete batch, which the next range then includes. No download may be in

@@ -82,14 +82,15 @@ final class ReadStreams {
 
     record Miss(RemoteWait arrival, ErrorCode error) implements Lookup {}
 
+    /// No segment is known to have `offset`, the next one that the reader needs.
+    record NoSegment(long offset) implements Lookup {}
+
     /// A read without a result, which no download would change.
     enum Nothing implements Lookup {
         /// The response has no room.
         NO_ROOM,
         /// The next batch is in the local log.
-        LOCAL,
-        /// No segment has the offset or a later one.
-        NO_SEGMENT
+        LOCAL
     }
 
     ReadStreams(ReadContext context, FetchQuota quota, long memoryBytes) {
@@ -158,7 +159,7 @@ final class ReadStreams {
             return Nothing.LOCAL;
         }
         if (!stream.isBusy() && stream.log().containing(offset) == null) {
-            return Nothing.NO_SEGMENT;
+            return new NoSegment(offset);
         }
         quota.recordThrottleTime();
         return new Miss(stream.arrival(), stream.error());

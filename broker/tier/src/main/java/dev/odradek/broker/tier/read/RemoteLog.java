@@ -9,17 +9,37 @@ import org.jspecify.annotations.Nullable;
 
 /// The remote part of a partition's log at one moment.
 ///
-/// @param localStartOffset read before `segments`, which therefore have all offsets below it
+/// @param localStartOffset read before `segments`, which therefore have all offsets below it unless
+///   the catalog lags
+/// @param gapCheck the result of a recent check of the gaps between the segments, or null
 record RemoteLog(
         PartitionId partition,
         long localStartOffset,
         RemoteSegments segments,
+        GapChecks.@Nullable Result gapCheck,
         LeaderEpochs epochs,
         TopicMeters meters) {
 
     /// Returns the segment that has `offset`, or the next one after a gap. Returns null if there is
-    /// none, or if the offset is local.
+    /// none, if the offset is local, or if it [#needsGapCheck].
     @Nullable CountedSegment containing(long offset) {
+        CountedSegment known = knownFrom(offset);
+        if (known == null || known.startOffset() <= offset) {
+            return known;
+        }
+        if (gapCheck == null || offset >= gapCheck.localStartOffset()) {
+            return null;
+        }
+        CountedSegment checked = gapCheck.segments().containing(offset, epochs);
+        return checked != null && checked.startOffset() < known.startOffset() ? checked : known;
+    }
+
+    /// Whether `offset` is in a gap that may exist only because the catalog lags.
+    boolean needsGapCheck(long offset) {
+        return knownFrom(offset) != null && containing(offset) == null;
+    }
+
+    private @Nullable CountedSegment knownFrom(long offset) {
         return offset < localStartOffset ? segments.containing(offset, epochs) : null;
     }
 

@@ -75,8 +75,10 @@ public final class RemoteReads implements AutoCloseable {
                         () -> config.get().get(REMOTE_LOG_READER_THREADS),
                         initial.get(REMOTE_LOG_READER_MAX_PENDING_TASKS));
         var indexes = new RemoteIndexes(store, cache);
+        var gaps = new GapChecks(catalog, timers);
         this.context =
-                new ReadContext(store, health, pool, indexes, timers, clock, new Timer(clock));
+                new ReadContext(
+                        store, health, pool, indexes, gaps, timers, clock, new Timer(clock));
         this.quota =
                 new FetchQuota(
                         clock,

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The aborted transactions that have records in a remote segment, as far as their markers are in
 /// remote segments too.
@@ -24,8 +25,10 @@ record SegmentAborts(List<AbortedTransaction> transactions, long searchedUntil) 
     /// A commit leaves no index entry, so the indexes alone would often have to be searched to the
     /// end of the log. Producer snapshots at doubling distances end the search within twice the
     /// length of the longest transaction.
-    static SegmentAborts search(RemoteLog log, CountedSegment first, RemoteIndexes indexes)
-            throws StoreException {
+    ///
+    /// @return null if the search has reached a gap that must be checked first
+    static @Nullable SegmentAborts search(
+            RemoteLog log, CountedSegment first, RemoteIndexes indexes) throws StoreException {
         long until = first.lastOffset() + 1;
         var found = new ArrayList<AbortedTransaction>();
         long next = first.startOffset();
@@ -50,6 +53,9 @@ record SegmentAborts(List<AbortedTransaction> transactions, long searchedUntil) 
             }
             next = segment.lastOffset() + 1;
             segment = log.containing(next);
+        }
+        if (log.needsGapCheck(next)) {
+            return null;
         }
         if (next < log.localStartOffset()) {
             throw new StoreException(

@@ -77,7 +77,14 @@ final class StreamingReader implements RemoteReader {
             // In the second case, the log has just been restarted at a lower offset.
             return waiting(nextMetadataCheck(), ErrorCode.REPLICA_NOT_AVAILABLE);
         }
-        var log = new RemoteLog(id, localStartOffset, segments, local.epochs(), partition.meters());
+        var log =
+                new RemoteLog(
+                        id,
+                        localStartOffset,
+                        segments,
+                        context.gaps().result(id),
+                        local.epochs(),
+                        partition.meters());
         long untilOffset = Math.min(localStartOffset, bound.offset(local.offsets()));
         return switch (streams.read(log, offset, untilOffset, bytesMax, atLeastOneBatch)) {
             case ReadStreams.Hit hit when hit.batches().slices().isEmpty() ->
@@ -86,7 +93,7 @@ final class StreamingReader implements RemoteReader {
             case ReadStreams.Miss(RemoteWait arrival, ErrorCode error) -> waiting(arrival, error);
             case ReadStreams.Nothing.NO_ROOM -> new RemoteRead.Empty();
             case ReadStreams.Nothing.LOCAL -> new RemoteRead.Local(localStartOffset);
-            case ReadStreams.Nothing.NO_SEGMENT -> noSegment(log, offset);
+            case ReadStreams.NoSegment(long missing) -> noSegment(log, missing);
         };
     }
 
@@ -110,6 +117,9 @@ final class StreamingReader implements RemoteReader {
 
     /// OFFSET_OUT_OF_RANGE would make consumers skip records that another replica may still find.
     private RemoteRead noSegment(RemoteLog log, long offset) {
+        if (log.needsGapCheck(offset)) {
+            return waiting(context.gaps().check(log), ErrorCode.REPLICA_NOT_AVAILABLE);
+        }
         gaps.warn(
                 log.partition(),
                 () ->

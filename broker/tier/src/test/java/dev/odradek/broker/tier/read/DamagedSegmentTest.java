@@ -54,6 +54,21 @@ class DamagedSegmentTest extends TieredBrokerFixture {
     }
 
     @Test
+    void checksumErrorNamesTheSegmentAndTheBatch() {
+        broker.tiered(0, segment);
+        segment.bytes()[segment.position(90) + 500] ^= 1;
+
+        try (var log = new CapturedLog(StoreHealth.class.getName(), Level.WARNING)) {
+            broker.consumer().seek(0, 90).fetch();
+            assertThat(log.lines())
+                    .singleElement()
+                    .asString()
+                    .contains(
+                            "(offsets 0 to 99) does not match its checksum; its header has the offsets 90 to 90.");
+        }
+    }
+
+    @Test
     void consumerCanSeekPastADamagedBatch() {
         broker.tiered(0, segment);
         segment.bytes()[segment.position(49) + 500] ^= 1;

@@ -151,6 +151,22 @@ class ReadAheadTest extends TieredBrokerFixture {
     }
 
     @Test
+    void smallUnreadResponsesCountAsTheWholePagesThatTheyHold() {
+        restartWith(BUFFER_BYTES, 4 * MIB);
+        TestConsumer stalled = broker.consumer();
+        stalled.stalls = true;
+        for (int i = 0; i < 100; i++) {
+            broker.tiered(i, segment(0, 1, 10));
+            stalled.seek(i, 0);
+        }
+
+        stalled.readTo(1);
+
+        assertThat(stalled.unread()).hasSize(100).allMatch(PooledRecords::isScarce);
+        stalled.unread().forEach(PooledRecords::release);
+    }
+
+    @Test
     void idleReaderRunsNoTask() {
         broker.tiered(0, segment(0, 100, VALUE_BYTES));
         broker.consumer().seek(0, 50).fetch();

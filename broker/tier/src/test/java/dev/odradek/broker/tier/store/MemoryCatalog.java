@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class MemoryCatalog implements SegmentCatalog {
     private final Map<PartitionId, RemoteSegments> partitions = new LinkedHashMap<>();
     private final Map<PartitionId, CompletableFuture<Void>> loading = new LinkedHashMap<>();
+    private final Map<PartitionId, RemoteSegments> lagging = new LinkedHashMap<>();
     private final Set<PartitionId> assigned = new LinkedHashSet<>();
     private volatile Consumer<PartitionId> onChange = _ -> {};
     private volatile Function<RemoteSegment, CompletableFuture<Void>> gate =
@@ -49,6 +50,12 @@ public final class MemoryCatalog implements SegmentCatalog {
     /// Makes a partition appear as not loaded until [#load].
     public synchronized void unload(PartitionId partition) {
         loading.putIfAbsent(partition, new CompletableFuture<>());
+    }
+
+    /// Makes [#segments] return the current segments from now on, even while the partition is not
+    /// loaded. Only [#latest] shows later changes.
+    public synchronized void lag(PartitionId partition) {
+        lagging.put(partition, all(partition));
     }
 
     public void load(PartitionId partition) {
@@ -95,7 +102,8 @@ public final class MemoryCatalog implements SegmentCatalog {
 
     @Override
     public synchronized @Nullable RemoteSegments segments(PartitionId partition) {
-        return loading.containsKey(partition) ? null : all(partition);
+        return lagging.getOrDefault(
+                partition, loading.containsKey(partition) ? null : all(partition));
     }
 
     @Override
