@@ -3,10 +3,15 @@ package dev.odradek.broker.net.response;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.log.PooledRecords;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 
-/// Hands out [PooledRecords] in chunks, in order, as slices of their buffers.
+/// Hands out [PooledRecords] in chunks, in order.
 @OwnedBy("the connection's event loop")
 final class PooledSender {
+    /// Smaller chunks are copied. A channel limits its unsent bytes, but each slice holds a whole
+    /// buffer of the pool, so a client that stops reading could otherwise hold hundreds of them.
+    private static final int SLICE_BYTES_MIN = 4 * 1024;
+
     private final PooledRecords records;
     private int remainingBytes;
     private int buffer;
@@ -26,10 +31,14 @@ final class PooledSender {
     /// Returns the next chunk, which holds its own reference to the memory.
     ///
     /// @param bytesMax at least 1
-    ByteBuf next(int bytesMax) {
+    ByteBuf next(ByteBufAllocator allocator, int bytesMax) {
         ByteBuf source = records.buffers().get(buffer);
         int bytes = Math.min(bytesMax, source.readableBytes() - sentOfBuffer);
-        ByteBuf chunk = source.retainedSlice(source.readerIndex() + sentOfBuffer, bytes);
+        int from = source.readerIndex() + sentOfBuffer;
+        ByteBuf chunk =
+                bytes < SLICE_BYTES_MIN
+                        ? allocator.ioBuffer(bytes).writeBytes(source, from, bytes)
+                        : source.retainedSlice(from, bytes);
         remainingBytes -= bytes;
         sentOfBuffer += bytes;
         if (sentOfBuffer == source.readableBytes()) {

@@ -246,7 +246,7 @@ public final class ResponseStream {
         if (room == 0) {
             return false;
         }
-        ByteBuf chunk = pooled.next(room);
+        ByteBuf chunk = pooled.next(allocator, room);
         window.written(chunk.readableBytes());
         if (pooled.remainingBytes() == 0) {
             pooled = null;
