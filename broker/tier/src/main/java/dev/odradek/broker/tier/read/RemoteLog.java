@@ -1,10 +1,12 @@
 package dev.odradek.broker.tier.read;
 
 import dev.odradek.broker.partition.TopicMeters;
+import dev.odradek.log.LogOffsets;
 import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.remote.CountedSegment;
 import dev.odradek.log.remote.PartitionId;
 import dev.odradek.log.remote.RemoteSegments;
+import dev.odradek.log.remote.TierCoverage;
 import org.jspecify.annotations.Nullable;
 
 /// The remote part of a partition's log at one moment.
@@ -14,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param gapCheck the result of a recent check of the gaps between the segments, or null
 record RemoteLog(
         PartitionId partition,
+        LogOffsets offsets,
         long localStartOffset,
         RemoteSegments segments,
         GapChecks.@Nullable Result gapCheck,
@@ -21,7 +24,7 @@ record RemoteLog(
         TopicMeters meters) {
 
     /// Returns the segment that has `offset`, or the next one after a gap. Returns null if there is
-    /// none, if the offset is local, or if it [#needsGapCheck].
+    /// none, if the offset is local or precedes all segments, or if it [#needsGapCheck].
     @Nullable CountedSegment containing(long offset) {
         CountedSegment known = knownFrom(offset);
         if (known == null || known.startOffset() <= offset) {
@@ -40,7 +43,23 @@ record RemoteLog(
     }
 
     private @Nullable CountedSegment knownFrom(long offset) {
-        return offset < localStartOffset ? segments.containing(offset, epochs) : null;
+        CountedSegment found =
+                offset < localStartOffset ? segments.containing(offset, epochs) : null;
+        // The leader either has the records before the first segment, or raises the log start
+        // offset. Consumers must then get OFFSET_OUT_OF_RANGE instead of skipping them unknowingly.
+        return found != null && found.startOffset() > offset && offset < firstRemoteOffset()
+                ? null
+                : found;
+    }
+
+    private long firstRemoteOffset() {
+        return new TierCoverage(
+                        segments,
+                        epochs,
+                        offsets.logStartOffset(),
+                        localStartOffset,
+                        offsets.logEndOffset())
+                .firstRemoteOffset();
     }
 
     /// Whether the same offsets of the segment still belong to the log. An unclean leader election

@@ -10,6 +10,7 @@ import dev.odradek.broker.partition.RemoteWait;
 import dev.odradek.broker.partition.Traffic;
 import dev.odradek.broker.tier.read.BatchWindow.Batches;
 import dev.odradek.broker.tier.store.SegmentCatalog;
+import dev.odradek.log.LogOffsets;
 import dev.odradek.log.LogTiering.LocalAborts;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.ReadBound;
@@ -77,15 +78,17 @@ final class StreamingReader implements RemoteReader {
             // In the second case, the log has just been restarted at a lower offset.
             return waiting(nextMetadataCheck(), ErrorCode.REPLICA_NOT_AVAILABLE);
         }
+        LogOffsets offsets = local.offsets();
         var log =
                 new RemoteLog(
                         id,
+                        offsets,
                         localStartOffset,
                         segments,
                         context.gaps().result(id),
                         local.epochs(),
                         partition.meters());
-        long untilOffset = Math.min(localStartOffset, bound.offset(local.offsets()));
+        long untilOffset = Math.min(localStartOffset, bound.offset(offsets));
         return switch (streams.read(log, offset, untilOffset, bytesMax, atLeastOneBatch)) {
             case ReadStreams.Hit hit when hit.batches().slices().isEmpty() ->
                     new RemoteRead.Empty();

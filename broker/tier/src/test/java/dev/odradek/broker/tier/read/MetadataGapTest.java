@@ -3,6 +3,7 @@ package dev.odradek.broker.tier.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.fixture.CapturedLog;
+import dev.odradek.broker.partition.Partition;
 import dev.odradek.log.remote.PartitionId;
 import dev.odradek.wire.ErrorCode;
 import java.util.logging.Level;
@@ -58,6 +59,17 @@ class MetadataGapTest extends TieredBrokerFixture {
         broker.loop.schedule(100, () -> broker.catalog.load(PARTITION));
 
         assertThat(consumer.fetch().of(0).aborted()).containsExactly("7@0");
+    }
+
+    @Test
+    void recordsThatTheLeaderHasDeletedAreNotSkippedBeforeTheLogStartFollows() {
+        Partition partition = broker.tiered(0, segment(10, 10, 100));
+        TestConsumer consumer = broker.consumer().seek(0, 5);
+        assertThat(consumer.fetch().of(0).error()).isEqualTo(ErrorCode.REPLICA_NOT_AVAILABLE);
+
+        partition.deleteRecordsBefore(10, _ -> {});
+
+        assertThat(consumer.fetch().of(0).error()).isEqualTo(ErrorCode.OFFSET_OUT_OF_RANGE);
     }
 
     @Test
