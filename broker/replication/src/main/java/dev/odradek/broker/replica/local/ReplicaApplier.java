@@ -11,6 +11,7 @@ import dev.odradek.broker.partition.Replicator;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.LogFailureException;
 import dev.odradek.log.PartitionLog;
+import dev.odradek.log.TieringConfig;
 import dev.odradek.log.node.LogChanges;
 import dev.odradek.log.node.LogDirectories;
 import dev.odradek.log.node.OfflineDirectory;
@@ -67,6 +68,9 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
     private final Set<TopicPartition> pendingCreation = new HashSet<>();
     private final MissingLogs missingLogs;
     private final RestoreHolds restores;
+    // Topics whose logs stay tiered until an image with this broker's registration confirms that
+    // they are not.
+    private final Set<String> keptTiered = new HashSet<>();
     // Partitions that are not served because their logs are unavailable. Other threads read the
     // size of this set.
     private final Set<TopicPartition> offline = ConcurrentHashMap.newKeySet();
@@ -109,6 +113,7 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
         changes.deleted().forEach(this::close);
         logs.changes().delete(changes.deleted());
         topics(changes.deleted()).forEach(topic -> removeMetersIfUnhosted(topic, image));
+        reconfigureKeptTiered(image);
         boolean mayLead = !predatesRegistration(image);
         changes.leaders().forEach((id, replica) -> apply(id, replica, image, settings, mayLead));
         changes.followers().forEach((id, replica) -> apply(id, replica, image, settings, true));
@@ -184,6 +189,7 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
         if (pendingCreation.isEmpty()) {
             return List.of();
         }
+        reconfigureKeptTiered(image);
         List<TopicPartition> created = new ArrayList<>();
         Function<String, LogConfig> settings = settings(image);
         for (TopicPartition id : List.copyOf(pendingCreation)) {
@@ -309,7 +315,7 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
             return;
         }
         try {
-            Partition partition = hosted(id, replica, settings);
+            Partition partition = hosted(id, replica, image, settings);
             if (partition == null) {
                 pendingCreation.add(id);
                 if (logs.changes().isStalled(id)) {
@@ -376,7 +382,10 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
 
     /// @return null while the partition's log is waiting for a disk
     private @Nullable Partition hosted(
-            TopicPartition id, LocalReplica replica, Function<String, LogConfig> settings) {
+            TopicPartition id,
+            LocalReplica replica,
+            ClusterImage image,
+            Function<String, LogConfig> settings) {
         Partition known = partitions.get(id);
         if (known != null && known.topicId().equals(replica.topicId())) {
             return known;
@@ -403,7 +412,7 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
                 return null;
             }
         } else {
-            existing.reconfigure(config);
+            existing.reconfigure(keepTieredIfOutdated(existing, config, image));
         }
         Uuid directory = logs.directoryIdOf(existing);
         if (directory != null && pendingCreation.contains(id)) {
@@ -464,8 +473,32 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
         for (Partition partition : partitions.all()) {
             String topic = partition.topicPartition().topic();
             if (topics.contains(topic) && image.topics().topic(partition.topicId()) != null) {
-                partition.reconfigure(known.computeIfAbsent(topic, t -> configs.of(image, t)));
+                LogConfig config = known.computeIfAbsent(topic, t -> configs.of(image, t));
+                partition.reconfigure(keepTieredIfOutdated(partition.log(), config, image));
             }
+        }
+    }
+
+    /// Returns the config to apply to an existing log. A config without tiering gives up the remote
+    /// records for good, so it must not come from an image that may be older than the log. A broker
+    /// with a new metadata directory replays images from before tiering was enabled.
+    private LogConfig keepTieredIfOutdated(
+            PartitionLog existing, LogConfig config, ClusterImage image) {
+        if (config.tiering().enabled()
+                || !existing.tiering().hasRemoteRecords()
+                || !predatesRegistration(image)) {
+            return config;
+        }
+        keptTiered.add(existing.topicPartition().topic());
+        return config.with(TieringConfig.UNKNOWN);
+    }
+
+    /// Must run before this broker leads a partition on the basis of `image`.
+    private void reconfigureKeptTiered(ClusterImage image) {
+        if (!keptTiered.isEmpty() && !predatesRegistration(image)) {
+            Set<String> topics = Set.copyOf(keptTiered);
+            keptTiered.clear();
+            reconfigure(image, topics);
         }
     }
 }

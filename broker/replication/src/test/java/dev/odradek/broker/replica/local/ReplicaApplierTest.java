@@ -9,11 +9,15 @@ import dev.odradek.broker.partition.Partitions;
 import dev.odradek.broker.partition.ReplicaContext;
 import dev.odradek.broker.partition.Replicator;
 import dev.odradek.broker.partition.TestLogs;
+import dev.odradek.broker.partition.TestTiering;
 import dev.odradek.broker.partition.TopicMeters;
 import dev.odradek.broker.partition.Traffic;
 import dev.odradek.log.LogConfig;
+import dev.odradek.log.PartitionLog;
 import dev.odradek.log.ReplicaConfig;
+import dev.odradek.log.TieringConfig;
 import dev.odradek.log.checkpoint.MetaProperties;
+import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.log.retain.RetentionConfig;
 import dev.odradek.metadata.ClusterImage;
@@ -289,6 +293,39 @@ class ReplicaApplierTest {
         apply(broker(EPOCH), partition(FIRST, 0, BROKER, 1));
 
         assertThat(hosted("a", 0).leadership()).isInstanceOf(Leadership.Leading.class);
+    }
+
+    /// A broker with a new metadata directory replays images from before tiering was enabled.
+    @Test
+    void keepsRemoteRecordsDespiteOutdatedTopicConfig() {
+        PartitionLog loaded = logWithRemoteRecordsBelow(10);
+        apply(broker(EPOCH - 1), topic("a", FIRST), partition(FIRST, 0, BROKER, 0));
+        applier.reconfigure(image, Set.of("a"));
+
+        config = TestTiering.CONFIG;
+        apply(broker(EPOCH), partition(FIRST, 0, BROKER, 1));
+
+        assertThat(loaded.logStartOffset()).isZero();
+        assertThat(loaded.config()).isEqualTo(config);
+    }
+
+    @Test
+    void givesUpRemoteRecordsOnceTheTopicConfigIsCurrent() {
+        PartitionLog loaded = logWithRemoteRecordsBelow(10);
+        apply(broker(EPOCH - 1), topic("a", FIRST), partition(FIRST, 0, BROKER, 0));
+
+        apply(broker(EPOCH));
+
+        assertThat(loaded.logStartOffset()).isEqualTo(10);
+        assertThat(loaded.config()).isEqualTo(config);
+    }
+
+    private PartitionLog logWithRemoteRecordsBelow(long offset) {
+        PartitionLog loaded =
+                logs.logs.create(
+                        new TopicPartition("a", 0), FIRST, config.with(TieringConfig.UNKNOWN));
+        loaded.tiering().restartFrom(0, offset, LeaderEpochs.EMPTY.assign(0, 0), new byte[0]);
+        return loaded;
     }
 
     /// The controller may consider this replica complete. An empty log must not become the leader,
