@@ -29,7 +29,8 @@ public final class RemoteSegments {
                     TreePSet.empty(BY_START),
                     TreePMap.empty(),
                     0,
-                    0);
+                    0,
+                    false);
 
     private final PMap<Uuid, RemoteSegment> byId;
     private final TreePSet<RemoteSegment> all;
@@ -38,6 +39,7 @@ public final class RemoteSegments {
     private final long sizeBytes;
     // No segment has a greater distance between its start and end offsets. This bounds searches.
     private final long maxSpan;
+    private final boolean hasHistory;
 
     private record End(long offset, Uuid id) implements Comparable<End> {
         private static final Uuid LOWEST_ID = new Uuid(Long.MIN_VALUE, Long.MIN_VALUE);
@@ -63,16 +65,19 @@ public final class RemoteSegments {
             TreePSet<RemoteSegment> unfinished,
             TreePMap<End, RemoteSegment> finished,
             long sizeBytes,
-            long maxSpan) {
+            long maxSpan,
+            boolean hasHistory) {
         this.byId = byId;
         this.all = all;
         this.unfinished = unfinished;
         this.finished = finished;
         this.sizeBytes = sizeBytes;
         this.maxSpan = maxSpan;
+        this.hasHistory = hasHistory;
     }
 
-    /// Returns the given segments, many times faster than [#with] would add them.
+    /// Returns the given segments, many times faster than [#with] would add them. The result [has a
+    /// history][#hasHistory], because other segments may have preceded these.
     ///
     /// @param segments with distinct IDs, and none whose deletion has finished
     public static RemoteSegments of(Collection<RemoteSegment> segments) {
@@ -99,7 +104,8 @@ public final class RemoteSegments {
                 TreePSet.fromSortedSet(unfinished),
                 TreePMap.fromSortedMap(finished),
                 sizeBytes,
-                maxSpan);
+                maxSpan,
+                true);
     }
 
     /// Adds or replaces a segment, or removes it if its deletion has finished.
@@ -117,7 +123,8 @@ public final class RemoteSegments {
                 isFinished ? unfinished : unfinished.plus(segment),
                 isFinished ? finished.plus(End.of(segment), segment) : finished,
                 isFinished ? sizeBytes + segment.sizeBytes() : sizeBytes,
-                Math.max(maxSpan, segment.endOffset() - segment.startOffset()));
+                Math.max(maxSpan, segment.endOffset() - segment.startOffset()),
+                hasHistory || segment.state() != SegmentState.COPY_STARTED);
     }
 
     private RemoteSegments minus(RemoteSegment segment) {
@@ -128,7 +135,8 @@ public final class RemoteSegments {
                 isFinished ? unfinished : unfinished.minus(segment),
                 isFinished ? finished.minus(End.of(segment)) : finished,
                 isFinished ? sizeBytes - segment.sizeBytes() : sizeBytes,
-                maxSpan);
+                maxSpan,
+                hasHistory);
     }
 
     public @Nullable RemoteSegment get(Uuid id) {
@@ -148,6 +156,12 @@ public final class RemoteSegments {
 
     public boolean isEmpty() {
         return byId.isEmpty();
+    }
+
+    /// Whether a copy is known to have finished, or a deletion to have started. This distinguishes
+    /// a partition whose segments were all deleted from one whose metadata is missing.
+    public boolean hasHistory() {
+        return hasHistory;
     }
 
     /// Returns the number of finished copies.

@@ -70,6 +70,12 @@ public record TierCoverage(
                 : Math.max(startOffset, first.startOffset());
     }
 
+    /// Whether the log has records that are only in remote storage, although the metadata shows
+    /// neither a copy nor a deletion. The metadata is then more likely lost than the records.
+    public boolean isMetadataMissing() {
+        return !segments.hasHistory() && firstRemoteOffset() > startOffset;
+    }
+
     /// Whether the epochs reach back to the log start. If they do not, segments that seem not to
     /// count may still belong to the log, and must be kept.
     private boolean hasAllEpochs() {

@@ -101,6 +101,19 @@ class MetadataManagerTest {
     }
 
     @Test
+    void emptyListingIsNoEvidenceOfADeletion() throws Exception {
+        SegmentCatalog follower = loaded(NEVER);
+        SegmentCatalog leader = managers.catalog(NEVER);
+        await(leader.record(SEGMENT));
+        await(leader.record(FINISHED));
+        assertThat(await(follower.latest(PARTITION)).hasHistory()).isTrue();
+
+        await(leader.record(DELETED));
+
+        assertThat(await(follower.latest(PARTITION)).hasHistory()).isFalse();
+    }
+
+    @Test
     void refreshesFollowers() throws Exception {
         SegmentCatalog follower = loaded(1);
         SegmentCatalog leader = managers.catalog(NEVER);

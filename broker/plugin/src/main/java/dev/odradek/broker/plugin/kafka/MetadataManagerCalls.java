@@ -104,7 +104,9 @@ final class MetadataManagerCalls implements AutoCloseable {
                                         segment.eventTimestampMs()));
             }
         }
-        return result;
+        // An empty listing does not show whether the segments were deleted or the metadata was
+        // lost.
+        return result.isEmpty() ? RemoteSegments.EMPTY : result;
     }
 
     /// Adds a segment or updates its state. The future fails with a [StoreException].

@@ -52,9 +52,11 @@ final class Expirer {
     void update(TierCoverage coverage, long lastTieredOffset) {
         // A deposed leader may have deleted remote records after this one took over.
         long firstAvailable = Math.min(coverage.firstRemoteOffset(), coverage.localStartOffset());
-        long start = Math.max(firstAvailable, retainedFrom(coverage, lastTieredOffset));
-        if (start > coverage.startOffset()) {
-            logStart.raise(start);
+        long retainedFrom = retainedFrom(coverage, lastTieredOffset);
+        if (firstAvailable > retainedFrom) {
+            logStart.skipUnlisted(firstAvailable);
+        } else if (retainedFrom > coverage.startOffset()) {
+            logStart.raise(retainedFrom);
         }
         deleteObsolete(coverage);
         coverage.segments().unfinished().forEach(this::watchIfAbandoned);

@@ -19,6 +19,7 @@ final class Leader implements Role {
     private final Expirer expirer;
     private final LeaderGauges gauges;
     private boolean isLoaded;
+    private boolean isSuspended;
     private long lastTieredOffset = -1;
     // The log start offset of the previous leader, as far as the catalog shows it.
     private long inheritedStartOffset;
@@ -36,14 +37,8 @@ final class Leader implements Role {
     private void onLoaded(RemoteSegments segments) {
         isLoaded = true;
         TierCoverage coverage = term.coverage(segments);
-        inheritedStartOffset = coverage.firstRemoteOffset();
-        if (inheritedStartOffset > coverage.startOffset()) {
-            log.info(
-                    "Raising the log start offset of {} from {} to {}, because the remote log"
-                            + " metadata lists no earlier records",
-                    term.id(),
-                    coverage.startOffset(),
-                    inheritedStartOffset);
+        if (!coverage.isMetadataMissing()) {
+            inheritedStartOffset = coverage.firstRemoteOffset();
         }
         term.wake();
     }
@@ -55,9 +50,17 @@ final class Leader implements Role {
             return;
         }
         TierCoverage coverage = term.coverage(segments);
+        if (coverage.isMetadataMissing()) {
+            suspend(coverage);
+            return;
+        }
+        if (isSuspended) {
+            isSuspended = false;
+            log.info("Resuming tiered storage for {}", term.id());
+        }
         if (coverage.startOffset() < inheritedStartOffset) {
             // Copying now would bring back records that the previous leader has deleted.
-            logStart.raise(inheritedStartOffset);
+            logStart.skipUnlisted(inheritedStartOffset);
             return;
         }
         LogTiering tiering = term.log().tiering();
@@ -65,6 +68,27 @@ final class Leader implements Role {
         lastTieredOffset = tiering.lastTieredOffset();
         expirer.update(coverage, lastTieredOffset);
         copier.update();
+    }
+
+    /// Raising the log start offset would lose the remote records for good, even if the metadata is
+    /// repaired. Copying stops too: after a new copy, the earlier records would look expired.
+    private void suspend(TierCoverage coverage) {
+        lastTieredOffset = -1;
+        term.log().tiering().tieredUpTo(lastTieredOffset);
+        if (!isSuspended) {
+            isSuspended = true;
+            log.error(
+                    "Suspending tiered storage for {}: offsets {} to {} are only in remote storage,"
+                            + " but the remote log metadata has no segment of the partition. They"
+                            + " cannot be read, and no segments are copied. Check whether"
+                            + " remote.log.metadata.manager.class.name or its settings were"
+                            + " changed, or the metadata was deleted. To give up these records,"
+                            + " run kafka-delete-records.sh with offset {}",
+                    term.id(),
+                    coverage.startOffset(),
+                    coverage.localStartOffset() - 1,
+                    coverage.localStartOffset());
+        }
     }
 
     @Override

@@ -4,11 +4,15 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.retry.ExponentialBackoff;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.wire.ErrorCode;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Raises the log start offset of a leader, and secures it before remote segments below it are
 /// deleted.
 @OwnedBy("the tier queue")
 final class LogStart {
+    private static final Logger log = LoggerFactory.getLogger(CopyManager.class);
+
     private static final long POLL_MS = 50;
     private static final long POLL_MS_MAX = 1_000;
 
@@ -35,6 +39,20 @@ final class LogStart {
                     isRaising = false;
                     term.wake();
                 });
+    }
+
+    /// Like [#raise], for records that the catalog no longer lists.
+    void skipUnlisted(long offset) {
+        if (!isRaising) {
+            log.warn(
+                    "Raising the log start offset of {} from {} to {}, because the remote log"
+                            + " metadata lists no earlier records. Either another leader has"
+                            + " deleted them, or their metadata was lost",
+                    term.id(),
+                    term.log().logStartOffset(),
+                    offset);
+            raise(offset);
+        }
     }
 
     /// Runs `task` when no later leader can need the records below `offset`, and this broker is

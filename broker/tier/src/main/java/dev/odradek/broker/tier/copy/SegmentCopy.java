@@ -6,6 +6,7 @@ import dev.odradek.broker.partition.Traffic;
 import dev.odradek.log.ClosedSegment;
 import dev.odradek.log.remote.CustomMetadata;
 import dev.odradek.log.remote.RemoteSegment;
+import dev.odradek.log.remote.RemoteSegments;
 import dev.odradek.log.remote.SegmentState;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -69,7 +70,9 @@ final class SegmentCopy {
     }
 
     private void recordStart() {
-        if (!term.isCurrent()) {
+        // The metadata may have been lost while the copy waited for its slot or the quota.
+        RemoteSegments segments = context.catalog().segments(term.id());
+        if (!term.isCurrent() || segments == null || term.coverage(segments).isMetadataMissing()) {
             release();
             end(Outcome.FAILED);
             return;

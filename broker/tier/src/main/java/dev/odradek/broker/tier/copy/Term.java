@@ -3,6 +3,7 @@ package dev.odradek.broker.tier.copy;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.log.PartitionLog;
+import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.remote.PartitionId;
 import dev.odradek.log.remote.RemoteSegments;
 import dev.odradek.log.remote.TierCoverage;
@@ -36,12 +37,12 @@ record Term(
 
     TierCoverage coverage(RemoteSegments segments) {
         PartitionLog log = log();
-        // The epochs are read first, because they are cut only after the log start has advanced.
+        // The log start is read last, because retention advances it before it cuts the epochs and
+        // deletes the local segments.
+        LeaderEpochs epochs = log.epochs();
+        long localStart = log.localStartOffset();
+        long start = log.logStartOffset();
         return new TierCoverage(
-                segments,
-                log.epochs(),
-                log.logStartOffset(),
-                log.localStartOffset(),
-                log.logEndOffset());
+                segments, epochs, start, Math.max(start, localStart), log.logEndOffset());
     }
 }

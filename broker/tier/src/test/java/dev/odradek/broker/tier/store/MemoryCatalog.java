@@ -47,6 +47,14 @@ public final class MemoryCatalog implements SegmentCatalog {
         return partitions.getOrDefault(partition, RemoteSegments.EMPTY);
     }
 
+    /// Replaces all that is known of a partition, as the loss or the repair of the metadata does.
+    public void replace(PartitionId partition, RemoteSegments segments) {
+        synchronized (this) {
+            partitions.put(partition, segments);
+        }
+        onChange.accept(partition);
+    }
+
     /// Makes a partition appear as not loaded until [#load].
     public synchronized void unload(PartitionId partition) {
         loading.putIfAbsent(partition, new CompletableFuture<>());

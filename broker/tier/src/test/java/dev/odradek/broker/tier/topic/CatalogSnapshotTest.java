@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.odradek.log.remote.CustomMetadata;
 import dev.odradek.log.remote.PartitionId;
 import dev.odradek.log.remote.RemoteSegment;
+import dev.odradek.log.remote.RemoteSegments;
+import dev.odradek.log.remote.SegmentState;
 import dev.odradek.wire.codec.MalformedMessageException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -57,6 +59,23 @@ class CatalogSnapshotTest extends CatalogFixture {
 
         assertThat(awaitLoaded(catalog, moved)).containsExactly(other);
         assertThat(awaitLoaded(catalog, orders)).containsExactlyElementsOf(expected);
+    }
+
+    @Test
+    void remembersThatAllSegmentsOfAPartitionWereDeleted() {
+        for (RemoteSegment segment : expected) {
+            topic.append(segment.withState(SegmentState.DELETE_STARTED, 2, 0));
+            topic.append(segment.withState(SegmentState.DELETE_FINISHED, 2, 0));
+        }
+        runAndStop();
+        PartitionId unknown = neighborOf(orders);
+
+        TopicCatalog catalog = start(1, orders, unknown);
+
+        assertThat(awaitLoaded(catalog, orders)).isEmpty();
+        assertThat(awaitLoaded(catalog, unknown)).isEmpty();
+        assertThat(catalog.segments(orders)).returns(true, RemoteSegments::hasHistory);
+        assertThat(catalog.segments(unknown)).returns(false, RemoteSegments::hasHistory);
     }
 
     @Test

@@ -1,0 +1,130 @@
+package dev.odradek.broker.tier.copy;
+
+import static dev.odradek.broker.tier.copy.CopyFixture.ID;
+import static dev.odradek.broker.tier.copy.CopyFixture.SEGMENT_BYTES;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.broker.fixture.CapturedLog;
+import dev.odradek.log.remote.RemoteSegments;
+import dev.odradek.wire.ErrorCode;
+import java.util.logging.Level;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// A leader whose offsets 0 to 19 are only in remote storage, and whose catalog does not list them.
+class MissingMetadataTest {
+    private final CopyFixture broker = CopyFixture.leader();
+
+    @BeforeEach
+    void tierTwoSegments() {
+        broker.tier(2);
+        broker.deleteLocalCopies();
+        broker.configure("local.retention.bytes", -2);
+    }
+
+    private void loseMetadata() {
+        broker.catalog.replace(ID, RemoteSegments.EMPTY);
+    }
+
+    private static CapturedLog warnings() {
+        return new CapturedLog(CopyManager.class.getName(), Level.WARNING);
+    }
+
+    @Test
+    void keepsTheLogStartAndLogsOneError() {
+        try (var log = warnings()) {
+            loseMetadata();
+            broker.run();
+            broker.addSegments(1);
+            broker.run();
+
+            assertThat(log.lines())
+                    .singleElement()
+                    .asString()
+                    .contains("offsets 0 to 19", "kafka-delete-records.sh with offset 20");
+        }
+        assertThat(broker.log().logStartOffset()).isZero();
+        assertThat(broker.segments()).isEmpty();
+    }
+
+    @Test
+    void newLeaderLosesNothingOnceTheMetadataIsRepaired() {
+        RemoteSegments intact = broker.catalog.all(ID);
+        broker.elect(2);
+        loseMetadata();
+        broker.elect(1);
+        broker.addSegments(1);
+        broker.run();
+
+        broker.catalog.replace(ID, intact);
+        broker.run();
+
+        assertThat(broker.log().logStartOffset()).isZero();
+        broker.assertRemote("0-9", "10-19", "20-29");
+    }
+
+    @Test
+    void keepsLocalSegmentsWhoseCopiesAreNoLongerListed() {
+        broker.tier(1);
+        loseMetadata();
+        broker.run();
+
+        broker.deleteLocalCopies();
+
+        assertThat(broker.log().localStartOffset()).isEqualTo(20);
+    }
+
+    @Test
+    void dropsACopyThatWasWaitingForTheQuota() {
+        broker.configureBrokers("remote.log.manager.copy.max.bytes.per.second", 1);
+        broker.addSegments(3);
+        broker.run();
+        assertThat(broker.lastTieredOffset()).isLessThan(49);
+
+        loseMetadata();
+        broker.configureBrokers("remote.log.manager.copy.max.bytes.per.second", Long.MAX_VALUE);
+        broker.run();
+
+        assertThat(broker.segments()).isEmpty();
+        assertThat(broker.log().logStartOffset()).isZero();
+    }
+
+    @Test
+    void resumesOnceTheRecordsAreGivenUp() {
+        loseMetadata();
+        broker.addSegments(1);
+        broker.run();
+
+        assertThat(broker.partition(0).deleteRecordsBefore(20, _ -> {})).isEqualTo(ErrorCode.NONE);
+        broker.run();
+
+        assertThat(broker.lastTieredOffset()).isEqualTo(29);
+    }
+
+    @Test
+    void resumesOnceRetentionHasPassedTheRecords() {
+        loseMetadata();
+        broker.addSegments(3);
+        broker.configure("retention.bytes", 2 * SEGMENT_BYTES);
+        broker.run();
+
+        broker.log().maintenance().applyRetention();
+        broker.run();
+
+        assertThat(broker.log().logStartOffset()).isEqualTo(30);
+        assertThat(broker.lastTieredOffset()).isEqualTo(49);
+    }
+
+    @Test
+    void raisesTheLogStartWithAWarningIfAnotherLeaderHasDeletedAllSegments() {
+        broker.elect(2);
+        broker.segments().forEach(broker::deleteAsOther);
+        try (var log = warnings()) {
+            broker.elect(1);
+            broker.run();
+
+            assertThat(log.lines()).singleElement().asString().contains("from 0 to 20");
+        }
+        assertThat(broker.log().logStartOffset()).isEqualTo(20);
+    }
+}
