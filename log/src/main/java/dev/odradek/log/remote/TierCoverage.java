@@ -73,7 +73,11 @@ public record TierCoverage(
     /// Whether the log has records that are only in remote storage, although the metadata shows
     /// neither a copy nor a deletion. The metadata is then more likely lost than the records.
     public boolean isMetadataMissing() {
-        return !segments.hasHistory() && firstRemoteOffset() > startOffset;
+        // Epochs are cut only where the log start once was, so no record precedes the earliest.
+        EpochEntry earliest = epochs.earliest();
+        return !segments.hasHistory()
+                && earliest != null
+                && Math.max(startOffset, earliest.startOffset()) < localStartOffset;
     }
 
     /// Whether the epochs reach back to the log start. If they do not, segments that seem not to
