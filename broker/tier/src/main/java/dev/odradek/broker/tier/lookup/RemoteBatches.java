@@ -5,6 +5,7 @@ import dev.odradek.broker.tier.store.SegmentStore;
 import dev.odradek.broker.tier.store.StoreException;
 import dev.odradek.broker.tier.store.StoreException.Kind;
 import dev.odradek.log.remote.RemoteSegment;
+import dev.odradek.log.segment.BatchFileScan;
 import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.MalformedBatchException;
 import dev.odradek.wire.record.RecordBatchView;
@@ -94,6 +95,12 @@ final class RemoteBatches {
                 || batch.lastOffset() > segment.endOffset()
                 || sizeBytes > remaining) {
             throw damaged("the batch exceeds the offsets or the size of the segment");
+        }
+        // The checksum does not cover the length, which could otherwise exhaust the heap.
+        if (sizeBytes > BatchFileScan.WHOLE_BYTES_MAX) {
+            throw damaged(
+                    "the batch has %d bytes, which exceeds the maximum of %d"
+                            .formatted(sizeBytes, BatchFileScan.WHOLE_BYTES_MAX));
         }
         if (!fill(sizeBytes)) {
             return false;

@@ -17,6 +17,7 @@ import dev.odradek.broker.tier.store.StoreException.Kind;
 import dev.odradek.broker.tier.store.StoreHealth.Operation;
 import dev.odradek.log.MessageConfig;
 import dev.odradek.log.remote.IndexType;
+import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.SegmentState;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.compress.Codec;
@@ -245,6 +246,33 @@ class TimestampSearchTest {
         copy.records()[position] ^= 0x40;
 
         assertThat(search(15)).isEqualTo(STORE_ERROR);
+    }
+
+    @Test
+    void doesNotDownloadABatchWhoseDamagedLengthCouldExhaustTheHeap() {
+        Copy copy = largeRemoteSegment();
+        RemoteSegment small = copy.segment();
+        var huge =
+                new RemoteSegment(
+                        small.partition(),
+                        small.id(),
+                        small.startOffset(),
+                        small.endOffset(),
+                        small.maxTimestampMs(),
+                        Integer.MAX_VALUE,
+                        small.epochs(),
+                        true,
+                        null,
+                        small.state(),
+                        small.brokerId(),
+                        small.eventTimestampMs());
+        // This byte is the highest of the first batch's length.
+        copy.records()[Long.BYTES] = 0x40;
+        tier.store.put(huge, copy.records(), copy.indexes());
+        tier.catalog.add(huge);
+
+        assertThat(search(0)).isEqualTo(STORE_ERROR);
+        assertThat(reads()).filteredOn(call -> call.index() == null).hasSize(1);
     }
 
     @Test
