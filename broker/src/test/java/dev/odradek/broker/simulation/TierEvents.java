@@ -10,6 +10,7 @@ final class TierEvents {
     /// The paths that are counted.
     enum Event {
         SEGMENT_COPIED,
+        SEGMENT_DELETED,
         REMOTE_READ,
         REMOTE_READ_FROM_FOLLOWER,
         REMOTE_READ_OF_ABORTED_RECORDS,
@@ -21,7 +22,8 @@ final class TierEvents {
         RETENTION_APPLIED,
         RECORDS_DELETED,
         TIERING_DISABLED,
-        DELETED_TOPIC_SWEPT,
+        /// All remote segments of a deleted topic were deleted, by its replicas or by the sweep.
+        DELETED_TOPIC_REMOVED,
         LOCAL_REQUEST_TIMED
     }
 

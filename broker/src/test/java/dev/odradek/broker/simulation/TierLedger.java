@@ -150,65 +150,89 @@ final class TierLedger {
     /// @return whether the local log start offset has changed
     private boolean inspect(Replica replica, Observation seen) {
         PartitionLog log = replica.log();
-        ObservedPartition partition = replica.partition();
-        if (plan.hasUncleanElections()) {
-            if (log.logEndOffset() > seen.logEnd) {
-                ReplicaFiles.scan(
-                        replica.node().machine.disk(),
-                        log,
-                        seen.logEnd,
-                        log.logEndOffset(),
-                        partition.branches::add);
-            }
-        } else if (log.highWatermark() > partition.committed.endOffset()) {
-            recordCommits(replica);
-        }
-        boolean isTiered = log.config().tiering().enabled();
         boolean hasNewStart = log.logStartOffset() != seen.logStart;
         boolean hasNewLocalStart = log.localStartOffset() != seen.localStart;
         if (notes != null && (hasNewStart || hasNewLocalStart)) {
             notes.accept(replica + " as " + replica.local().leadership());
         }
-        if (!isTiered
-                && mayBeDisabled
-                && (seen.isTiered || hasNewStart || checkedDeletions != stored.deletions())) {
-            partition.onTieringDisabled();
+        inspectRecords(replica, seen);
+        inspectConfig(replica, seen, hasNewStart);
+        if (hasNewStart) {
+            onNewStart(replica, seen);
+        }
+        if (hasNewLocalStart) {
+            onNewLocalStart(replica, seen);
+        }
+        seen.logEnd = log.logEndOffset();
+        inspectState(replica, seen);
+        return hasNewLocalStart;
+    }
+
+    private void inspectRecords(Replica replica, Observation seen) {
+        PartitionLog log = replica.log();
+        ObservedPartition partition = replica.partition();
+        if (!plan.hasUncleanElections()) {
+            if (log.highWatermark() > partition.committed.endOffset()) {
+                recordCommits(replica);
+            }
+            if (log.logEndOffset() != seen.logEnd) {
+                partition.onAppend(log);
+            }
+        } else if (log.logEndOffset() > seen.logEnd) {
+            ReplicaFiles.scan(
+                    replica.node().machine.disk(),
+                    log,
+                    seen.logEnd,
+                    log.logEndOffset(),
+                    partition.branches::add);
+        }
+    }
+
+    private void inspectConfig(Replica replica, Observation seen, boolean hasNewStart) {
+        boolean isTiered = replica.log().config().tiering().enabled();
+        // A stale leader may still copy segments, which are given up as well.
+        boolean isRelevant = seen.isTiered || hasNewStart || checkedDeletions != stored.deletions();
+        if (!isTiered && mayBeDisabled && isRelevant) {
+            replica.partition().onTieringDisabled();
             events.count(Event.TIERING_DISABLED, seen.isTiered ? 1 : 0);
         }
         seen.isTiered = isTiered;
-        if (log.logEndOffset() != seen.logEnd) {
-            partition.onAppend(log);
+    }
+
+    private void onNewStart(Replica replica, Observation seen) {
+        ObservedPartition partition = replica.partition();
+        seen.logStart = replica.log().logStartOffset();
+        noteDeletedTopics();
+        if (!plan.hasUncleanElections()
+                && !partition.isTopicDeleted()
+                && seen.logStart > partition.retainedFrom()) {
+            partition.checkExpired(replica.node(), seen.logStart, latestWallMs);
+            events.count(Event.RETENTION_APPLIED);
         }
-        if (hasNewStart) {
-            seen.logStart = log.logStartOffset();
-            noteDeletedTopics();
-            if (!plan.hasUncleanElections()
-                    && !partition.isTopicDeleted()
-                    && seen.logStart > partition.retainedFrom()) {
-                partition.checkExpired(replica.node(), seen.logStart, latestWallMs);
-                events.count(Event.RETENTION_APPLIED);
-            }
-            partition.onLogStart(seen.logStart);
+        partition.onLogStart(seen.logStart);
+    }
+
+    private void onNewLocalStart(Replica replica, Observation seen) {
+        seen.localStart = replica.log().localStartOffset();
+        replica.partition().onLocalStart(seen.localStart);
+        if (seen.log != null && seen.localStart > Math.max(seen.logEnd, seen.logStart)) {
+            events.count(Event.REPLICA_REBUILT);
+            seen.needsStateCheck = true;
         }
-        if (hasNewLocalStart) {
-            seen.localStart = log.localStartOffset();
-            partition.onLocalStart(seen.localStart);
-            if (seen.log != null && seen.localStart > Math.max(seen.logEnd, seen.logStart)) {
-                events.count(Event.REPLICA_REBUILT);
-                seen.needsStateCheck = true;
-            }
-        }
-        seen.logEnd = log.logEndOffset();
+    }
+
+    /// Checks the epochs and producers once after a log has been opened, moved or rebuilt.
+    private void inspectState(Replica replica, Observation seen) {
+        PartitionLog log = replica.log();
         if (!log.equals(seen.log)) {
             events.count(Event.REPLICA_MOVED, seen.log == null ? 0 : 1);
             seen.log = log;
             seen.needsStateCheck = true;
         }
-        if (seen.needsStateCheck && partition.isPredictable() && isAtRest(replica)) {
+        if (seen.needsStateCheck && replica.partition().isPredictable() && isAtRest(replica)) {
             seen.needsStateCheck = false;
-            ReplicaStateCheck.check(replica.node(), log, partition);
+            ReplicaStateCheck.check(replica.node(), log, replica.partition());
         }
-        return hasNewLocalStart;
     }
 
     /// Takes the logs of the leaders as the committed ones. Called after the last unclean election.
@@ -218,23 +242,27 @@ final class TierLedger {
         List<Replica> all = replicas();
         for (Replica leader : all) {
             if (leader.local().isLeader()) {
-                for (Replica each : all) {
-                    ViolationException.check(
-                            !each.partition().equals(leader.partition())
-                                    || (each.log().logStartOffset() >= leader.log().logStartOffset()
-                                            && each.log().highWatermark()
-                                                    == leader.log().logEndOffset()),
-                            ReplicaContents.LOGS_MATCH,
-                            "%s does not follow %s",
-                            each,
-                            leader);
-                }
-                leader.partition().settleOn(leader.log());
-                all.stream()
-                        .filter(each -> each.partition().equals(leader.partition()))
-                        .forEach(each -> each.partition().onLogStart(each.log().logStartOffset()));
+                settle(
+                        leader,
+                        all.stream()
+                                .filter(each -> each.partition().equals(leader.partition()))
+                                .toList());
             }
         }
+    }
+
+    private static void settle(Replica leader, List<Replica> replicas) {
+        for (Replica each : replicas) {
+            ViolationException.check(
+                    each.log().logStartOffset() >= leader.log().logStartOffset()
+                            && each.log().highWatermark() == leader.log().logEndOffset(),
+                    ReplicaContents.LOGS_MATCH,
+                    "%s does not follow %s",
+                    each,
+                    leader);
+        }
+        leader.partition().settleOn(leader.log());
+        replicas.forEach(each -> each.partition().onLogStart(each.log().logStartOffset()));
     }
 
     /// Compares the epochs and producers of all replicas at rest with the committed logs.

@@ -10,14 +10,14 @@ import org.junit.jupiter.api.Test;
 class TierSimulationTest {
     @Test
     void everySeedKeepsInvariantsAndCatchesUp() {
-        Seeds.forEach(4, TierSimulationTest::run);
+        Seeds.forEach(2, TierSimulationTest::run);
     }
 
     /// The seeds are fixed, because other ones need not reach every path.
     @Test
     void reachesEveryPathOfTieredStorage() {
         var events = new TierEvents();
-        for (long seed = 5;
+        for (long seed = 3;
                 seed <= 100 && events.reached().size() < TierEvents.Event.values().length;
                 seed++) {
             events.add(run(seed).events());

@@ -2,7 +2,6 @@ package dev.odradek.broker.simulation;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.odradek.base.time.Clock;
 import dev.odradek.broker.peer.VersionCap;
 import dev.odradek.broker.simulation.TierEvents.Event;
 import dev.odradek.broker.simulation.TierLedger.Replica;
@@ -22,7 +21,6 @@ final class TierWorkload {
     private static final int PARTITIONS_MAX = 2;
     private static final int RECORDS_MAX = 5;
     private static final long WRITE_GAP_MS_MAX = 200;
-    private static final long TIMESTAMP_DELAY_MS_MAX = 400;
     private static final int FIRST_PROBE_PRODUCER = 1;
     private static final long FIRST_UNREGISTERED_PRODUCER_ID = 1_000_000;
     private static final int UNREGISTERED_PRODUCERS = 8;
@@ -88,11 +86,6 @@ final class TierWorkload {
                         random.split());
         this.reader =
                 new HistoryReader(clients.apply(VersionCap.STABLE), ledger, events, random.split());
-    }
-
-    /// Lets the timestamps of a client follow `clock`, slightly out of order.
-    static void stampRecords(ClusterClient client, Clock clock, SplittableRandom random) {
-        client.timestamps(() -> clock.wallMs() - random.nextLong(TIMESTAMP_DELAY_MS_MAX));
     }
 
     /// Sets the consumer that receives a trace line for each later operation.

@@ -33,6 +33,7 @@ final class TierWorld implements SimulatedRun {
     private static final long PROGRESS_TIMEOUT_MS = 120_000;
     private static final long READS_MS_MAX = 20;
     private static final long STOP_MS_MAX = 10_000;
+    private static final long TIMESTAMP_DELAY_MS_MAX = 400;
     private static final long CHECK_MS = 500;
     private static final short TRANSACTION_VERSION = 2;
     private static final int FINAL_READ_ATTEMPTS = 100;
@@ -128,7 +129,9 @@ final class TierWorld implements SimulatedRun {
                         MetadataOrder.JOURNALLED);
         clientMachines.add(machine);
         var client = new ClusterClient(machine, plan.cluster().bootstrap(), random.split(), cap);
-        TierWorkload.stampRecords(client, clock, random.split());
+        // Timestamps are slightly out of order.
+        SplittableRandom delays = random.split();
+        client.timestamps(() -> clock.wallMs() - delays.nextLong(TIMESTAMP_DELAY_MS_MAX));
         return client;
     }
 
@@ -239,12 +242,13 @@ final class TierWorld implements SimulatedRun {
 
     private void countEvents() {
         ledger.noteDeletedTopics();
+        events.count(Event.SEGMENT_DELETED, stored.deletions());
         for (ObservedPartition partition : ledger.partitions()) {
             long copies = stored.copies(partition.id);
             events.count(Event.SEGMENT_COPIED, copies);
             events.count(Event.LOG_FORKED, partition.branches.hasForked() ? 1 : 0);
             events.count(
-                    Event.DELETED_TOPIC_SWEPT, partition.isTopicDeleted() && copies > 0 ? 1 : 0);
+                    Event.DELETED_TOPIC_REMOVED, partition.isTopicDeleted() && copies > 0 ? 1 : 0);
         }
     }
 
