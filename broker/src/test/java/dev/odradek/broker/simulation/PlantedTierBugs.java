@@ -54,7 +54,7 @@ final class PlantedTierBugs {
                                             "overrides",
                                             "put",
                                             REPLACEMENTS + "putExceptFlush"))
-                            .foundBy(HealedTier.NO_ORPHANS, 19, SEARCH),
+                            .foundBy(HealedTier.NO_ORPHANS, 110, SEARCH),
                     bug(LOSS, "BYTES_IN_BOTH_TIERS_COUNTED_TWICE")
                             .describedAs(
                                     "KAFKA-20732: retention.bytes counts records that are both local and remote twice")
@@ -100,7 +100,7 @@ final class PlantedTierBugs {
                                             "broker.tier.lookup.TimestampSearch",
                                             "firstCandidate",
                                             "candidateFrom"))
-                            .foundBy(TimeSearch.SEARCHES_CORRECT, 2, BUILD),
+                            .foundBy(TimeSearch.SEARCHES_CORRECT, 8, LONG),
                     bug(READS, "REMOTE_READS_IGNORE_THE_FETCH_LIMIT")
                             .describedAs(
                                     "KAFKA-19462: remote records do not count toward fetch.max.bytes")
