@@ -77,6 +77,11 @@ final class History implements PartitionReader.Sink {
         return of(partition).readTo;
     }
 
+    /// Whether a partition has expired records, and with them possibly the state of a producer.
+    boolean hasExpiredRecords(TopicPartition partition) {
+        return retainedFrom.applyAsLong(partition) > 0;
+    }
+
     private void place(TopicPartition partition, long value, long offset) {
         Partition known = of(partition);
         Long other = known.valueAt.putIfAbsent(offset, value);

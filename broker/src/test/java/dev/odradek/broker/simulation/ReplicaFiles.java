@@ -15,6 +15,7 @@ import java.util.function.Consumer;
 /// the run stays the same.
 final class ReplicaFiles {
     private static final String SUFFIX = ".log";
+    private static final String DELETED_SUFFIX = ".log.deleted";
 
     private ReplicaFiles() {}
 
@@ -27,10 +28,13 @@ final class ReplicaFiles {
             long until,
             Consumer<RecordBatchView> onBatch) {
         List<String> names = new ArrayList<>();
+        long firstLocal = log.firstSegmentBaseOffset();
         for (String name : disk.peekNames(log.directory()).reversed()) {
-            if (name.endsWith(SUFFIX)) {
+            // Records can be committed and expire within one step, if tasks have waited for a lock.
+            if (name.endsWith(SUFFIX)
+                    || (name.endsWith(DELETED_SUFFIX) && baseOffset(name) < firstLocal)) {
                 names.add(name);
-                if (Long.parseLong(name, 0, name.length() - SUFFIX.length(), 10) <= from) {
+                if (baseOffset(name) <= from) {
                     break;
                 }
             }
@@ -46,5 +50,9 @@ final class ReplicaFiles {
                 }
             }
         }
+    }
+
+    private static long baseOffset(String fileName) {
+        return Long.parseLong(fileName, 0, fileName.indexOf('.'), 10);
     }
 }

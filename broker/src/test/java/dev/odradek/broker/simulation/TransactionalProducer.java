@@ -416,7 +416,8 @@ final class TransactionalProducer {
                 retry(partition, batch);
             } else {
                 ViolationException.check(
-                        error != ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
+                        error != ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER
+                                || records.hasExpiredRecords(partition),
                         IdempotentProducer.SEQUENCES_GAPLESS,
                         "%s returned %s for %s",
                         partition,
