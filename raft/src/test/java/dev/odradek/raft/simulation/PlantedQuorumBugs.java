@@ -173,7 +173,7 @@ final class PlantedQuorumBugs {
                     bug(11, "START_NOT_MOVED")
                             .describedAs(
                                     "KAFKA-9491: a full truncation leaves the log's start where it was")
-                            .plantedBy(dropStore("log.LogTrimmer", "restartAt", "startOffset"))
+                            .plantedBy(dropStore("log.LogTrimmer", "begin", "startOffset"))
                             .foundBy(QuorumWorld.FILES_INTACT, 6, LONG)
                             .missedByUnitTests(),
                     bug(23, "FETCHES_END_ON_AN_ERROR")
@@ -220,7 +220,7 @@ final class PlantedQuorumBugs {
                     bug(11, "EPOCHS_OUTLIVE_A_FULL_TRUNCATION")
                             .describedAs(
                                     "KAFKA-12153: a log that restarts after a snapshot keeps its old epochs")
-                            .plantedBy(dropStore("log.LogTrimmer", "restartAt", "epochs"))
+                            .plantedBy(dropStore("log.LogTrimmer", "begin", "epochs"))
                             .foundBy(QuorumWorld.PROGRESS, 3, LONG)
                             .missedByUnitTests(),
                     bug(18, "METADATA_TRUNCATION_KEEPS_THE_RECOVERY_POINT")
