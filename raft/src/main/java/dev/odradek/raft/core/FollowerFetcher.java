@@ -170,6 +170,11 @@ final class FollowerFetcher {
                 && e.error() == ErrorCode.NOT_LEADER_OR_FOLLOWER;
     }
 
+    /// Returns the high watermark of the latest fetch response, or -1 if there is none.
+    long leaderHighWatermark() {
+        return leaderHighWatermark;
+    }
+
     /// Advances the high watermark to the leader's, up to the local log end offset.
     private void followHighWatermark() {
         long known = Math.min(leaderHighWatermark, log.end().offset());

@@ -266,6 +266,12 @@ public final class RaftCore {
         return state.highWatermark();
     }
 
+    /// Returns the highest offset that this node knows the quorum to have committed up to, or -1.
+    /// It exceeds [#highWatermark] while a follower has not fetched all committed records.
+    public long catchUpOffset() {
+        return Math.max(state.highWatermark(), following.leaderHighWatermark());
+    }
+
     /// Returns the high watermark that this replica reports as the leader. Returns -1 if it is not
     /// the leader, or has not yet committed a record in its epoch.
     public long leaderHighWatermark() {

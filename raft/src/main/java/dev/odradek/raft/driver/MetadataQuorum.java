@@ -181,6 +181,11 @@ public final class MetadataQuorum implements MetadataAppender, AutoCloseable {
         return loop.highWatermark();
     }
 
+    /// Like [#highWatermark], but includes the committed records that this node has yet to fetch.
+    public long catchUpOffset() {
+        return loop.catchUpOffset();
+    }
+
     /// Returns the offset that the next appended record gets while this node leads. May be called
     /// from any thread.
     public long nextAppendOffset() {

@@ -59,6 +59,7 @@ final class QuorumLoop {
     private final AtomicBoolean drainScheduled = new AtomicBoolean();
     private volatile KnownLeader leader;
     private volatile long highWatermark = -1;
+    private volatile long catchUpOffset = -1;
     private volatile short kraftVersion;
     private volatile VoterSet voters;
 
@@ -103,6 +104,10 @@ final class QuorumLoop {
 
     long highWatermark() {
         return highWatermark;
+    }
+
+    long catchUpOffset() {
+        return catchUpOffset;
     }
 
     short kraftVersion() {
@@ -276,6 +281,7 @@ final class QuorumLoop {
                 case Effect.MoveHighWatermark e -> {
                     store.log().highWatermark(e.offset());
                     highWatermark = e.offset();
+                    catchUpOffset = core.catchUpOffset();
                     meters.committed(e.offset());
                 }
                 case Effect.ChangeLeader e -> changeLeader(e);

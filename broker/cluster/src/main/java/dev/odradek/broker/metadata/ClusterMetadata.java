@@ -62,7 +62,7 @@ public final class ClusterMetadata implements AutoCloseable {
         this.log = log;
         this.queue = queue;
         this.load = load;
-        this.publisher = new MetadataPublisher(queue, cluster, quorum::highWatermark);
+        this.publisher = new MetadataPublisher(queue, cluster, quorum::catchUpOffset);
         this.follower = new MeasuredListener(publisher, clock);
     }
 

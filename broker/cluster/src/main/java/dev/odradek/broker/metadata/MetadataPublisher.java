@@ -37,7 +37,7 @@ public final class MetadataPublisher implements QuorumListener {
     private final List<Subscriber> subscribers = new ArrayList<>();
     private final List<Consumer<LeaderAndEpoch>> leaderListeners = new ArrayList<>();
     private final CompletableFuture<ClusterImage> first = new CompletableFuture<>();
-    private final LongSupplier highWatermark;
+    private final LongSupplier catchUpOffset;
     private final ImageLoader loader = new ImageLoader(this::onImage);
     private final List<Waiter> waiters = new ArrayList<>();
     private final AtomicInteger failures = new AtomicInteger();
@@ -61,12 +61,12 @@ public final class MetadataPublisher implements QuorumListener {
         void onImage(ImageDelta delta, ClusterImage image);
     }
 
-    /// @param highWatermark the high watermark of the metadata log as known to the quorum; negative
-    ///   if unknown
-    public MetadataPublisher(TaskQueue queue, MetadataCache cache, LongSupplier highWatermark) {
+    /// @param catchUpOffset the high watermark that the quorum's leader has reported; negative if
+    ///   unknown
+    public MetadataPublisher(TaskQueue queue, MetadataCache cache, LongSupplier catchUpOffset) {
         this.queue = queue;
         this.cache = cache;
-        this.highWatermark = highWatermark;
+        this.catchUpOffset = catchUpOffset;
         loader.hold();
     }
 
@@ -176,7 +176,7 @@ public final class MetadataPublisher implements QuorumListener {
 
     private void releaseWhenCaughtUp() {
         if (loader.isHeld()) {
-            long end = highWatermark.getAsLong();
+            long end = catchUpOffset.getAsLong();
             long here = loader.image().provenance().offset() + 1;
             if (end >= 0 && here >= end && here > 0) {
                 loader.release();
