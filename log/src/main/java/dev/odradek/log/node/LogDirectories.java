@@ -299,12 +299,18 @@ public final class LogDirectories {
     }
 
     /// Sets the listener for directory failures, and notifies it immediately of the directories
-    /// that are already offline.
+    /// that have already failed or are offline.
     public void setListener(DirectoryListener directoryListener) {
         List<OfflineDirectory> before;
         synchronized (this) {
             listener = directoryListener;
             before = List.copyOf(offline);
+        }
+        for (LogDirectory directory : directories) {
+            String reason = directory.health().failure();
+            if (reason != null) {
+                directoryListener.onFailure(directory.path(), reason, placement.online().isEmpty());
+            }
         }
         before.forEach(directoryListener::onOffline);
     }

@@ -183,6 +183,20 @@ final class DirectoryFailureTest {
         assertThat(failures).containsExactly("/a", "/b last");
     }
 
+    /// A directory can fail while the logs are loaded, before the broker listens.
+    @Test
+    void notifiesLaterListenerOfFailure() {
+        LogDirectories directories = open();
+        PartitionLog log = logIn(directories, 0, A_ID);
+        disk.fail(DiskCall.WRITE, in(A), 1, DiskError.INPUT_OUTPUT);
+        assertThatThrownBy(() -> append(log, "x")).isInstanceOf(LogFailureException.class);
+        failures.clear();
+
+        directories.setListener(listener);
+
+        assertThat(failures).containsExactly("/a");
+    }
+
     @Test
     void doesNotRecreateLogThatMayBeInOfflineDirectory() {
         LogDirectories directories = open();
