@@ -233,7 +233,12 @@ final class CatchUpRead {
                 "a fetch of %s returned %s",
                 cursor,
                 batch);
-        if (isCommittedOnly) {
+        // A restarted replica takes a marker as final before it is replicated. The
+        // coordinator has decided by then.
+        boolean mayKnowOutcome =
+                expected.status == Status.UNDECIDED
+                        && cursor.replica.log().logEndOffset() > partition.committed.endOffset();
+        if (isCommittedOnly && !mayKnowOutcome) {
             ViolationException.check(
                     isVisible == (expected.status == Status.VISIBLE),
                     isVisible
