@@ -70,7 +70,7 @@ final class TimeSearch {
     private void onResponse(ListOffsetsPartitionResponse found) {
         ErrorCode error = ErrorCode.of(found.errorCode());
         if (error != ErrorCode.NONE) {
-            // As in Kafka, a failed call to the store is an unknown error.
+            // As in Kafka, a missing or damaged object is an unknown error.
             check(
                     error.retriable() || error == ErrorCode.UNKNOWN_SERVER_ERROR,
                     found,

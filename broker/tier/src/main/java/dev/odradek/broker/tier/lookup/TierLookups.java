@@ -146,7 +146,11 @@ public final class TierLookups implements RemoteLookups {
             return found;
         } catch (StoreException e) {
             health.onFailure(StoreHealth.Operation.READ, e);
-            return new OffsetQuery.Failed(ErrorCode.UNKNOWN_SERVER_ERROR);
+            // Clients retry the first error until their timeout, and report the second at once.
+            return new OffsetQuery.Failed(
+                    e.kind() == StoreException.Kind.UNAVAILABLE
+                            ? ErrorCode.KAFKA_STORAGE_ERROR
+                            : ErrorCode.UNKNOWN_SERVER_ERROR);
         } catch (OversizedRecordException _) {
             return new OffsetQuery.Failed(ErrorCode.INVALID_RECORD);
         }

@@ -298,7 +298,7 @@ class TimestampSearchTest {
         append(20);
         tier.store.fail(Kind.UNAVAILABLE, Operation.READ);
 
-        assertThat(search(5)).isEqualTo(STORE_ERROR);
+        assertThat(search(5)).isEqualTo(new Failed(ErrorCode.KAFKA_STORAGE_ERROR));
         assertThat(tier.health.failure()).contains("injected failure");
 
         tier.store.heal();
