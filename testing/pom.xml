@@ -76,6 +76,7 @@
               <ignoredUsedUndeclaredDependencies combine.children="append">
                 <!-- The broker's modules, and the dependencies of the adapters. -->
                 <dependency>dev.odradek:*</dependency>
+                <dependency>com.google.errorprone:error_prone_annotations</dependency>
               </ignoredUsedUndeclaredDependencies>
             </configuration>
           </execution>
