@@ -8,7 +8,6 @@ import dev.odradek.log.remote.CustomMetadata;
 import dev.odradek.log.remote.IndexType;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.SegmentSource;
-import dev.odradek.log.remote.SegmentState;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.io.InputStream;
