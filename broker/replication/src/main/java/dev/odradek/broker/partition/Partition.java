@@ -70,6 +70,8 @@ public final class Partition {
     private @Nullable PartitionRegistration pendingElection;
     // The first epoch of this broker's current uninterrupted leadership.
     private int leaderSinceEpoch;
+    // NONE until the partition is closed. The log of a closed partition may never be flushed again.
+    private ErrorCode closeError = ErrorCode.NONE;
 
     public Partition(ReplicaContext context, PartitionLog log) {
         this.context = context;
@@ -479,16 +481,18 @@ public final class Partition {
         if (!log.awaitsFlush(endOffset)) {
             return false;
         }
+        ErrorCode result;
         lock.lock();
         try {
-            if (log.failure() == null && log.awaitsFlush(endOffset)) {
+            result = log.failure() == null ? closeError : ErrorCode.KAFKA_STORAGE_ERROR;
+            if (result == ErrorCode.NONE && log.awaitsFlush(endOffset)) {
                 delayed.awaitFlush(endOffset, waiter);
                 return true;
             }
         } finally {
             lock.unlock();
         }
-        waiter.onComplete(log.failure() == null ? ErrorCode.NONE : ErrorCode.KAFKA_STORAGE_ERROR);
+        waiter.onComplete(result);
         return true;
     }
 
@@ -640,6 +644,7 @@ public final class Partition {
         Completed completed;
         lock.lock();
         try {
+            closeError = error;
             completed = stepDown(leadership.epoch(), PartitionRegistration.NO_LEADER, error);
         } finally {
             lock.unlock();

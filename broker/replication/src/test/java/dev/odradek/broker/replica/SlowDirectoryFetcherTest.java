@@ -24,6 +24,7 @@ import dev.odradek.sim.SimMachine;
 import dev.odradek.sim.SimNetwork;
 import dev.odradek.sim.SimProcess;
 import dev.odradek.sim.SimTasks;
+import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.codec.Uuid;
@@ -238,5 +239,20 @@ class SlowDirectoryFetcherTest {
 
         assertThat(followed.append(data, FollowedPartition.records(data))).isNull();
         assertThat(successor.endOffset()).isZero();
+    }
+
+    /// An append that a stalled disk delays may end after its topic was deleted. A fetcher that
+    /// waited for its flush would never fetch the directory's other partitions again.
+    @Test
+    void closedPartitionDoesNotWaitForFlush() {
+        create(LogConfig.defaults().with(new FlushConfig(1, Long.MAX_VALUE)), SLOW);
+        Partition deleted = partitions.getFirst();
+        var _ = deleted.log().appendAsLeader(TestLogs.batch("a"), 0, AppendOrigin.CLIENT);
+        deleted.close(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+
+        var results = new ArrayList<ErrorCode>();
+        assertThat(deleted.whenFlushed(1, results::add)).isTrue();
+
+        assertThat(results).containsExactly(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     }
 }
