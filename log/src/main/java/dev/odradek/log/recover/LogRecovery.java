@@ -510,7 +510,11 @@ public final class LogRecovery {
     }
 
     private void finishEpochs(long startOffset, long endOffset) throws IOException {
-        epochs = epochs.truncateFromEnd(endOffset).truncateFromStart(startOffset);
+        epochs = epochs.truncateFromEnd(endOffset);
+        if (request.trust() != Trust.CLEAN_STOP) {
+            epochs = EarlierEpochs.extend(epochs, startOffset, segments, request.handles());
+        }
+        epochs = epochs.truncateFromStart(startOffset);
         if (!epochs.entries().equals(epochsOnDisk.entries())) {
             EpochCheckpoint.write(disk, directory, epochs.entries());
         }

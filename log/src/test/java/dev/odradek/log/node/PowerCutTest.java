@@ -389,4 +389,26 @@ final class PowerCutTest {
 
         assertThat(log.latestEpoch()).isEqualTo(3);
     }
+
+    @Test
+    void recoversEpochsOfRecordsWhoseDeletionWasNotCheckpointed() throws IOException {
+        SimulatedNode node = node(1);
+        PartitionLog log = create(node);
+        append(log, 1, 12);
+        append(log, 3, 12);
+        log.roll();
+        append(log, 3, 2);
+        log.maintenance().flush();
+        node.directories.checkpoints().writeRecoveryPoints();
+        var before = log.epochs().entries();
+        log.highWatermark(log.logEndOffset());
+        log.deleteRecordsBefore(log.logEndOffset() - 1);
+        append(log, 3, 1);
+        log.maintenance().flush();
+
+        log = afterPowerCut(node);
+
+        assertThat(log.logStartOffset()).isZero();
+        assertThat(log.epochs().entries()).isEqualTo(before);
+    }
 }
