@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /// An S3 server on the loopback interface, with one bucket in a directory. It verifies signatures
 /// and checksums.
@@ -27,6 +28,10 @@ public final class S3Proxy implements AutoCloseable {
 
     private static final String ACCESS_KEY = "made-up-access-key";
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
+
+    /// A killed server leaves the files of unfinished writes, which a real store would discard.
+    private static final Pattern TEMPORARY_FILE =
+            Pattern.compile(".*\\.[a-z-]+-\\p{XDigit}{8}(-\\p{XDigit}+){4}");
 
     private final Path directory;
     private final List<String> jvm;
@@ -148,6 +153,10 @@ public final class S3Proxy implements AutoCloseable {
 
     /// Starts the server again after it was killed.
     public void restart() {
+        keys().stream()
+                .filter(TEMPORARY_FILE.asMatchPredicate())
+                .map(bucket()::resolve)
+                .forEach(Folders::deleteTree);
         process = launch();
     }
 

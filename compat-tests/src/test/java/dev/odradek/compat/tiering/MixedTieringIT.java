@@ -29,6 +29,10 @@ class MixedTieringIT {
                                 Kind.ODRADEK)) {
             new TieringFaults(cluster, store).run(KILLS);
             cluster.finish("tiered storage beside Kafka").row("kills", KILLS).print();
+
+            // As a leader, Kafka keeps unfinished copies. Odradek must delete them when it takes
+            // over.
+            cluster.members().get(1).stop().become(Kind.ODRADEK).start();
             cluster.awaitNoOrphans();
         }
     }
