@@ -101,8 +101,15 @@ class RemoteStartTest {
         assertThat(log(follower).offsets()).isEqualTo(log(leader).offsets());
         assertThat(log(follower).localStartOffset()).isEqualTo(localStartOffset);
         long end = log(leader).logEndOffset();
-        assertThat(log(follower).epochs().truncateFromEnd(end).entries())
-                .isEqualTo(log(leader).epochs().truncateFromEnd(end).entries());
+        // A tiered log keeps earlier epochs until its start offset is checkpointed.
+        long start = log(leader).logStartOffset();
+        assertThat(log(follower).epochs().truncateFromStart(start).truncateFromEnd(end).entries())
+                .isEqualTo(
+                        log(leader)
+                                .epochs()
+                                .truncateFromStart(start)
+                                .truncateFromEnd(end)
+                                .entries());
         assertThat(cluster.registration(0).isr()).contains(follower);
     }
 
