@@ -161,7 +161,8 @@ class TieredListOffsetsTest {
         deleteLocally(log, 2);
         log.deleteRecordsBefore(5);
 
-        assertOffsets("5 in epoch 2", "5 in epoch 2", "1 in epoch -1", "5 in epoch 2");
+        // The epoch of a deleted offset is known until the new log start offset is checkpointed.
+        assertOffsets("5 in epoch 2", "5 in epoch 2", "1 in epoch 0", "5 in epoch 2");
     }
 
     @Test
