@@ -122,8 +122,10 @@ final class PartitionLeader {
                     ? ErrorCode.UNKNOWN_LEADER_EPOCH
                     : ErrorCode.NOT_LEADER_OR_FOLLOWER;
         }
-        if (fetch.brokerEpoch() >= 0
-                && fetch.brokerEpoch() < context.brokers().epoch(fetch.replicaId())) {
+        // The follower's new process may have fetched before its registration is known here.
+        long latestEpoch =
+                Math.max(context.brokers().epoch(fetch.replicaId()), follower.brokerEpoch());
+        if (fetch.brokerEpoch() >= 0 && fetch.brokerEpoch() < latestEpoch) {
             return ErrorCode.NOT_LEADER_OR_FOLLOWER;
         }
         long end = records.logEndOffset();

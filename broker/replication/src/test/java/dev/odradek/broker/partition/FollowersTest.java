@@ -210,6 +210,14 @@ class FollowersTest {
     }
 
     @Test
+    void rejectsDelayedFetchOfPreviousProcessBeforeMetadataShowsRestart() {
+        partition.apply(state(0, List.of(BROKER)));
+
+        assertThat(fetch(2, 0, 21)).isEqualTo(ErrorCode.NONE);
+        assertThat(fetch(2, 0, 20)).isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    }
+
+    @Test
     void caughtUpFollowerJoinsMaximalIsrWhenProposed() {
         partition.apply(state(0, List.of(BROKER, 2)));
         append();
