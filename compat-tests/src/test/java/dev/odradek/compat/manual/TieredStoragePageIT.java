@@ -29,6 +29,7 @@ class TieredStoragePageIT {
         assertThat(page.headings()).containsExactly(TIER, WATCH, STOP);
         try (var host = MonitoringHost.standalone("tiered-storage-page")) {
             host.configure(page.blocks("Choose a store", "properties").getLast());
+            host.run("mkdir /data/remote");
             host.start();
             host.follow(page.blocks(TIER));
             host.run(ROLL_SEGMENT);
