@@ -24,7 +24,7 @@ final class CommittedLog {
     private long endOffset;
     private long sizeBytes;
 
-    /// What a `read_committed` consumer does with a batch.
+    /// The visibility of a batch to a `read_committed` consumer.
     enum Status {
         VISIBLE,
         UNDECIDED,

@@ -4,8 +4,8 @@ import dev.odradek.log.PartitionLog;
 import dev.odradek.log.remote.PartitionId;
 import dev.odradek.sim.ViolationException;
 
-/// What the run has observed of one tiered partition on all its replicas, and the invariants about
-/// its offsets.
+/// The observed state of one tiered partition on all its replicas, and the invariants about its
+/// offsets.
 final class ObservedPartition {
     static final String COMMITTED_READABLE = "CommittedRecordsReadable";
     static final String LOG_START_JUSTIFIED = "LogStartJustified";

@@ -16,7 +16,7 @@ final class StoreFaults {
     private static final long HANG_MS_MAX = 8_000;
     private static final int ALL_NODES = -1;
 
-    /// What happens to a call.
+    /// The outcome of a call.
     enum Fault {
         NONE,
         /// Fails at once, without effect.

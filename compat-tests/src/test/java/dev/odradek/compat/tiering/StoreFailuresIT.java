@@ -24,8 +24,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/// What an operator sees when the store fails: one log line with the cause, the health check and
-/// the console. The node starts and serves its local records throughout.
+/// Checks the reports of a store failure: one log line with the cause, the health check and the
+/// console. The node starts and serves its local records throughout.
 class StoreFailuresIT {
     private static final String TOPIC = "events";
     private static final int RECORDS = 100;

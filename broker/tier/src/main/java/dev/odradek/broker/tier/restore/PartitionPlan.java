@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// What a bucket offers for one partition.
+/// The restorable content of a bucket for one partition.
 ///
 /// @param lineage null if no segment is usable
 /// @param segments the segments to record: the lineage and its head

@@ -7,7 +7,7 @@ import dev.odradek.wire.codec.Uuid;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 
-/// What a bucket offers for one incarnation of a topic.
+/// The restorable content of a bucket for one incarnation of a topic.
 ///
 /// @param partitions the partitions that have objects, by index
 public record TopicPlan(String name, Uuid id, SortedMap<Integer, PartitionPlan> partitions) {

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /// A failed call to remote storage. The message is one line that names the object and the cause,
 /// and never contains credentials.
 public final class StoreException extends Exception {
-    /// What the caller can expect from repeating the call.
+    /// The kind of failure, which determines whether a retry can succeed.
     public enum Kind {
         /// The store is unreachable, slow or throttling. A later call may succeed.
         UNAVAILABLE,
