@@ -80,18 +80,18 @@ class ConsoleValuesTest {
     @Test
     void paginatesLists() {
         var names = List.of("a", "b", "c", "d", "e");
-        var first = new Listing("", null, 2).page(names, each -> each, each -> each);
+        var first = new Listing("", null, 2, null, false).page(names, each -> each, each -> each);
         assertThat(first).isEqualTo(page(5, List.of("a", "b"), "b"));
         // The last item of the previous page may have been deleted.
-        var next = new Listing("", "bb", 2).page(names, each -> each, each -> each);
+        var next = new Listing("", "bb", 2, null, false).page(names, each -> each, each -> each);
         assertThat(next).isEqualTo(page(5, List.of("c", "d"), "d"));
-        var last = new Listing("", "d", 2).page(names, each -> each, each -> each);
+        var last = new Listing("", "d", 2, null, false).page(names, each -> each, each -> each);
         assertThat(last).isEqualTo(page(5, List.of("e"), null));
-        assertThat(new Listing("", "z", 2).page(names, each -> each, each -> each))
+        assertThat(new Listing("", "z", 2, null, false).page(names, each -> each, each -> each))
                 .isEqualTo(page(5, List.of(), null));
-        assertThat(new Listing("", "4", 2).pageByIndex(names, each -> each))
+        assertThat(new Listing("", "4", 2, null, false).pageByIndex(names, each -> each))
                 .isEqualTo(page(5, List.of("e"), null));
-        assertThatThrownBy(() -> new Listing("", "x", 2).pageByIndex(names, each -> each))
+        assertThatThrownBy(() -> new Listing("", "x", 2, null, false).pageByIndex(names, each -> each))
                 .isInstanceOf(ConsoleException.class);
     }
 

@@ -8,11 +8,17 @@ import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The search and paging parameters of a list request.
+/// The search, sort and paging parameters of a list request.
 ///
 /// @param search the lower-case text that names must contain; empty matches all
 /// @param after the `next` value of the previous page; null for the first page
-public record Listing(String search, @Nullable String after, int limit) {
+/// @param sort the column to sort by; null for the list's default order
+public record Listing(
+        String search,
+        @Nullable String after,
+        int limit,
+        @Nullable String sort,
+        boolean isDescending) {
     static final int LIMIT_MAX = 1_000;
     private static final int DEFAULT_LIMIT = 100;
 
@@ -21,15 +27,28 @@ public record Listing(String search, @Nullable String after, int limit) {
         return new Listing(
                 search == null ? "" : search.toLowerCase(Locale.ROOT),
                 input.textOrNull("after"),
-                input.count("limit", 1, LIMIT_MAX, DEFAULT_LIMIT));
+                input.count("limit", 1, LIMIT_MAX, DEFAULT_LIMIT),
+                input.textOrNull("sort"),
+                input.flag("descending"));
     }
 
     public boolean matches(String name) {
         return search.isEmpty() || name.toLowerCase(Locale.ROOT).contains(search);
     }
 
+    /// Returns all results in the requested order, or unchanged if none was requested. The pages of
+    /// a sorted list are numbered as by [#pageByIndex].
+    ///
+    /// @throws ConsoleException if the requested column is not among `keys`
+    public <T> List<T> sorted(List<T> found, SortKeys<T> keys) {
+        return sort == null ? found : keys.sort(found, sort, isDescending);
+    }
+
     /// Returns the elements that [#page] would include.
     public <T> List<T> shown(List<T> found, Function<T, String> name) {
+        if (sort != null) {
+            return shownByIndex(found);
+        }
         return found.stream().filter(each -> isAfter(name.apply(each))).limit(limit).toList();
     }
 
@@ -39,7 +58,7 @@ public record Listing(String search, @Nullable String after, int limit) {
 
     /// Builds one page of the results.
     ///
-    /// @param found the results, sorted by name
+    /// @param found the results, sorted by name and then by [#sorted]
     /// @param write called only for the elements on the page
     public <T> JsonObject page(List<T> found, Function<T, String> name, Function<T, ?> write) {
         return page(found, name, each -> isAfter(name.apply(each)), write);
@@ -50,6 +69,9 @@ public record Listing(String search, @Nullable String after, int limit) {
     /// @param isAfter tests whether an element comes after the previous page
     public <T> JsonObject page(
             List<T> found, Function<T, String> name, Predicate<T> isAfter, Function<T, ?> write) {
+        if (sort != null) {
+            return pageByIndex(found, write);
+        }
         int from = 0;
         while (from < found.size() && !isAfter.test(found.get(from))) {
             from++;

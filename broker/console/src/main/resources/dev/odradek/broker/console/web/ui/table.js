@@ -3,25 +3,30 @@ import { Pager } from './layout.js'
 import { count, pluralize } from './numbers.js'
 import { navigate, routeUrl } from './route.js'
 import { useServer } from './server.js'
+import { Heading, useSortedRows } from './sort.js'
 import { Empty, Loaded } from './states.js'
 
 /** Rows per page, about two screens. Row layout dominates the rendering time of a page. */
 const PAGE_SIZE = 50
 
 /**
- * A data table.
+ * A table whose rows are all loaded and shown.
  *
- * @param columns `{ name, cell, isNumber }` objects, where `cell` renders a row's cell; the first column is the row
- *     header
+ * @param columns `{ name, cell, isNumber, sortBy }` objects, where `cell` renders a row's cell, and `sortBy` returns its
+ *     string or number if the column is sortable; the first column is the row header
+ * @param initialSort `{ key, isDescending }`, where `key` is the name of a column
  * @param keyOf returns the unique key of a row
  * @param renderDetails returns the content to show below a row, if any
  */
-export function Table({ caption, columns, rows, keyOf, renderDetails = () => null }) {
+export const Table = table => h(SortedTable, { ...table, ...useSortedRows(table) })
+
+/** Renders rows that are already in the order `sort`. */
+function SortedTable({ caption, columns, rows, keyOf, sort, onSort, renderDetails = () => null }) {
   const cellAttributes = columns.map((each, i) => ({
     ...(i === 0 && { scope: 'row' }),
     ...(each.isNumber && { class: 'number' })
   }))
-  const headings = columns.map((each, i) => h('th', { ...cellAttributes[i], scope: 'col' }, each.name))
+  const headings = columns.map(column => h(Heading, { key: column.name, column, sort, onSort }))
   function tableRows(row) {
     const key = keyOf(row)
     const details = renderDetails(row)
@@ -49,13 +54,14 @@ const DetailsRow = ({ colSpan, children }) =>
   h('tr', null, h('td', { colSpan, class: 'details' }, h('div', null, children)))
 
 /** A table whose rows are all loaded. It shows one page of rows at first, and more on request. */
-export function LongTable({ rows, noun, ...table }) {
+export function LongTable({ noun, ...table }) {
   const STEP = 200
+  const { rows, ...sorting } = useSortedRows(table)
   const [shown, setShown] = useState(PAGE_SIZE)
   return h(
     'div',
     null,
-    h(Table, { ...table, rows: rows.slice(0, shown) }),
+    h(SortedTable, { ...table, ...sorting, rows: rows.slice(0, shown) }),
     rows.length > shown &&
       h(
         'p',
@@ -105,12 +111,13 @@ export function Search({ label, value, onSearch }) {
 }
 
 /**
- * A list that the server paginates. The search term and the page are part of the URL.
+ * A list that the server sorts and paginates. The search term, the order and the page are part of the URL.
  *
  * @param path the API path
  * @param noun the singular name of an item
  * @param parts the path segments of this page
- * @param columns returns the columns, given a callback that reloads the list, and the rows
+ * @param columns returns the columns, given a callback that reloads the list, and the rows; a sortable column has a
+ *     `sortKey`, which the server receives as `sort`
  * @param toolbar renders the controls next to the search field, given the same callback
  * @param renderHeader renders the content above the table, given the response
  */
@@ -127,9 +134,9 @@ export function List({
   toolbar = () => null,
   renderHeader = () => null
 }) {
-  const { search = '', after, page = '1' } = route.parameters
+  const { search = '', after, page = '1', sort, descending } = route.parameters
   const urlWith = changes => routeUrl(parts, { ...route.parameters, ...changes })
-  const result = useServer(path, { limit: PAGE_SIZE, ...query, search, after }, refreshMs)
+  const result = useServer(path, { limit: PAGE_SIZE, ...query, search, after, sort, descending }, refreshMs)
   // The number of the displayed page, which is still the previous one while the next one loads.
   const shown = useRef(page)
   if (!result.isStale) shown.current = page
@@ -152,7 +159,8 @@ export function List({
       children: data => [
         renderHeader(data),
         data.items.length > 0
-          ? h(Table, {
+          ? h(SortedTable, {
+              ...urlSorting(route, parts),
               key: 'table',
               caption: `${noun}s`,
               columns: columns(result.reload, data.items),
@@ -165,6 +173,13 @@ export function List({
       ]
     })
   )
+}
+
+/** Returns the `sort` and `onSort` of a table whose order is part of the URL. */
+function urlSorting({ parameters }, parts) {
+  const onSort = ({ key, isDescending }) =>
+    navigate(routeUrl(parts, { ...parameters, sort: key, descending: isDescending, after: null, page: null }), true)
+  return { sort: { key: parameters.sort, isDescending: parameters.descending === 'true' }, onSort }
 }
 
 /** @param urlWith returns the URL of this list with changed parameters */
