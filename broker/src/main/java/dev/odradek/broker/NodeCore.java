@@ -179,6 +179,7 @@ final class NodeCore {
         MetadataQuorum quorum = metadata.quorum();
         var node = new NodeMetrics(metrics, this::image, context.clock());
         node.addVersion(config.nodeId(), BuildVersions.KAFKA, COMMIT, startMs);
+        node.addIdentity(context.clusterId(), config.nodeId());
         node.addFeatures(context.registrations().supportedFeatures(), quorum::kraftVersion);
         node.addMetadata(
                 context::controllerId,

@@ -9,6 +9,7 @@ import dev.odradek.broker.metadata.MeasuredListener;
 import dev.odradek.broker.metadata.MetadataPublisher;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.VersionRange;
+import dev.odradek.wire.BuildVersions;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +57,18 @@ public final class NodeMetrics {
         var named = info("version", version, "start-time-ms", startMs, "commit-id", commit);
         metrics.add(type, named);
         metrics.add(type + ",client-id=" + id, named);
+    }
+
+    /// Adds `odradek_build_info` and `odradek_node_info`. Prometheus has no text values, so they
+    /// are always 1 and carry their content as labels.
+    public void addIdentity(String clusterId, int nodeId) {
+        var info = new Metric.Group(Map.of("info", () -> 1));
+        metrics.addAll(
+                "odradek:type=build,version=*,kafka-version=*",
+                visitor -> visitor.metric(info, BuildVersions.ODRADEK, BuildVersions.KAFKA));
+        metrics.addAll(
+                "odradek:type=node,cluster-id=*,node-id=*",
+                visitor -> visitor.metric(info, clusterId, Integer.toString(nodeId)));
     }
 
     private static Metric info(

@@ -1,0 +1,246 @@
+# Prometheus rules for Odradek. docs/operating/monitoring.md describes how to install them, and alerts-test.yml has their tests.
+#
+# Every rule joins with odradek_node_info, which only Odradek nodes export. The join leaves out other targets, whatever the jobs are
+# called, and adds the labels cluster_id and node_id, which keep clusters apart.
+#
+# A rolling restart fires no alert if each node is back and in sync within five minutes.
+# Times in seconds are written as "minutes * 60", so that a test can shorten them together with the durations.
+groups:
+  - name: odradek-nodes
+    rules:
+      # A node that is down exports nothing, so this rule remembers its labels for as long as the target exists. The range bridges a
+      # restart of Prometheus, and topk selects the latest node if an address was reused.
+      - record: instance:odradek_node_last_seen:timestamp
+        expr: |
+          timestamp(odradek_node_info)
+          or on (job, instance)
+          (
+            topk by (job, instance) (1, last_over_time(instance:odradek_node_last_seen:timestamp[1h]))
+            and on (job, instance) up == 0
+          )
+
+      - alert: OdradekNodeDown
+        expr: instance:odradek_node_last_seen:timestamp and on (job, instance) up == 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Node {{ $labels.node_id }} at {{ $labels.instance }} cannot be scraped.
+          runbook_url: docs/operating/runbook-alerts.md#a-node-is-down
+
+      # This also reports a broker that is no longer a target, such as a pod that cannot be scheduled. State 10 means fenced.
+      - alert: OdradekBrokerFenced
+        expr: |
+          max by (cluster_id, broker) (
+            kafka_controller_kafkacontroller_brokerregistrationstate
+            * on (job, instance) group_left (cluster_id) odradek_node_info
+          ) == 10
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Broker {{ $labels.broker }} is fenced and serves no partitions.
+          runbook_url: docs/operating/runbook-alerts.md#a-broker-is-fenced
+
+      - alert: OdradekNodeRestarting
+        expr: |
+          changes(process_start_time_seconds[15m])
+          * on (job, instance) group_left (cluster_id, node_id) odradek_node_info
+          > 3
+        labels:
+          severity: warning
+        annotations:
+          summary: Node {{ $labels.node_id }} has restarted {{ $value }} times in 15 minutes.
+          runbook_url: docs/operating/runbook-alerts.md#a-node-keeps-restarting
+
+      - alert: OdradekNodeSaturated
+        expr: |
+          kafka_network_socketserver_networkprocessoravgidle_percent
+          * on (job, instance) group_left (cluster_id, node_id) odradek_node_info
+          < 0.3
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: The event loops of node {{ $labels.node_id }} are idle only {{ $value | humanizePercentage }} of the time.
+          runbook_url: docs/operating/runbook-alerts.md#a-node-is-saturated
+
+      - alert: OdradekFileDescriptorsLow
+        expr: |
+          process_open_fds / process_max_fds
+          * on (job, instance) group_left (cluster_id, node_id) odradek_node_info
+          > 0.8
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Node {{ $labels.node_id }} uses {{ $value | humanizePercentage }} of its file descriptors.
+          runbook_url: docs/operating/runbook-alerts.md#file-descriptors-are-running-out
+
+  - name: odradek-replication
+    rules:
+      # The nodes' own view is used instead of ActiveControllerCount, because the active controller may be a Kafka node or may not
+      # be scraped.
+      - alert: OdradekNoActiveController
+        expr: |
+          max by (cluster_id) (
+            kafka_server_raftmetrics_current_leader
+            * on (job, instance) group_left (cluster_id) odradek_node_info
+          ) < 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: The cluster has no active controller, so topics, leaders and ISRs cannot change.
+          runbook_url: docs/operating/runbook-recovery.md#recover-the-quorum
+
+      - alert: OdradekPartitionsOffline
+        expr: |
+          max by (cluster_id) (
+            kafka_controller_kafkacontroller_offlinepartitionscount
+            * on (job, instance) group_left (cluster_id) odradek_node_info
+          ) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Partitions without a leader: {{ $value }}. They can be neither read nor written."
+          runbook_url: docs/operating/runbook-recovery.md#recover-a-partition-without-a-leader
+
+      - alert: OdradekPartitionsUnderMinIsr
+        expr: |
+          sum by (cluster_id) (
+            kafka_server_replicamanager_underminisrpartitioncount
+            * on (job, instance) group_left (cluster_id) odradek_node_info
+          ) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Partitions below min.insync.replicas: {{ $value }}. They reject writes with acks=all."
+          runbook_url: docs/operating/runbook-alerts.md#replicas-are-out-of-sync
+
+      # Some partition is under-replicated throughout a rolling restart, which can take hours, so each start of a node restarts the
+      # wait. OdradekNodeRestarting reports a node that would suppress this alert forever.
+      - alert: OdradekPartitionsUnderReplicated
+        expr: |
+          sum by (cluster_id) (
+            kafka_server_replicamanager_underreplicatedpartitions
+            * on (job, instance) group_left (cluster_id) odradek_node_info
+          ) > 0
+          unless on (cluster_id)
+          time() - process_start_time_seconds * on (job, instance) group_left (cluster_id) odradek_node_info < 2 * 60
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Partitions with replicas out of sync: {{ $value }}."
+          runbook_url: docs/operating/runbook-alerts.md#replicas-are-out-of-sync
+
+      # Every controller counts every election.
+      - alert: OdradekUncleanLeaderElection
+        expr: |
+          max by (cluster_id) (
+            increase(kafka_controller_controllerstats_uncleanleaderelections_total[5m])
+            * on (job, instance) group_left (cluster_id) odradek_node_info
+          ) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: An out-of-sync replica became a leader, so acknowledged records may be lost.
+          runbook_url: docs/operating/runbook-alerts.md#an-unclean-leader-was-elected
+
+  - name: odradek-storage
+    rules:
+      - alert: OdradekLogDirectoryOffline
+        expr: |
+          kafka_log_logmanager_logdirectoryoffline
+          * on (job, instance) group_left (cluster_id, node_id) odradek_node_info
+          > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: Log directory {{ $labels.logDirectory }} of node {{ $labels.node_id }} is offline.
+          runbook_url: docs/operating/runbook-disks.md#replace-a-failed-disk
+
+      - alert: OdradekLogDirectoryStalled
+        expr: |
+          odradek_log_logmanager_logdirectorystalledms
+          * on (job, instance) group_left (cluster_id, node_id) odradek_node_info
+          > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: The disk of {{ $labels.logDirectory }} on node {{ $labels.node_id }} does not respond.
+          runbook_url: docs/operating/runbook-disks.md#handle-a-stalled-disk
+
+      # A disk grows until retention begins to delete, so a trend counts only once the disk is more than half full.
+      - alert: OdradekDiskFillingUp
+        expr: |
+          (
+            odradek_log_logmanager_logdirectoryusablebytes / odradek_log_logmanager_logdirectorytotalbytes < 0.4
+            and predict_linear(odradek_log_logmanager_logdirectoryusablebytes[1h], 360 * 60) < 0
+          )
+          * on (job, instance) group_left (cluster_id, node_id) odradek_node_info
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: At the current rate, the disk of {{ $labels.logDirectory }} on node {{ $labels.node_id }} is full within 6 hours.
+          runbook_url: docs/operating/runbook-disks.md#free-space-on-a-full-disk
+
+      - alert: OdradekDiskAlmostFull
+        expr: |
+          odradek_log_logmanager_logdirectoryusablebytes / odradek_log_logmanager_logdirectorytotalbytes
+          * on (job, instance) group_left (cluster_id, node_id) odradek_node_info
+          < 0.1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: The disk of {{ $labels.logDirectory }} on node {{ $labels.node_id }} has {{ $value | humanizePercentage }} free.
+          runbook_url: docs/operating/runbook-disks.md#free-space-on-a-full-disk
+
+      # One failed read that is never repeated is reported for five minutes, so the wait is longer than that.
+      - alert: OdradekRemoteStorageFailing
+        expr: |
+          odradek_server_remotestorage_failing
+          * on (job, instance) group_left (cluster_id, node_id) odradek_node_info
+          > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: Node {{ $labels.node_id }} cannot use remote storage, so its disks grow and consumers of remote records wait.
+          runbook_url: docs/operating/tiered-storage.md#when-the-store-fails
+
+  - name: odradek-clients
+    rules:
+      # The node's labels are dropped, so that the alert continues when the group's coordinator moves.
+      - alert: OdradekConsumerGroupLagging
+        expr: |
+          max by (cluster_id, consumergroup, topic) (
+            kafka_consumergroup_lag_seconds
+            * on (job, instance) group_left (cluster_id) odradek_node_info
+          ) > 5 * 60
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Group {{ $labels.consumergroup }} is {{ $value | humanizeDuration }} behind on topic {{ $labels.topic }}.
+          runbook_url: docs/operating/runbook-alerts.md#a-consumer-group-is-behind
+
+      # The range is shorter than the wait, so that one burst does not fire the alert.
+      - alert: OdradekAuthenticationFailures
+        expr: |
+          sum by (cluster_id, listener) (
+            rate(kafka_server_socket_server_metrics_failed_authentication_total[3m])
+            * on (job, instance) group_left (cluster_id) odradek_node_info
+          ) > 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Listener {{ $labels.listener }} rejects {{ $value | humanize }} authentications per second.
+          runbook_url: docs/operating/sasl.md#find-failed-authentications
