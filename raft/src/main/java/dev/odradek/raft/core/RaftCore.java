@@ -272,6 +272,14 @@ public final class RaftCore {
         return Math.max(state.highWatermark(), following.leaderHighWatermark());
     }
 
+    /// Whether the local log has all committed records, as far as this replica knows. A leader must
+    /// have committed a record of its epoch, and any other replica must have reached the high
+    /// watermark of its latest fetch response.
+    public boolean isCaughtUp() {
+        long committed = isLeader() ? leaderHighWatermark() : following.leaderHighWatermark();
+        return committed >= 0 && state.highWatermark() >= committed;
+    }
+
     /// Returns the high watermark that this replica reports as the leader. Returns -1 if it is not
     /// the leader, or has not yet committed a record in its epoch.
     public long leaderHighWatermark() {

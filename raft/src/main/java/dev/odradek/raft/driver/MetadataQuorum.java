@@ -186,6 +186,17 @@ public final class MetadataQuorum implements MetadataAppender, AutoCloseable {
         return loop.catchUpOffset();
     }
 
+    /// See [RaftCore#isCaughtUp]. May be called from any thread.
+    public boolean isCaughtUp() {
+        return loop.isCaughtUp();
+    }
+
+    /// Whether [#voters] contains this replica, with its directory ID. May be called from any
+    /// thread.
+    public boolean isVoter() {
+        return voters().contains(config.core().local().key());
+    }
+
     /// Returns the offset that the next appended record gets while this node leads. May be called
     /// from any thread.
     public long nextAppendOffset() {

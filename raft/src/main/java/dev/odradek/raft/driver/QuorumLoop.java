@@ -60,6 +60,7 @@ final class QuorumLoop {
     private volatile KnownLeader leader;
     private volatile long highWatermark = -1;
     private volatile long catchUpOffset = -1;
+    private volatile boolean isCaughtUp;
     private volatile short kraftVersion;
     private volatile VoterSet voters;
 
@@ -108,6 +109,10 @@ final class QuorumLoop {
 
     long catchUpOffset() {
         return catchUpOffset;
+    }
+
+    boolean isCaughtUp() {
+        return isCaughtUp;
     }
 
     short kraftVersion() {
@@ -233,6 +238,7 @@ final class QuorumLoop {
         for (RaftEvent next = pending.poll(); next != null; next = pending.poll()) {
             perform(core.step(next, nowMs()));
         }
+        isCaughtUp = core.isCaughtUp();
         voters = core.voters().last();
         kraftVersion = core.voters().lastKraftVersion();
         notifyListeners();

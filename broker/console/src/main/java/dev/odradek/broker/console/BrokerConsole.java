@@ -3,7 +3,6 @@ package dev.odradek.broker.console;
 import dev.odradek.base.measure.Metrics;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.WorkerPool;
-import dev.odradek.broker.config.table.OwnSettings;
 import dev.odradek.broker.console.access.Access;
 import dev.odradek.broker.console.cluster.ConsoleNode;
 import dev.odradek.broker.coordinator.EndOffsets;
@@ -17,7 +16,7 @@ import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.replica.ReplicationPart;
 import dev.odradek.broker.telemetry.ClientMetrics;
 import dev.odradek.log.node.LogDirectories;
-import dev.odradek.metadata.BrokerRegistration;
+import dev.odradek.wire.TopicPartition;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +67,14 @@ final class BrokerConsole implements AutoCloseable {
         return logs.paths().stream().filter(logs::isOffline).toList();
     }
 
+    /// Whether a replica of this broker is unavailable because of an offline log directory. The
+    /// directory in the metadata does not show this, because it is also unknown to the broker while
+    /// a replaced disk fills up again. Safe to call from any thread.
+    boolean isOffline(TopicPartition replica) {
+        return replication.logs().offlineCount() > 0
+                && replication.partitions().get(replica) == null;
+    }
+
     /// Safe to call from any thread.
     boolean isRemoteStorageFailing() {
         return replication.remote().status().failure() != null;
@@ -92,23 +99,12 @@ final class BrokerConsole implements AutoCloseable {
                         new ConsoleNode(node, replication, endOffsets(), clientMetrics),
                         access.on(requests),
                         new ConsoleOperations.Dependencies(
-                                workers, host::everySecond, this::isOwnHost));
+                                workers, host::everySecond, new OwnHosts(node)));
         return new Opened(pages, workers, requests);
     }
 
     private EndOffsets endOffsets() {
         return coordinators.endOffsets(RemoteEndOffsets.TIMEOUT_MS);
-    }
-
-    /// Returns whether the settings or the broker registration identify `host` as this node.
-    private boolean isOwnHost(String host) {
-        BrokerRegistration own = node.image().broker(node.nodeId());
-        return host.equalsIgnoreCase(node.config().get(OwnSettings.HTTP_HOST))
-                || node.config().get(OwnSettings.HTTP_ALLOWED_HOSTS).stream()
-                        .anyMatch(host::equalsIgnoreCase)
-                || (own != null
-                        && own.endpoints().values().stream()
-                                .anyMatch(each -> host.equalsIgnoreCase(each.host())));
     }
 
     @Override

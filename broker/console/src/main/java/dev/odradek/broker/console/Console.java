@@ -4,6 +4,7 @@ import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.console.access.Access;
+import dev.odradek.broker.console.health.HealthChecks;
 import dev.odradek.broker.metrics.text.MetricsText;
 import dev.odradek.broker.metrics.text.MetricsText.Part;
 import dev.odradek.broker.net.http.HttpPages;
@@ -15,7 +16,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -25,9 +25,7 @@ import org.slf4j.LoggerFactory;
 /// | path | response |
 /// | --- | --- |
 /// | `/metrics` | all metrics, in Prometheus format |
-/// | `/health/live` | 200 while the process responds |
-/// | `/health/ready` | 200 while clients are served, otherwise 503 |
-/// | `/health/storage` | 200 while no directory is stalled or offline, otherwise 503 |
+/// | `/health/` | [HealthChecks] |
 /// | `/console/` | the console, on brokers that have started: [ConsolePages] |
 public final class Console implements HttpPages {
     /// The paths from which a browser is redirected to the console's page.
@@ -44,8 +42,7 @@ public final class Console implements HttpPages {
 
     private final Semaphore scrapes = new Semaphore(SCRAPES_MAX);
     private final Access access;
-    private final BooleanSupplier isReady;
-    private final Supplier<StorageHealth> storage;
+    private final HealthChecks health;
     private final Supplier<@Nullable MetricsText> metrics;
     private final Supplier<@Nullable ConsolePages> console;
     private final WorkerPool workers;
@@ -59,16 +56,14 @@ public final class Console implements HttpPages {
     /// @param failureDelayMs how long the response to a wrong password is delayed
     public Console(
             Access access,
-            BooleanSupplier isReady,
-            Supplier<StorageHealth> storage,
+            HealthChecks health,
             Supplier<@Nullable MetricsText> metrics,
             Supplier<@Nullable ConsolePages> console,
             WorkerPool workers,
             TaskQueue timer,
             int failureDelayMs) {
         this.access = access;
-        this.isReady = isReady;
-        this.storage = storage;
+        this.health = health;
         this.metrics = metrics;
         this.console = console;
         this.workers = workers;
@@ -78,29 +73,15 @@ public final class Console implements HttpPages {
 
     @Override
     public void handle(Request request, Responder reply) {
-        switch (request.path()) {
-            case "/health/live" -> reply.text(200, "live");
-            case "/health/ready" -> {
-                // One stalled log directory does not fail this check, because that would take
-                // clients away from the node's healthy disks.
-                StorageHealth health = storage.get();
-                boolean ready = isReady.getAsBoolean() && health.isUsable();
-                reply.text(ready ? 200 : 503, health.describe(ready ? "ready" : "not ready"));
-            }
-            case "/health/storage" -> {
-                StorageHealth health = storage.get();
-                boolean healthy = health.problems().isEmpty();
-                reply.text(healthy ? 200 : 503, health.describe(healthy ? "healthy" : "degraded"));
-            }
-            default -> {
-                if (lacksTls(request)) {
-                    rejectPlainHttp(request, reply);
-                } else if (request.path().equals("/metrics")) {
-                    scrape(request, reply);
-                } else {
-                    serveConsole(request, reply);
-                }
-            }
+        if (health.handle(request.path(), reply)) {
+            return;
+        }
+        if (lacksTls(request)) {
+            rejectPlainHttp(request, reply);
+        } else if (request.path().equals("/metrics")) {
+            scrape(request, reply);
+        } else {
+            serveConsole(request, reply);
         }
     }
 
@@ -160,7 +141,7 @@ public final class Console implements HttpPages {
             reply.text(
                     404,
                     "Not found. Available paths: /metrics, /health/live, /health/ready,"
-                            + " /health/storage and /console/");
+                            + " /health/synced, /health/storage and /console/");
         }
     }
 

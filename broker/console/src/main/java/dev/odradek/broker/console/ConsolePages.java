@@ -160,6 +160,10 @@ public final class ConsolePages {
         return operation
                 .action()
                 .handle(user, input)
+                .thenApply(json ->
+                        path.equals("me")
+                                ? json.with("openToEveryone", users.isOpenToEveryone())
+                                : json)
                 // A long-polling GET can outlast its session. A POST returns its result even if it
                 // ended the session, as changing one's own password does.
                 .thenApply(json ->
@@ -199,17 +203,22 @@ public final class ConsolePages {
 
     /// Responds to an unauthenticated request without revealing anything about the node.
     private ConsoleResponse loginRequired(String path, HttpPages.Request request) {
+        String advice = users.anonymousAdvice();
         if (!path.equals("me")) {
             throw ConsoleException.with(
                     ConsoleException.NOT_LOGGED_IN,
                     ErrorCode.SASL_AUTHENTICATION_FAILED,
-                    "Log in first");
+                    advice == null ? "Log in first" : "Log in first. " + advice);
         }
         return ConsoleResponse.of(
                 new JsonObject()
                         .with("user", null)
                         .with("loginNeeded", true)
-                        .with("loginObstacle", users.loginObstacle(request))
+                        .with(
+                                "loginObstacle",
+                                advice == null || users.loginObstacle(request) == null
+                                        ? users.loginObstacle(request)
+                                        : advice)
                         .with("clusterId", null)
                         .with("nodeId", null)
                         .with("version", null)

@@ -6,7 +6,12 @@ import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.table.NetworkSettings;
 import dev.odradek.broker.config.table.OwnSettings;
 import dev.odradek.broker.console.access.Access;
+import dev.odradek.broker.console.health.CatchUp;
+import dev.odradek.broker.console.health.HealthChecks;
+import dev.odradek.broker.console.health.StorageHealth;
+import dev.odradek.broker.console.health.VoterHealth;
 import dev.odradek.broker.coordinator.cluster.CoordinatorsPart;
+import dev.odradek.broker.metadata.MetadataPublisher;
 import dev.odradek.broker.metrics.text.MetricsText;
 import dev.odradek.broker.net.HttpHost;
 import dev.odradek.broker.net.NetworkGauges;
@@ -21,6 +26,7 @@ import dev.odradek.broker.security.acl.Authorization;
 import dev.odradek.broker.security.assembly.Authentication;
 import dev.odradek.broker.telemetry.TelemetryPart;
 import dev.odradek.metadata.BrokerRegistration;
+import dev.odradek.wire.TopicPartition;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -33,6 +39,8 @@ import org.jspecify.annotations.Nullable;
 public final class ConsolePart implements NodePart {
     private final NodeContext node;
     private final NodeNetwork network;
+    private final CatchUp catchUp;
+    private final AnonymousSetting anonymous;
     private final AtomicReference<State> state =
             new AtomicReference<>(new State(Phase.STARTING, null, null));
 
@@ -63,6 +71,13 @@ public final class ConsolePart implements NodePart {
             Authorization authorization) {
         this.node = node;
         this.network = connections.network();
+        this.anonymous = new AnonymousSetting(node, authorization);
+        this.catchUp =
+                new CatchUp(
+                        node.nodeId(),
+                        node::image,
+                        this::isOffline,
+                        () -> VoterHealth.obstacle(node));
         if (node.config().get(OwnSettings.HTTP_PORT) >= 0 && network instanceof HttpHost host) {
             var setup = new HttpAccessSetup(node, authentication, authorization);
             this.port =
@@ -104,6 +119,13 @@ public final class ConsolePart implements NodePart {
     }
 
     @Override
+    public List<MetadataPublisher.Subscriber> subscribers() {
+        return port != null && node.config().isBroker()
+                ? List.of((_, image) -> catchUp.onImage(image))
+                : List.of();
+    }
+
+    @Override
     public void addMetrics(Metrics metrics) {
         if (port != null) {
             NetworkGauges.addHttp(metrics, network, port.meters());
@@ -115,6 +137,7 @@ public final class ConsolePart implements NodePart {
         state.updateAndGet(now -> now.in(Phase.STARTED));
         if (port != null) {
             port.onStarted();
+            anonymous.logWarning();
         }
     }
 
@@ -130,8 +153,7 @@ public final class ConsolePart implements NodePart {
     private HttpPages pages(HttpHost host, Access access, WorkerPool workers) {
         return new Console(
                 access,
-                this::isReady,
-                this::storageHealth,
+                new HealthChecks(this::unreadiness, this::storageHealth, catchUp, workers),
                 () -> metrics(access),
                 () -> console(access, host),
                 workers,
@@ -139,14 +161,23 @@ public final class ConsolePart implements NodePart {
                 node.config().get(NetworkSettings.CONNECTION_FAILED_AUTHENTICATION_DELAY_MS));
     }
 
-    /// Whether the node has started and is an unfenced broker, or a controller that knows the
-    /// active controller.
-    private boolean isReady() {
-        if (state().phase() != Phase.STARTED) {
-            return false;
+    /// Returns null if the node has started and is an unfenced broker, or a controller that knows
+    /// the active controller. Otherwise returns the reason.
+    private @Nullable String unreadiness() {
+        Phase phase = state().phase();
+        if (phase != Phase.STARTED) {
+            return phase == Phase.STARTING ? "the node is starting" : "the node is shutting down";
+        }
+        if (!node.config().isBroker()) {
+            return node.controllerId() >= 0 ? null : "the metadata quorum has no leader";
         }
         BrokerRegistration own = node.image().broker(node.nodeId());
-        return node.config().isBroker() ? own != null && !own.fenced() : node.controllerId() >= 0;
+        return own != null && !own.fenced() ? null : "the broker is fenced";
+    }
+
+    private boolean isOffline(TopicPartition replica) {
+        BrokerConsole broker = state().broker();
+        return broker != null && broker.isOffline(replica);
     }
 
     private StorageHealth storageHealth() {

@@ -12,7 +12,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /// Identifies the user of a console request: by session cookie, by client certificate, or as an
-/// anonymous user on this machine.
+/// anonymous user.
 ///
 /// Thread-safe. Methods that may block say so.
 final class ConsoleUsers {
@@ -48,7 +48,7 @@ final class ConsoleUsers {
             return known;
         }
         ConnectionState client = authenticator.byCertificate(request);
-        if (client == null && access.allowsAnonymousConsole(request)) {
+        if (client == null && access.anonymousConsole().allows(request)) {
             client = authenticator.anonymous(request);
         }
         if (client == null) {
@@ -62,7 +62,7 @@ final class ConsoleUsers {
     boolean looksAuthenticated(HttpPages.Request request) {
         return bySession(request) != null
                 || authenticator.certificateListener(request) != null
-                || access.allowsAnonymousConsole(request);
+                || access.anonymousConsole().allows(request);
     }
 
     private @Nullable ConsoleUser bySession(HttpPages.Request request) {
@@ -78,6 +78,15 @@ final class ConsoleUsers {
     /// Returns why no password would be accepted with this request, or null if one could be.
     @Nullable String loginObstacle(HttpPages.Request request) {
         return authenticator.passwordObstacle(request);
+    }
+
+    /// Explains the setting for use without a login; null if it is of no use on this node.
+    @Nullable String anonymousAdvice() {
+        return access.anonymousConsole().rule().get().advice();
+    }
+
+    boolean isOpenToEveryone() {
+        return access.anonymousConsole().isOpenToEveryone();
     }
 
     /// Starts a session. May block.

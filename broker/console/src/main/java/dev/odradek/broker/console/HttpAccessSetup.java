@@ -4,6 +4,7 @@ import dev.odradek.base.net.Subnet;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.table.OwnSettings;
 import dev.odradek.broker.console.access.Access;
+import dev.odradek.broker.console.access.AnonymousAccess;
 import dev.odradek.broker.console.access.HttpAuthenticator;
 import dev.odradek.broker.console.access.ListenerPolicy;
 import dev.odradek.broker.console.access.ListenerPolicy.Encryption;
@@ -43,27 +44,13 @@ record HttpAccessSetup(
                         config.get(OwnSettings.HTTP_TRUSTED_PROXIES).stream()
                                 .map(Subnet::parse)
                                 .toList());
+        var anonymous = new AnonymousSetting(node, authorization);
         return new Access(
                 new HttpAuthenticator(
                         listeners, role, proxies, meters, node.clock(), node.lifecycleQueue()),
                 authorization,
                 NodeTls.httpListener(config) != null,
-                () -> !authorization.isEnabled() && hasAnonymousConsole(listeners));
-    }
-
-    /// Returns whether a browser on this machine may use the console without logging in. A local
-    /// proxy that adds no headers is indistinguishable from such a browser. By default, the console
-    /// is therefore anonymous only if there is no authentication that the proxy's clients could
-    /// bypass.
-    private boolean hasAnonymousConsole(List<ListenerPolicy> listeners) {
-        BrokerConfig config = node.config();
-        return switch (config.get(OwnSettings.HTTP_CONSOLE_ANONYMOUS)) {
-            case "true" -> listeners.stream().anyMatch(ListenerPolicy::allowsAnonymous);
-            case "false" -> false;
-            default ->
-                    listeners.stream().allMatch(ListenerPolicy::allowsAnonymous)
-                            && config.get(OwnSettings.HTTP_TRUSTED_PROXIES).isEmpty();
-        };
+                new AnonymousAccess(() -> anonymous.rule(listeners), new OwnHosts(node), proxies));
     }
 
     private ListenerPolicy policy(String listener) {

@@ -22,7 +22,7 @@ record SameSite(Predicate<String> isOwnHost, Proxies proxies) {
     /// @throws ConsoleException if the request was addressed to an unknown name
     void checkHost(Request request) {
         String host = request.header("host");
-        if (host == null || !(isOwn(host) || isVerifiedByTls(request))) {
+        if (host == null || !(Hosts.isOwn(host, isOwnHost) || isVerifiedByTls(request))) {
             throw ConsoleException.forbidden(
                     "The console is not served under this host name: use the node's address, or"
                             + " add the name to odradek.http.allowed.hosts");
@@ -78,13 +78,5 @@ record SameSite(Predicate<String> isOwnHost, Proxies proxies) {
         // origins itself, and pages cannot override it.
         return "same-origin".equals(site)
                 && (forwarded == null || Hosts.name(forwarded).equals(Hosts.name(authority)));
-    }
-
-    private boolean isOwn(String host) {
-        String name = Hosts.name(host);
-        return !name.isEmpty()
-                && (name.equals("localhost")
-                        || Hosts.address(host) != null
-                        || isOwnHost.test(name));
     }
 }

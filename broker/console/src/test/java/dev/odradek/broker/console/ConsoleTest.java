@@ -3,8 +3,12 @@ package dev.odradek.broker.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.measure.Metrics;
+import dev.odradek.broker.console.health.CatchUp;
+import dev.odradek.broker.console.health.HealthChecks;
+import dev.odradek.broker.console.health.StorageHealth;
 import dev.odradek.broker.metrics.text.MetricsText;
 import dev.odradek.broker.net.http.HttpPages;
+import dev.odradek.metadata.ClusterImage;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import java.io.ByteArrayOutputStream;
@@ -38,8 +42,11 @@ class ConsoleTest {
         var console =
                 new Console(
                         access,
-                        () -> isReady,
-                        () -> StorageHealth.HEALTHY,
+                        new HealthChecks(
+                                () -> isReady ? null : "the node is starting",
+                                () -> StorageHealth.HEALTHY,
+                                new CatchUp(1, () -> ClusterImage.EMPTY, _ -> false, () -> null),
+                                tasks.pool("h", 1)),
                         () -> text,
                         () -> null,
                         tasks.pool("m", 1),
@@ -87,8 +94,10 @@ class ConsoleTest {
     void nodeIsLiveBeforeItIsReady() {
         assertThat(get("/health/live")).isEqualTo("200 live");
         assertThat(get("/health/ready")).isEqualTo("503 not ready");
+        assertThat(get("/health/synced")).isEqualTo("503 not synced\nthe node is starting");
         isReady = true;
         assertThat(get("/health/ready")).isEqualTo("200 ready");
+        assertThat(get("/health/synced")).isEqualTo("200 synced");
         assertThat(get("/else")).startsWith("404 ");
     }
 

@@ -3,6 +3,7 @@ package dev.odradek.broker.console;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.console.access.Access;
+import dev.odradek.broker.console.access.AnonymousAccess;
 import dev.odradek.broker.console.access.HttpAuthenticator;
 import dev.odradek.broker.console.access.ListenerPolicy;
 import dev.odradek.broker.console.access.Proxies;
@@ -37,7 +38,15 @@ public final class TestAccess {
                         new HttpMeters(clock),
                         clock,
                         loop);
-        return new Access(authenticator, Authorization.NONE, false, () -> allowsAnonymous);
+        var scope = allowsAnonymous ? AnonymousAccess.Scope.LOCAL : AnonymousAccess.Scope.NONE;
+        return new Access(
+                authenticator,
+                Authorization.NONE,
+                false,
+                new AnonymousAccess(
+                        () -> new AnonymousAccess.Rule(scope, null),
+                        _ -> false,
+                        authenticator.proxies()));
     }
 
     static HttpPages.Transport from(InetAddress peer) {

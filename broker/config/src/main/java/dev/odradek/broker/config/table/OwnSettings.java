@@ -128,14 +128,16 @@ public final class OwnSettings {
 
     public static final Setting<String> HTTP_CONSOLE_ANONYMOUS =
             TABLE.stringOf("odradek.http.console.anonymous", "auto")
-                    .oneOf("auto", "true", "false")
+                    .oneOf("auto", "true", "false", "everyone")
                     .internal()
                     .doc(
                             "Whether a browser on this machine may use the console without"
                                     + " logging in, if there is no authorizer. The value true"
                                     + " requires at least one broker listener without"
                                     + " authentication; auto requires that no broker listener"
-                                    + " authenticates and that no proxy is trusted.");
+                                    + " authenticates and that no proxy is trusted. The value everyone, for"
+                                    + " development, extends this to all addresses if no broker"
+                                    + " listener authenticates.");
 
     private OwnSettings() {}
 }

@@ -8,19 +8,17 @@ import dev.odradek.broker.security.acl.Authorization;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Locale;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The access rules of the HTTP port. Metrics are served to clients that may describe the cluster
 /// through the Kafka protocol with the same credentials.
 ///
 /// @param requiresTls whether HTTPS is configured, so that plain HTTP serves health checks only
-/// @param hasAnonymousConsole whether a browser on this machine needs no login
 public record Access(
         HttpAuthenticator authenticator,
         Authorization authorization,
         boolean requiresTls,
-        BooleanSupplier hasAnonymousConsole) {
+        AnonymousAccess anonymousConsole) {
     private static final String BASIC = "basic ";
 
     /// The result of the access check for a metrics request.
@@ -37,24 +35,7 @@ public record Access(
     /// Returns the same rules with `owner` as the task queue that owns each client's
     /// [ConnectionState].
     public Access on(TaskQueue owner) {
-        return new Access(authenticator.on(owner), authorization, requiresTls, hasAnonymousConsole);
-    }
-
-    /// Whether the request may use the console without a login. It must come directly from this
-    /// machine, because every client behind a local proxy would appear to be local.
-    public boolean allowsAnonymousConsole(Request request) {
-        String host = request.header("host");
-        return hasAnonymousConsole.getAsBoolean()
-                && request.peer().isLoopbackAddress()
-                && !authenticator.proxies().isForwarded(request)
-                && host != null
-                && Hosts.isLoopback(host)
-                && isAbsentOrLocal(request.header("origin"))
-                && isAbsentOrLocal(request.header("referer"));
-    }
-
-    private static boolean isAbsentOrLocal(@Nullable String url) {
-        return url == null || Hosts.isLoopback(Hosts.authority(url));
+        return new Access(authenticator.on(owner), authorization, requiresTls, anonymousConsole);
     }
 
     /// Checks access for a metrics request. May take milliseconds, or block in a plug-in.

@@ -2,6 +2,7 @@ package dev.odradek.broker.console.access;
 
 import java.net.InetAddress;
 import java.util.Locale;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Parses the `host[:port]` values of HTTP headers. Names are never resolved.
@@ -33,8 +34,18 @@ public final class Hosts {
         }
     }
 
+    /// Whether no other site can point the host at this node (DNS rebinding): it is an IP address,
+    /// `localhost`, or one of the node's own names.
+    ///
+    /// @param isOwnName tests a lower-case host name
+    public static boolean isOwn(String authority, Predicate<String> isOwnName) {
+        String name = name(authority);
+        return !name.isEmpty()
+                && (name.equals("localhost") || address(authority) != null || isOwnName.test(name));
+    }
+
     /// Whether the host is `localhost` or a loopback address.
-    static boolean isLoopback(String authority) {
+    public static boolean isLoopback(String authority) {
         InetAddress address = address(authority);
         return address == null ? name(authority).equals("localhost") : address.isLoopbackAddress();
     }

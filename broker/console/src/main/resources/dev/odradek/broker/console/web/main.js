@@ -2,7 +2,7 @@ import { Acls } from './pages/acls.js'
 import { ClientMetrics } from './pages/client-metrics.js'
 import { Group } from './pages/group.js'
 import { Groups } from './pages/groups.js'
-import { Login } from './pages/login.js'
+import { Login, OpenAccessWarning } from './pages/login.js'
 import { NodeSettings } from './pages/nodes.js'
 import { Overview } from './pages/overview.js'
 import { Quorum } from './pages/quorum.js'
@@ -64,7 +64,12 @@ function Shell({ me, reload }) {
     { class: 'shell' },
     h('button', { type: 'button', class: 'skip', onClick: () => content.current.focus() }, 'Skip to main content'),
     h(Sidebar, { me, first, reload }),
-    h('main', { ref: content, tabIndex: -1 }, h(Content, { key: page?.detail ? path : first, route, me })),
+    h(
+      'main',
+      { ref: content, tabIndex: -1 },
+      me.openToEveryone && h(OpenAccessWarning),
+      h(Content, { key: page?.detail ? path : first, route, me })
+    ),
     h(StatusMessage)
   )
 }

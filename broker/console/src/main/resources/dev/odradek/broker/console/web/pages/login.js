@@ -49,3 +49,13 @@ export function Login({ obstacle, onSuccess }) {
       )
   )
 }
+
+/** The banner on every page of a console that needs no login. */
+export const OpenAccessWarning = () =>
+  h(
+    'p',
+    { class: 'problem open-access', role: 'note' },
+    'No login: everyone who can reach this port can read, change and delete all data. Use ',
+    h('code', null, 'odradek.http.console.anonymous=everyone'),
+    ' only for development.'
+  )

@@ -1,4 +1,4 @@
-package dev.odradek.broker.console;
+package dev.odradek.broker.console.health;
 
 import dev.odradek.base.disk.DiskActivity;
 import dev.odradek.base.disk.Stall;
@@ -46,14 +46,9 @@ public record StorageHealth(List<String> problems, boolean isUsable) {
 
     /// Adds a problem that leaves the node usable, because local records are still served. The
     /// cause is omitted, because it names objects.
-    StorageHealth withFailingRemoteStorage() {
+    public StorageHealth withFailingRemoteStorage() {
         var all = new ArrayList<>(problems);
         all.add("remote storage is failing");
         return new StorageHealth(all, isUsable);
-    }
-
-    /// Returns the response body: the status, followed by a line for each problem.
-    String describe(String status) {
-        return problems.isEmpty() ? status : status + "\n" + String.join("\n", problems);
     }
 }

@@ -1,0 +1,103 @@
+package dev.odradek.broker.console.health;
+
+import dev.odradek.base.task.WorkerPool;
+import dev.odradek.broker.net.http.HttpPages.Responder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Responds to health checks. They need neither credentials nor TLS, so a response never names a
+/// topic. Its first line is the status, and each further line describes a problem.
+///
+/// | path | 200 while | otherwise |
+/// | --- | --- | --- |
+/// | `/health/live` | the process responds | |
+/// | `/health/ready` | clients are served | 503 |
+/// | `/health/synced` | clients are served, and the node has caught up: [CatchUp] | 503 |
+/// | `/health/storage` | no directory is stalled or offline | 503 |
+public final class HealthChecks {
+    /// The maximum number of checks that wait for a worker. The connection limit does not bound
+    /// them, because a check stays queued when its connection is closed.
+    private static final int QUEUED_MAX = 256;
+
+    private final Semaphore queued = new Semaphore(QUEUED_MAX);
+    private final Supplier<@Nullable String> unreadiness;
+    private final Supplier<StorageHealth> storage;
+    private final CatchUp catchUp;
+    private final WorkerPool workers;
+
+    /// @param unreadiness supplies the reason why the node does not serve clients, or null if it
+    ///   does
+    public HealthChecks(
+            Supplier<@Nullable String> unreadiness,
+            Supplier<StorageHealth> storage,
+            CatchUp catchUp,
+            WorkerPool workers) {
+        this.unreadiness = unreadiness;
+        this.storage = storage;
+        this.catchUp = catchUp;
+        this.workers = workers;
+    }
+
+    /// Responds if `path` is a health check. Does not block.
+    ///
+    /// @return false for any other path
+    public boolean handle(String path, Responder reply) {
+        switch (path) {
+            case "/health/live" -> reply.text(200, "live");
+            case "/health/ready" -> {
+                // One stalled log directory does not fail this check, because that would take
+                // clients away from the node's healthy disks.
+                StorageHealth health = storage.get();
+                boolean isReady = unreadiness.get() == null && health.isUsable();
+                respond(reply, isReady, isReady ? "ready" : "not ready", health.problems());
+            }
+            case "/health/synced" -> synced(reply);
+            case "/health/storage" -> {
+                List<String> problems = storage.get().problems();
+                boolean isHealthy = problems.isEmpty();
+                respond(reply, isHealthy, isHealthy ? "healthy" : "degraded", problems);
+            }
+            default -> {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void synced(Responder reply) {
+        StorageHealth health = storage.get();
+        String reason = unreadiness.get();
+        if (reason != null) {
+            respondSynced(reply, List.of(reason), health);
+        } else if (catchUp.isComplete() || !health.isUsable()) {
+            respondSynced(reply, List.of(), health);
+        } else if (!queued.tryAcquire()) {
+            respondSynced(reply, List.of("too many checks are in progress"), health);
+        } else if (!workers.tryExecute(() -> checkCatchUp(reply, health))) {
+            queued.release();
+            respondSynced(reply, List.of("the node is shutting down"), health);
+        }
+    }
+
+    private void checkCatchUp(Responder reply, StorageHealth health) {
+        queued.release();
+        respondSynced(reply, catchUp.check(), health);
+    }
+
+    private static void respondSynced(Responder reply, List<String> reasons, StorageHealth health) {
+        boolean isSynced = reasons.isEmpty() && health.isUsable();
+        var problems = new ArrayList<>(reasons);
+        problems.addAll(health.problems());
+        respond(reply, isSynced, isSynced ? "synced" : "not synced", problems);
+    }
+
+    private static void respond(
+            Responder reply, boolean passes, String status, List<String> problems) {
+        reply.text(
+                passes ? 200 : 503,
+                problems.isEmpty() ? status : status + "\n" + String.join("\n", problems));
+    }
+}
