@@ -32,6 +32,7 @@ import dev.odradek.broker.security.assembly.Authentication;
 import dev.odradek.broker.security.assembly.AuthenticationSetup;
 import dev.odradek.broker.storage.NodeDirectories;
 import dev.odradek.broker.storage.StorageCompatibility;
+import dev.odradek.log.node.DirectorySpace;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.raft.driver.MetadataQuorum;
 import dev.odradek.wire.BuildVersions;
@@ -54,6 +55,7 @@ final class NodeCore {
     private final Authentication authentication;
     private final NodeConnections connections;
     private final ClusterMetadata metadata;
+    private final DirectorySpace metadataSpace;
     private final NodeContext context;
 
     NodeCore(
@@ -86,6 +88,9 @@ final class NodeCore {
         connections.settingListeners().forEach(live::onChange);
         live.onChange(plugins::settings);
         this.metadata = openMetadata(config, environment, directories, onStorageLost);
+        this.metadataSpace =
+                new DirectorySpace(
+                        environment.disk(), environment.tasks(), config.metadataLogDir());
         NodeNetwork network = connections.network();
         this.context =
                 new NodeContext(
@@ -198,6 +203,15 @@ final class NodeCore {
         PeerGauges.add(metrics, config, connections.controllers(), connections.brokers());
         LogGauges.addStalls(metrics, context.stalls().directories());
         LogGauges.addMetadata(metrics, metadata.log(), context.environment().flushes());
+        Path metadataDirectory = config.metadataLogDir().toAbsolutePath();
+        boolean isLogDirectory =
+                config.isBroker()
+                        && config.logDirs().stream()
+                                .map(Path::toAbsolutePath)
+                                .anyMatch(metadataDirectory::equals);
+        if (!isLogDirectory) {
+            LogGauges.addSpace(metrics, metadataDirectory, metadataSpace::get);
+        }
     }
 
     void closeMetadata() {
@@ -206,5 +220,6 @@ final class NodeCore {
         } catch (IOException e) {
             log.error("Failed to close the metadata log: {}", e.toString());
         }
+        metadataSpace.close();
     }
 }

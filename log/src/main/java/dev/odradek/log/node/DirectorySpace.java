@@ -1,6 +1,7 @@
 package dev.odradek.log.node;
 
 import dev.odradek.base.disk.Disk;
+import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.task.Tasks;
 import dev.odradek.log.DiskSpace;
 import java.io.IOException;
@@ -8,27 +9,28 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Measures the total and usable space of a log directory's file system. `statfs` can block on a
+/// Measures the total and usable space of a directory's file system. `statfs` can block on a
 /// stalled disk, so the caller gets the previous result if the new measurement does not finish in
 /// time.
 ///
 /// Thread-safe.
-final class DirectorySpace {
+public final class DirectorySpace {
     private static final Logger log = LoggerFactory.getLogger(DirectorySpace.class);
+    private static final RateLimitedLog failures = RateLimitedLog.forFailures(log);
 
     private final Disk disk;
     private final Path path;
     private final TimedWorker worker;
     private volatile DiskSpace last = DiskSpace.UNKNOWN;
 
-    DirectorySpace(Disk disk, Tasks tasks, Path path) {
+    public DirectorySpace(Disk disk, Tasks tasks, Path path) {
         this.disk = disk;
         this.path = path;
         // A frozen file system still reports its size, so the measurement also runs during a stall.
         this.worker = new TimedWorker(tasks.pool("log-space", 1), () -> false);
     }
 
-    DiskSpace get() {
+    public DiskSpace get() {
         if (!worker.isBlocked()) {
             worker.run(this::measure);
         }
@@ -40,15 +42,15 @@ final class DirectorySpace {
             last = new DiskSpace(disk.totalBytes(path), disk.usableBytes(path));
         } catch (IOException e) {
             last = DiskSpace.UNKNOWN;
-            log.warn(
-                    "Failed to read the size of the file system of {}, reporting it as unknown:"
-                            + " {}",
-                    path,
-                    e.toString());
+            failures.warn(() ->
+                    "Failed to read the size of the file system of "
+                            + path
+                            + ", reporting it as unknown: "
+                            + e);
         }
     }
 
-    void close() {
+    public void close() {
         worker.close();
     }
 }

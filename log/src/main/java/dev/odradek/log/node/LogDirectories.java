@@ -627,7 +627,7 @@ public final class LogDirectories {
         var views = new ArrayList<LogDirectoryView>();
         for (LogDirectory directory : directories) {
             String failure = directory.health().failure();
-            DiskSpace space = failure == null ? space(directory) : DiskSpace.UNKNOWN;
+            DiskSpace space = space(directory);
             views.add(
                     new LogDirectoryView(
                             directory.path(),
@@ -649,8 +649,20 @@ public final class LogDirectories {
         return views;
     }
 
+    /// Measures the file system of a log directory. The result is unknown if the directory is
+    /// offline.
+    public DiskSpace space(Path path) {
+        return directories.stream()
+                .filter(each -> each.path().equals(path))
+                .findFirst()
+                .map(this::space)
+                .orElse(DiskSpace.UNKNOWN);
+    }
+
     private DiskSpace space(LogDirectory directory) {
-        return Objects.requireNonNull(spaces.get(directory)).get();
+        return directory.health().failure() == null
+                ? Objects.requireNonNull(spaces.get(directory)).get()
+                : DiskSpace.UNKNOWN;
     }
 
     private List<PartitionLog> logsIn(LogDirectory directory) {

@@ -73,6 +73,11 @@ public final class TierServices {
 
     void addMetrics(Metrics metrics) {
         reads.addMetrics(metrics);
+        // The error meters miss a store that fails before any copy is due, as after a start with
+        // wrong credentials.
+        metrics.gauge(
+                "odradek.server:type=RemoteStorage,name=Failing",
+                () -> health.failure() == null ? 0 : 1);
     }
 
     /// Stops the calls to the store, and then closes the catalog and the store.

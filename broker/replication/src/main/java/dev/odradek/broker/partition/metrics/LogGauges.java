@@ -4,11 +4,14 @@ import dev.odradek.base.disk.DiskActivity;
 import dev.odradek.base.measure.Metric;
 import dev.odradek.base.measure.Metrics;
 import dev.odradek.base.measure.Timer;
+import dev.odradek.log.DiskSpace;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.node.LogDirectories;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// Registers the metrics of logs and log directories.
 public final class LogGauges {
@@ -45,6 +48,7 @@ public final class LogGauges {
                 MANAGER + "LogDirectoryCordoned",
                 logs,
                 path -> logs.isCordoned(path) ? 1 : 0);
+        logs.paths().forEach(path -> addSpace(metrics, path, () -> logs.space(path)));
         CleanerGauges.add(metrics, logs);
         var current =
                 new PartitionSources<PartitionLog>(
@@ -58,6 +62,18 @@ public final class LogGauges {
             metrics.addAll(
                     EACH.formatted(name) + ",is-future=*", new FutureSource(futures.source(value)));
         });
+    }
+
+    /// Adds the total and usable bytes of a directory's file system.
+    public static void addSpace(Metrics metrics, Path directory, Supplier<DiskSpace> space) {
+        var total = new Metric.Gauge(() -> space.get().totalBytes());
+        var usable = new Metric.Gauge(() -> space.get().usableBytes());
+        metrics.addAll(
+                OWN_MANAGER + "LogDirectoryTotalBytes,logDirectory=*",
+                visitor -> visitor.metric(total, directory.toString()));
+        metrics.addAll(
+                OWN_MANAGER + "LogDirectoryUsableBytes,logDirectory=*",
+                visitor -> visitor.metric(usable, directory.toString()));
     }
 
     /// Adds the disk stall metrics of the log directories and of the metadata log directory.
