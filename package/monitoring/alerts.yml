@@ -84,9 +84,9 @@ groups:
       - alert: OdradekNoActiveController
         expr: |
           max by (cluster_id) (
-            kafka_server_raftmetrics_current_leader
+            odradek_server_quorum_hasleader
             * on (job, instance) group_left (cluster_id) odradek_node_info
-          ) < 0
+          ) == 0
         for: 1m
         labels:
           severity: critical

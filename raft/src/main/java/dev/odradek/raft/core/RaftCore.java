@@ -226,6 +226,12 @@ public final class RaftCore {
         return state.leaderId();
     }
 
+    /// Whether this replica leads, or follows a leader that responds. In contrast, [#leaderId]
+    /// keeps naming a failed leader until the next epoch begins.
+    public boolean hasLiveLeader() {
+        return isLeader() || (state.role() instanceof Role.Follower r && r.hasFetched());
+    }
+
     /// Returns the leader's endpoints, or an empty list if they are unknown.
     public List<QuorumEndpoint> leaderEndpoints() {
         return state.role().leaderEndpoints();

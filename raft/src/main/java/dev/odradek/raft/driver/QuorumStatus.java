@@ -8,6 +8,7 @@ import dev.odradek.raft.record.OffsetAndEpoch;
 ///
 /// @param role Kafka's name for the role, such as `leader`, `follower` or `observer`
 /// @param leaderId -1 if no leader is known
+/// @param hasLiveLeader whether this replica leads, or follows a leader that responds
 /// @param voted the candidate that this replica voted for in the epoch; node ID -1 if it has not
 ///   voted
 /// @param highWatermark -1 until it is known
@@ -17,6 +18,7 @@ public record QuorumStatus(
         String role,
         int epoch,
         int leaderId,
+        boolean hasLiveLeader,
         ReplicaKey voted,
         long highWatermark,
         OffsetAndEpoch logEnd,
@@ -30,6 +32,7 @@ public record QuorumStatus(
                 core.roleName(),
                 core.epoch(),
                 core.leaderId(),
+                core.hasLiveLeader(),
                 voted == null ? ReplicaKey.of(-1) : voted,
                 core.highWatermark(),
                 logEnd,

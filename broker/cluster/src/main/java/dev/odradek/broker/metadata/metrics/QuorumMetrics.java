@@ -23,6 +23,7 @@ public final class QuorumMetrics {
                     "unattached",
                     0,
                     UNKNOWN,
+                    false,
                     ReplicaKey.of(UNKNOWN),
                     UNKNOWN,
                     new OffsetAndEpoch(0, 0),
@@ -62,6 +63,9 @@ public final class QuorumMetrics {
         values.put("election-latency-max", () -> meters.elections().quantile(1));
         values.put("poll-idle-ratio-avg", quorum.load()::idleShare);
         metrics.add("kafka.server:type=raft-metrics", new Metric.Group(values));
+        metrics.gauge(
+                "odradek.server:type=Quorum,name=HasLeader",
+                () -> status.get().hasLiveLeader() ? 1 : 0);
 
         String snapshots = "kafka.server:type=SnapshotEmitter,name=LatestSnapshotGenerated";
         metrics.gauge(snapshots + "Bytes", meters::snapshotBytes);
