@@ -22,6 +22,7 @@ import dev.odradek.broker.console.cluster.NodeActivity;
 import dev.odradek.broker.console.cluster.NodeRequests;
 import dev.odradek.broker.console.cluster.Offsets;
 import dev.odradek.broker.console.cluster.Topics;
+import dev.odradek.broker.console.usage.ClusterUsage;
 import dev.odradek.broker.node.NodeContext;
 import java.util.List;
 import java.util.function.Consumer;
@@ -73,7 +74,11 @@ public final class ConsoleOperations {
                         node.clock());
         var topics = new Topics(node, permissions);
         var groups = new Groups(node, requests);
-        var changes = new ChangeWatcher(new NodeActivity(node)::hasChanged, node.clock());
+        var usage = new ClusterUsage(node, dependencies.workers());
+        dependencies.everySecond().accept(usage::tick);
+        var activity = new NodeActivity(node);
+        var changes =
+                new ChangeWatcher(() -> activity.hasChanged() || usage.isChanging(), node.clock());
         dependencies.everySecond().accept(changes::tick);
         var offsets = new Offsets(node, requests);
         var configs = new ConfigsApi(node, permissions, topics, requests);
@@ -83,10 +88,12 @@ public final class ConsoleOperations {
                                         permissions,
                                         topics,
                                         groups,
+                                        usage,
                                         changes,
                                         dependencies.workers())
                                 .operations(),
-                        new TopicsApi(node, permissions, topics, offsets, requests).operations(),
+                        new TopicsApi(node, permissions, topics, usage, offsets, requests)
+                                .operations(),
                         new RecordsApi(node, permissions, topics, offsets, requests, random)
                                 .operations(),
                         new GroupsApi(node, permissions, topics, groups, offsets, requests)

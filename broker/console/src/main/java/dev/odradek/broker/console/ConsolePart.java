@@ -106,6 +106,9 @@ public final class ConsolePart implements NodePart {
         if (port != null) {
             var broker = new BrokerConsole(node, replication, coordinators, telemetry.clients());
             state.updateAndGet(now -> new State(now.phase(), broker, now.metrics()));
+            if (network instanceof HttpHost host) {
+                host.everySecond(replication.usage()::tick);
+            }
         }
     }
 

@@ -27,6 +27,7 @@ import dev.odradek.broker.replica.local.ReplicaApplier;
 import dev.odradek.broker.replica.local.SelfFencing;
 import dev.odradek.broker.replica.local.TopicConfigChanges;
 import dev.odradek.broker.replica.local.TopicLogs;
+import dev.odradek.broker.replica.usage.UsageReporter;
 import dev.odradek.log.node.LogDirectories;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.PartitionRegistration;
@@ -51,6 +52,7 @@ public final class ReplicationPart implements NodePart {
     private final DirectoryAssignments assignments;
     private final ReplicaApplier replicas;
     private final LogDirectoryMonitor spaceReview;
+    private final UsageReporter usage;
 
     public ReplicationPart(
             NodeContext node, LogsPart logs, MembershipPart membership, RemoteTier remote) {
@@ -92,6 +94,8 @@ public final class ReplicationPart implements NodePart {
                         assignments,
                         lifecycle::brokerEpoch);
         this.spaceReview = new LogDirectoryMonitor(queue, node.metadata(), replicas, handover);
+        this.usage =
+                new UsageReporter(node, partitions, replication.context().meters(), directories);
         directories.setListener(new LogDirFailureHandler(node, replicas, lifecycle));
     }
 
@@ -111,6 +115,10 @@ public final class ReplicationPart implements NodePart {
 
     public BrokerMeters meters() {
         return replication.context().meters();
+    }
+
+    public UsageReporter usage() {
+        return usage;
     }
 
     /// The broker's tiered storage.

@@ -36,6 +36,9 @@ public final class ChannelNames {
     /// Console queries for state that only another broker has.
     public static final String CONSOLE = "console";
 
+    /// Console queries for sizes and traffic, whose responses can be large.
+    public static final String CONSOLE_USAGE = "console-usage";
+
     /// Console fetches from partitions that other brokers lead.
     public static final String CONSOLE_FETCH = "console-fetch";
 

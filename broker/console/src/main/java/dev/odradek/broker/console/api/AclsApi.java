@@ -13,6 +13,7 @@ import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.console.json.Input;
 import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.broker.console.json.Listing;
+import dev.odradek.broker.console.json.SortKeys;
 import dev.odradek.metadata.AclEntry;
 import dev.odradek.metadata.AclEntry.PatternType;
 import dev.odradek.metadata.AclEntry.PermissionType;
@@ -40,6 +41,16 @@ public record AclsApi(NodeRequests requests) {
                     .thenComparing(AclEntry::operation)
                     .thenComparing(AclEntry::permissionType)
                     .thenComparing(AclEntry::host);
+
+    private static final SortKeys<AclEntry> COLUMNS =
+            new SortKeys<AclEntry>()
+                    .with("principal", AclEntry::principal)
+                    .with("permission", acl -> PermissionType.of(acl.permissionType()).name())
+                    .with("operation", acl -> AclOperation.of(acl.operation()).name())
+                    .with("resourceType", acl -> ResourceType.of(acl.resourceType()).name())
+                    .with("name", AclEntry::resourceName)
+                    .with("pattern", acl -> PatternType.of(acl.patternType()).name())
+                    .with("host", AclEntry::host);
 
     public List<ConsoleOperation> operations() {
         return List.of(
@@ -80,7 +91,7 @@ public record AclsApi(NodeRequests requests) {
             }
         }
         found.sort(ORDER);
-        return listing.pageByIndex(found, AclsApi::item);
+        return listing.pageByIndex(listing.sorted(found, COLUMNS), AclsApi::item);
     }
 
     private static JsonObject item(AclEntry entry) {

@@ -11,10 +11,12 @@ import dev.odradek.broker.console.cluster.ConsoleUser;
 import dev.odradek.broker.console.json.Input;
 import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.broker.console.json.Listing;
+import dev.odradek.broker.console.json.SortKeys;
 import dev.odradek.broker.telemetry.ClientMetric;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Lists the metrics that clients most recently pushed to this broker, for users who may read them
 /// at `/metrics`.
@@ -24,6 +26,13 @@ public record ClientValuesApi(ConsoleNode node, ConsolePermissions permissions) 
                     .thenComparing(each -> each.client().instanceId())
                     .thenComparing(ClientMetric::name)
                     .thenComparing(each -> each.attributes().toString());
+
+    private static final SortKeys<ClientMetric> COLUMNS =
+            new SortKeys<ClientMetric>()
+                    .with("clientId", each -> each.client().clientId())
+                    .with("host", each -> each.client().address())
+                    .with("name", ClientMetric::name)
+                    .<Double>with("value", ClientValuesApi::value);
 
     public List<ConsoleOperation> operations() {
         return List.of(get("client-metrics/values", this::list, to(DESCRIBE, CLUSTER)));
@@ -40,7 +49,7 @@ public record ClientValuesApi(ConsoleNode node, ConsolePermissions permissions) 
                     }
                 });
         found.sort(ORDER);
-        return listing.pageByIndex(found, ClientValuesApi::item);
+        return listing.pageByIndex(listing.sorted(found, COLUMNS), ClientValuesApi::item);
     }
 
     private static JsonObject item(ClientMetric metric) {
@@ -51,7 +60,11 @@ public record ClientValuesApi(ConsoleNode node, ConsolePermissions permissions) 
                 .with("name", metric.name())
                 .with("attributes", metric.attributes())
                 .with("counter", metric.isCounter())
-                // An average of no samples is NaN, which JSON cannot represent.
-                .with("value", Double.isFinite(metric.value()) ? (Double) metric.value() : null);
+                .with("value", value(metric));
+    }
+
+    /// An average of no samples is NaN, which JSON cannot represent.
+    private static @Nullable Double value(ClientMetric metric) {
+        return Double.isFinite(metric.value()) ? (Double) metric.value() : null;
     }
 }

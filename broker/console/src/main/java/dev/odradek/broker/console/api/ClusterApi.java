@@ -18,6 +18,7 @@ import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.console.json.Input;
 import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.broker.console.json.Listing;
+import dev.odradek.broker.console.json.SortKeys;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.metadata.TopicsImage;
@@ -35,6 +36,10 @@ import org.jspecify.annotations.Nullable;
 /// Console operations for partition reassignments and the metadata quorum.
 public final class ClusterApi {
     private static final int TIMEOUT_MS = 10_000;
+    private static final SortKeys<Reassignment> COLUMNS =
+            new SortKeys<Reassignment>()
+                    .with("topic", Reassignment::topic)
+                    .with("partition", Reassignment::partition);
 
     private final ConsoleNode node;
     private final ConsolePermissions permissions;
@@ -66,9 +71,11 @@ public final class ClusterApi {
         permissions.requireOnCluster(user, DESCRIBE);
         Listing listing = Listing.of(input);
         List<Reassignment> found =
-                reassigning.of(node.image().topics()).stream()
-                        .filter(move -> listing.matches(move.topic()))
-                        .toList();
+                listing.sorted(
+                        reassigning.of(node.image().topics()).stream()
+                                .filter(move -> listing.matches(move.topic()))
+                                .toList(),
+                        COLUMNS);
         var replicas = new ArrayList<Replica>();
         for (Reassignment move : listing.shownByIndex(found)) {
             move.registration().replicas().forEach(broker -> replicas.add(move.on(broker)));

@@ -20,6 +20,7 @@ import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.console.json.Input;
 import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.broker.console.json.Listing;
+import dev.odradek.broker.console.json.SortKeys;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.ConfigResource.Type;
 import dev.odradek.wire.message.Apis;
@@ -231,8 +232,11 @@ public final class ConfigsApi {
                 found.add(each);
             }
         }
+        var columns =
+                new SortKeys<Map.Entry<ConfigResource, ? extends Map<String, String>>>()
+                        .with("name", each -> each.getKey().name());
         return listing.page(
-                found,
+                listing.sorted(found, columns),
                 each -> each.getKey().name(),
                 each ->
                         new JsonObject()

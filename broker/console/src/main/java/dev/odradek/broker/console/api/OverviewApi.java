@@ -20,14 +20,18 @@ import dev.odradek.broker.console.cluster.Groups;
 import dev.odradek.broker.console.cluster.Topics;
 import dev.odradek.broker.console.json.Input;
 import dev.odradek.broker.console.json.JsonObject;
-import dev.odradek.broker.partition.Traffic;
+import dev.odradek.broker.console.usage.ClusterUsage;
+import dev.odradek.broker.console.usage.NodeUsage;
+import dev.odradek.broker.console.usage.TopicUsage;
 import dev.odradek.broker.peer.PeerChannels;
+import dev.odradek.broker.replica.usage.TrafficHistory.Sample;
+import dev.odradek.broker.replica.usage.UsageReport;
+import dev.odradek.broker.replica.usage.UsageTag.Scope;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.node.LogDirectoryView;
 import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.Endpoint;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -48,6 +52,7 @@ public final class OverviewApi {
     private final ConsolePermissions permissions;
     private final Topics topics;
     private final Groups groups;
+    private final ClusterUsage usage;
     private final ChangeWatcher changes;
     private final WorkerPool workers;
 
@@ -60,12 +65,14 @@ public final class OverviewApi {
             ConsolePermissions permissions,
             Topics topics,
             Groups groups,
+            ClusterUsage usage,
             ChangeWatcher changes,
             WorkerPool workers) {
         this.node = node;
         this.permissions = permissions;
         this.topics = topics;
         this.groups = groups;
+        this.usage = usage;
         this.changes = changes;
         this.workers = workers;
     }
@@ -107,38 +114,65 @@ public final class OverviewApi {
     }
 
     /// Returns the overview. If the request has `after`, which is the `changes` value of an earlier
-    /// response, this is a long poll that first waits for a change.
+    /// response, this is a long poll that first waits for a change. With `brief`, no other broker
+    /// is queried for its usage.
     private CompletableFuture<JsonObject> nextOverview(ConsoleUser user, Input input) {
+        boolean isBrief = input.flag("brief");
         return input.has("after")
                 ? changes.after(input.number("after", 0, Long.MAX_VALUE))
-                        .thenApplyAsync(_ -> overview(user), workers::execute)
-                : CompletableFuture.completedFuture(overview(user));
+                        .thenApplyAsync(_ -> overview(user, isBrief), workers::execute)
+                : CompletableFuture.completedFuture(overview(user, isBrief));
     }
 
-    private JsonObject overview(ConsoleUser user) {
+    private JsonObject overview(ConsoleUser user, boolean isBrief) {
         // Read the version before the data that it covers, so that no change is missed.
         long version = changes.version();
         ClusterImage image = node.image();
         boolean seesAll = permissions.allowsOnCluster(user, DESCRIBE);
         Counts counts = topics.counts(user, image, seesAll);
         int controllerId = node.context().controllerId();
-        return new JsonObject()
-                .with("changes", version)
-                .with("controllerId", controllerId < 0 ? null : controllerId)
-                .with("nodes", nodes(image, counts))
-                .with("topics", counts.topics)
-                .with("partitions", counts.partitions)
-                .with("underReplicated", counts.underReplicated)
-                .with("offline", counts.offline)
-                .with("groups", groups.count(user))
-                .with("self", seesAll ? self() : null)
-                .with(
-                        "remoteFailure",
-                        seesAll ? node.replication().remote().status().failure() : null)
-                .with("disks", seesAll ? disks() : List.of());
+        TopicUsage topicUsage = isBrief ? null : usage.topics();
+        NodeUsage nodeUsage = topicUsage != null && seesAll ? usage.nodes(topicUsage) : null;
+        JsonObject overview =
+                new JsonObject()
+                        .with("changes", version)
+                        .with("controllerId", controllerId < 0 ? null : controllerId)
+                        .with("nodes", nodes(image, counts, nodeUsage))
+                        .with("topics", counts.topics)
+                        .with("partitions", counts.partitions)
+                        .with("underReplicated", counts.underReplicated)
+                        .with("offline", counts.offline)
+                        .with("groups", groups.count(user))
+                        .with("self", seesAll ? self() : null)
+                        .with(
+                                "remoteFailure",
+                                seesAll ? node.replication().remote().status().failure() : null)
+                        .with("disks", seesAll ? disks() : List.of())
+                        .with(
+                                "listeners",
+                                ClientAddresses.of(
+                                        image,
+                                        node.context().interBrokerListener(),
+                                        name ->
+                                                seesAll
+                                                        || name.equals(
+                                                                user.connection().listener())));
+        if (topicUsage != null) {
+            // The totals cover the same topics as the counts.
+            var counted =
+                    seesAll ? image.topics().byName().values() : topics.all(user, image, _ -> true);
+            overview.with("usage", topicUsage.of(counted).toJson())
+                    .with("gaps", nodeUsage == null ? topicUsage.gaps() : nodeUsage.gaps())
+                    .with(
+                            "history",
+                            nodeUsage == null
+                                    ? null
+                                    : nodeUsage.history(node.clock().monotonicMs()));
+        }
+        return overview;
     }
 
-    private List<JsonObject> nodes(ClusterImage image, Counts counts) {
+    private List<JsonObject> nodes(ClusterImage image, Counts counts, @Nullable NodeUsage usage) {
         var ids = new TreeSet<>(image.brokers().keySet());
         ids.addAll(image.controllers().keySet());
         var nodes = new ArrayList<JsonObject>();
@@ -168,7 +202,8 @@ public final class OverviewApi {
                             // a controller is alive.
                             .with("alive", broker == null ? null : !broker.fenced())
                             .with("leaders", counts.leaders(id))
-                            .with("replicas", counts.replicas(id)));
+                            .with("replicas", counts.replicas(id))
+                            .with("usage", usage == null ? null : usage.of(id)));
         }
         return nodes;
     }
@@ -180,24 +215,17 @@ public final class OverviewApi {
     }
 
     private JsonObject self() {
-        Runtime runtime = Runtime.getRuntime();
-        ProcessHandle.Info process = ProcessHandle.current().info();
-        long nowMs = node.clock().wallMs();
+        UsageReport report = node.replication().usage().report(Scope.NODE);
+        Sample counters = report.history().samples().getLast();
         return new JsonObject()
-                .with("bytesIn", node.meters().traffic(Traffic.BYTES_IN).count())
-                .with("bytesOut", node.meters().traffic(Traffic.BYTES_OUT).count())
-                .with("messagesIn", node.meters().traffic(Traffic.MESSAGES_IN).count())
-                .with("requests", node.requestCount())
-                .with("connections", node.connectionCount())
-                .with("heapUsed", runtime.totalMemory() - runtime.freeMemory())
-                .with(
-                        "processCpuMs",
-                        process.totalCpuDuration().map(Duration::toMillis).orElse(null))
-                .with(
-                        "uptimeMs",
-                        process.startInstant()
-                                .map(start -> nowMs - start.toEpochMilli())
-                                .orElse(null));
+                .with("bytesIn", counters.bytesIn())
+                .with("bytesOut", counters.bytesOut())
+                .with("messagesIn", counters.recordsIn())
+                .with("requests", counters.requests())
+                .with("connections", report.connections())
+                .with("heapUsed", report.heapUsedBytes())
+                .with("processCpuMs", known(report.cpuMs()))
+                .with("uptimeMs", known(report.uptimeMs()));
     }
 
     private List<JsonObject> disks() {
@@ -227,7 +255,7 @@ public final class OverviewApi {
                 .with("failure", directory.failure());
     }
 
-    private static @Nullable Long known(long bytes) {
-        return bytes < 0 ? null : (Long) bytes;
+    private static @Nullable Long known(long value) {
+        return value < 0 ? null : (Long) value;
     }
 }

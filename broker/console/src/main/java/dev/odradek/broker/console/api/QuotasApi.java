@@ -13,6 +13,7 @@ import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.console.json.Input;
 import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.broker.console.json.Listing;
+import dev.odradek.broker.console.json.SortKeys;
 import dev.odradek.metadata.QuotaEntity;
 import dev.odradek.metadata.QuotaEntity.Part;
 import dev.odradek.wire.message.AlterClientQuotasRequest;
@@ -54,7 +55,9 @@ public record QuotasApi(NodeRequests requests) {
             }
         }
         found.sort(Comparator.comparing(Quota::entity));
-        return listing.pageByIndex(found, QuotasApi::item);
+        return listing.pageByIndex(
+                listing.sorted(found, new SortKeys<Quota>().with("entity", Quota::entity)),
+                QuotasApi::item);
     }
 
     private static JsonObject item(Quota quota) {

@@ -28,8 +28,12 @@ import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.console.json.Input;
 import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.broker.console.json.Listing;
+import dev.odradek.broker.console.json.SortKeys;
+import dev.odradek.broker.console.usage.ClusterUsage;
+import dev.odradek.broker.console.usage.TopicUsage;
+import dev.odradek.broker.console.usage.Usage;
 import dev.odradek.broker.partition.Partition;
-import dev.odradek.broker.partition.RemoteStatus.Usage;
+import dev.odradek.broker.partition.RemoteStatus;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.PartitionRegistration;
@@ -50,17 +54,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Console operations for topics and their partitions. Reads come from this node's memory, and
-/// changes go through the controller.
+/// Console operations for topics and their partitions. Reads come from this node's memory and from
+/// [ClusterUsage], and changes go through the controller. `size` and `remote` describe the replicas
+/// on this node, and `usage` those in the whole cluster.
 public final class TopicsApi {
     private static final int TIMEOUT_MS = 10_000;
 
     private final ConsoleNode node;
     private final ConsolePermissions permissions;
     private final Topics topics;
+    private final ClusterUsage clusterUsage;
     private final Offsets offsets;
     private final NodeRequests requests;
 
@@ -68,15 +75,23 @@ public final class TopicsApi {
     private final TopicsMemo<Set<String>> unhealthyTopics =
             new TopicsMemo<>(TopicsApi::unhealthyTopics);
 
+    private record Row(TopicPartition id, PartitionRegistration state) {
+        int index() {
+            return id.partition();
+        }
+    }
+
     public TopicsApi(
             ConsoleNode node,
             ConsolePermissions permissions,
             Topics topics,
+            ClusterUsage clusterUsage,
             Offsets offsets,
             NodeRequests requests) {
         this.node = node;
         this.permissions = permissions;
         this.topics = topics;
+        this.clusterUsage = clusterUsage;
         this.offsets = offsets;
         this.requests = requests;
     }
@@ -108,7 +123,35 @@ public final class TopicsApi {
                                 (showsInternal || !InternalTopics.isInternal(topic.name()))
                                         && listing.matches(topic.name())
                                         && (!onlyUnhealthy || wanted.contains(topic.name())));
-        return listing.page(found, TopicImage::name, topic -> summary(image, topic));
+        TopicUsage usage = clusterUsage.topics();
+        return listing.page(
+                        listing.sorted(found, topicOrders(image, usage)),
+                        TopicImage::name,
+                        topic -> summary(image, topic).with("usage", usage.of(topic).toJson()))
+                .with("gaps", usage.gaps());
+    }
+
+    private SortKeys<TopicImage> topicOrders(ClusterImage image, TopicUsage usage) {
+        return Usage.addSortKeys(new SortKeys<TopicImage>(), usage::of)
+                .with("name", TopicImage::name)
+                .with(
+                        "state",
+                        topic ->
+                                topic.partitions().values().stream()
+                                        .mapToInt(TopicsApi::health)
+                                        .min()
+                                        .orElse(0))
+                .with("partitions", topic -> topic.partitions().size())
+                .with("replicationFactor", TopicsApi::replicationFactor)
+                .with("cleanupPolicy", topic -> cleanupPolicy(image, topic.name()));
+    }
+
+    /// Ranks offline partitions first, and then under-replicated ones.
+    private static int health(PartitionRegistration partition) {
+        if (!partition.hasLeader()) {
+            return 0;
+        }
+        return ClusterCounts.isUnderReplicated(partition) ? 1 : 2;
     }
 
     private static Set<String> unhealthyTopics(TopicsImage topics) {
@@ -175,7 +218,7 @@ public final class TopicsApi {
 
     /// Returns the total remote size and upload lag of the replicas, or null if none is tiered.
     private static @Nullable JsonObject remoteUsage(List<Partition> replicas) {
-        List<Usage> usages =
+        List<RemoteStatus.Usage> usages =
                 replicas.stream()
                         .map(replica -> replica.remote().status().usage(replica))
                         .filter(Objects::nonNull)
@@ -183,36 +226,26 @@ public final class TopicsApi {
         return usages.isEmpty()
                 ? null
                 : new JsonObject()
-                        .with("size", usages.stream().mapToLong(Usage::remoteBytes).sum())
-                        .with("lag", usages.stream().mapToLong(Usage::lagBytes).sum());
+                        .with(
+                                "size",
+                                usages.stream().mapToLong(RemoteStatus.Usage::remoteBytes).sum())
+                        .with("lag", usages.stream().mapToLong(RemoteStatus.Usage::lagBytes).sum());
     }
 
+    /// With `brief`, no broker is queried for its usage.
     private JsonObject show(ConsoleUser user, Input input) {
         TopicImage topic = topics.find(user, input.text("name"));
         String name = topic.name();
-        Listing listing = Listing.of(input);
-        int after = (int) input.number("after", 0, Integer.MAX_VALUE, -1);
-        List<Integer> shown =
-                topic.partitions().keySet().stream()
-                        .filter(each -> each > after)
-                        .limit(listing.limit())
-                        .toList();
-        Map<Integer, Offsets.Range> ranges = offsets.ranges(topic, shown);
-        JsonObject partitions =
-                listing.page(
-                        new ArrayList<>(topic.partitions().entrySet()),
-                        each -> String.valueOf(each.getKey()),
-                        each -> each.getKey() > after,
-                        each ->
-                                partition(
-                                        new TopicPartition(name, each.getKey()),
-                                        each.getValue(),
-                                        ranges.getOrDefault(each.getKey(), Offsets.UNKNOWN)));
+        TopicUsage usage = input.flag("brief") ? TopicUsage.UNKNOWN : clusterUsage.topics();
         return new JsonObject()
                 .with("name", name)
                 .with("id", topic.id().toString())
                 .with("internal", InternalTopics.isInternal(name))
-                .with("partitions", partitions)
+                .with("partitions", partitions(topic, usage, input))
+                .with("replicationFactor", replicationFactor(topic))
+                .with("cleanupPolicy", cleanupPolicy(node.image(), name))
+                .with("usage", usage.of(topic).toJson())
+                .with("gaps", usage.gaps())
                 .with(
                         "may",
                         new JsonObject()
@@ -228,18 +261,51 @@ public final class TopicsApi {
                                         permissions.allows(user, ALTER_CONFIGS, TOPIC, name)));
     }
 
-    private JsonObject partition(
-            TopicPartition id, PartitionRegistration partition, Offsets.Range range) {
-        Partition local = node.partitions().get(id);
+    private JsonObject partitions(TopicImage topic, TopicUsage usage, Input input) {
+        Listing listing = Listing.of(input);
+        int after = (int) input.number("after", 0, Integer.MAX_VALUE, -1);
+        var all = new ArrayList<Row>();
+        topic.partitions()
+                .forEach((index, state) ->
+                        all.add(new Row(new TopicPartition(topic.name(), index), state)));
+        List<Row> rows = listing.sorted(all, partitionOrders(usage));
+        Predicate<Row> isAfter = row -> row.index() > after;
+        Map<Integer, Offsets.Range> ranges =
+                offsets.ranges(
+                        topic, listing.shownAfter(rows, isAfter).stream().map(Row::index).toList());
+        return listing.page(
+                rows,
+                row -> String.valueOf(row.index()),
+                isAfter,
+                row -> partition(row, ranges.getOrDefault(row.index(), Offsets.UNKNOWN), usage));
+    }
+
+    private static SortKeys<Row> partitionOrders(TopicUsage usage) {
+        return Usage.addSortKeys(new SortKeys<Row>(), row -> usage.of(row.id(), row.state()))
+                .with("id", Row::index)
+                .with("state", row -> health(row.state()))
+                .with("leader", row -> row.state().leader())
+                .<Long>with("start", row -> usage.start(row.id(), row.state()))
+                .<Long>with("end", row -> usage.end(row.id(), row.state()));
+    }
+
+    private JsonObject partition(Row row, Offsets.Range range, TopicUsage usage) {
+        PartitionRegistration state = row.state();
+        Partition local = node.partitions().get(row.id());
+        var sizes = new JsonObject();
+        state.replicas()
+                .forEach(broker -> sizes.put(broker.toString(), usage.size(broker, row.id())));
         return new JsonObject()
-                .with("id", id.partition())
-                .with("leader", partition.hasLeader() ? partition.leader() : null)
-                .with("replicas", partition.replicas())
-                .with("isr", partition.isr())
-                .with("start", range.start())
+                .with("id", row.index())
+                .with("leader", state.hasLeader() ? state.leader() : null)
+                .with("replicas", state.replicas())
+                .with("isr", state.isr())
+                .with("start", range.start() == null ? usage.start(row.id(), state) : range.start())
                 .with("end", range.end())
                 .with("size", local == null ? null : local.log().sizeBytes())
-                .with("remote", local == null ? null : remoteUsage(List.of(local)));
+                .with("remote", local == null ? null : remoteUsage(List.of(local)))
+                .with("usage", usage.of(row.id(), state).toJson())
+                .with("replicaSizes", sizes);
     }
 
     private JsonObject create(ConsoleUser user, Input input) {

@@ -13,6 +13,7 @@ import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.console.json.Input;
 import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.broker.console.json.Listing;
+import dev.odradek.broker.console.json.SortKeys;
 import dev.odradek.metadata.ScramMechanism;
 import dev.odradek.wire.message.AlterUserScramCredentialsRequest;
 import dev.odradek.wire.message.AlterUserScramCredentialsRequest.ScramCredentialDeletion;
@@ -58,8 +59,11 @@ public final class UsersApi {
                         .filter(each -> listing.matches(each.user()))
                         .sorted(Comparator.comparing(DescribeUserScramCredentialsResult::user))
                         .toList();
+        var columns =
+                new SortKeys<DescribeUserScramCredentialsResult>()
+                        .with("name", DescribeUserScramCredentialsResult::user);
         return listing.page(
-                found,
+                listing.sorted(found, columns),
                 DescribeUserScramCredentialsResult::user,
                 each ->
                         new JsonObject()

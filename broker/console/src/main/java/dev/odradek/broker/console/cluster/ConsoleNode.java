@@ -2,7 +2,6 @@ package dev.odradek.broker.console.cluster;
 
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.coordinator.EndOffsets;
-import dev.odradek.broker.dispatch.RequestDispatcher;
 import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.partition.BrokerMeters;
 import dev.odradek.broker.partition.Partitions;
@@ -38,13 +37,6 @@ public record ConsoleNode(
 
     public BrokerMeters meters() {
         return replication.meters();
-    }
-
-    /// The number of requests since startup.
-    public long requestCount() {
-        return context.dispatcher().counts().stream()
-                .mapToLong(RequestDispatcher.RequestCount::requests)
-                .sum();
     }
 
     /// The number of connections from clients and other nodes.

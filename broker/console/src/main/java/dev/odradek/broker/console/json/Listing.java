@@ -46,10 +46,14 @@ public record Listing(
 
     /// Returns the elements that [#page] would include.
     public <T> List<T> shown(List<T> found, Function<T, String> name) {
-        if (sort != null) {
-            return shownByIndex(found);
-        }
-        return found.stream().filter(each -> isAfter(name.apply(each))).limit(limit).toList();
+        return shownAfter(found, each -> isAfter(name.apply(each)));
+    }
+
+    /// Like [#shown], for results that are not sorted by name.
+    public <T> List<T> shownAfter(List<T> found, Predicate<T> isAfter) {
+        return sort == null
+                ? found.stream().filter(isAfter).limit(limit).toList()
+                : shownByIndex(found);
     }
 
     private boolean isAfter(String name) {

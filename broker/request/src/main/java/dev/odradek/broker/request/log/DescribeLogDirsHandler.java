@@ -12,6 +12,7 @@ import dev.odradek.log.node.LogDirectoryView.FutureLog;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.codec.RawTaggedField;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.DescribeLogDirsRequest;
 import dev.odradek.wire.message.DescribeLogDirsRequest.DescribableLogDirTopic;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Handles DescribeLogDirs, which reports the replicas and the disk space of each log directory.
@@ -31,10 +33,15 @@ public final class DescribeLogDirsHandler
         implements RequestHandler<DescribeLogDirsRequest, DescribeLogDirsResponse> {
     private final LogDirectories logs;
     private final WorkerPool workers;
+    private final UnaryOperator<List<RawTaggedField>> usage;
 
-    public DescribeLogDirsHandler(LogDirectories logs, WorkerPool workers) {
+    /// @param usage returns the tagged fields of the response, given those of the request; the
+    ///   console of another node requests this broker's traffic through them
+    public DescribeLogDirsHandler(
+            LogDirectories logs, WorkerPool workers, UnaryOperator<List<RawTaggedField>> usage) {
         this.logs = logs;
         this.workers = workers;
+        this.usage = usage;
     }
 
     @Override
@@ -48,7 +55,14 @@ public final class DescribeLogDirsHandler
             DescribeLogDirsRequest request,
             Responder<DescribeLogDirsResponse> reply) {
         WorkerResponses.respond(
-                workers, this, context, request, reply, () -> buildResponse(request.topics()));
+                workers,
+                this,
+                context,
+                request,
+                reply,
+                () ->
+                        buildResponse(request.topics())
+                                .unknownTaggedFields(usage.apply(request.unknownTaggedFields())));
     }
 
     private DescribeLogDirsResponse buildResponse(@Nullable List<DescribableLogDirTopic> named) {

@@ -38,6 +38,7 @@ public record LogHandlers(
                 new DeleteRecordsHandler(lookup, pools),
                 new DescribeProducersHandler(lookup, pools),
                 new AlterReplicaLogDirsHandler(logs.moves(), lookup, pools.ofAnyDirectory()),
-                new DescribeLogDirsHandler(logs, pools.ofAnyDirectory()));
+                new DescribeLogDirsHandler(
+                        logs, pools.ofAnyDirectory(), replication.usage()::respond));
     }
 }

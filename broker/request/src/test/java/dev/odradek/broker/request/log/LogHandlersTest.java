@@ -198,7 +198,8 @@ class LogHandlersTest {
 
     private DescribeLogDirsResponse.DescribeLogDirsResult directories(
             @Nullable List<DescribeLogDirsRequest.DescribableLogDirTopic> topics) {
-        var handler = new DescribeLogDirsHandler(logs.logs, workers.ofAnyDirectory());
+        var handler =
+                new DescribeLogDirsHandler(logs.logs, workers.ofAnyDirectory(), _ -> List.of());
         return call(handler, 4, new DescribeLogDirsRequest().topics(topics)).results().getFirst();
     }
 

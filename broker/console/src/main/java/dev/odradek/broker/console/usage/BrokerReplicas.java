@@ -1,0 +1,113 @@
+package dev.odradek.broker.console.usage;
+
+import dev.odradek.broker.replica.usage.Rates;
+import dev.odradek.broker.replica.usage.TrafficHistory;
+import dev.odradek.broker.replica.usage.TrafficHistory.Sample;
+import dev.odradek.broker.replica.usage.UsageReport;
+import dev.odradek.wire.TopicPartition;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The replicas on one broker, with their traffic as far as it shows in the growth of their logs.
+/// That is the only source of traffic figures for Apache Kafka, and for single partitions.
+///
+/// Not modified after it is built. Queries do not report topic IDs, so a topic that is recreated
+/// shows the figures of its predecessor until the next query.
+final class BrokerReplicas {
+    private final Map<TopicPartition, Long> sizes = new HashMap<>();
+    private final Map<TopicPartition, Led> led = new HashMap<>();
+    private final Map<String, Long> directorySizes = new HashMap<>();
+    private final UsageReport.@Nullable Topics reported;
+    private final long atMs;
+    private TrafficHistory estimate = TrafficHistory.EMPTY;
+
+    /// A partition that the broker leads.
+    ///
+    /// @param end the high watermark
+    /// @param growth the rates since the previous query, or null if there was none
+    record Led(long start, long end, @Nullable Rates growth) {}
+
+    /// @param reported null if the broker does not report the traffic of its topics
+    /// @param atMs the monotonic time of the query
+    BrokerReplicas(UsageReport.@Nullable Topics reported, long atMs) {
+        this.reported = reported;
+        this.atMs = atMs;
+    }
+
+    void addReplica(String directory, TopicPartition partition, long sizeBytes) {
+        sizes.put(partition, sizeBytes);
+        addToDirectory(directory, sizeBytes);
+    }
+
+    /// Adds a log that takes disk space without being a replica: the target of a replica move.
+    void addToDirectory(String directory, long sizeBytes) {
+        directorySizes.merge(directory, sizeBytes, Long::sum);
+    }
+
+    void addLeader(TopicPartition partition, long start, long end) {
+        led.put(partition, new Led(start, end, null));
+    }
+
+    /// Completes this object with the growth of the logs that the broker led in both queries. A log
+    /// that retention or compaction has shrunk counts as having received no bytes.
+    BrokerReplicas since(@Nullable BrokerReplicas previous) {
+        if (previous == null) {
+            estimate = estimate.with(new Sample(atMs, 0, 0, 0, 0));
+            return this;
+        }
+        double seconds = Math.max(1, atMs - previous.atMs) / 1000.0;
+        Sample last = previous.estimate.samples().getLast();
+        long bytesIn = last.bytesIn();
+        long recordsIn = last.recordsIn();
+        for (var each : led.entrySet()) {
+            Led now = each.getValue();
+            Led before = previous.led.get(each.getKey());
+            Long size = size(each.getKey());
+            Long sizeBefore = previous.size(each.getKey());
+            if (before != null && size != null && sizeBefore != null) {
+                long records = Math.max(0, now.end() - before.end());
+                long bytes = Math.max(0, size - sizeBefore);
+                Rates growth =
+                        records == 0 && bytes == 0
+                                ? Rates.ZERO
+                                : new Rates(bytes / seconds, 0, records / seconds, 0);
+                each.setValue(new Led(now.start(), now.end(), growth));
+                bytesIn += bytes;
+                recordsIn += records;
+            }
+        }
+        estimate = previous.estimate.with(new Sample(atMs, bytesIn, 0, recordsIn, 0));
+        return this;
+    }
+
+    /// Returns the size in bytes, or null if the broker has no online replica of the partition.
+    @Nullable Long size(TopicPartition partition) {
+        return sizes.get(partition);
+    }
+
+    @Nullable Led led(TopicPartition partition) {
+        return led.get(partition);
+    }
+
+    long directorySize(String path) {
+        return directorySizes.getOrDefault(path, 0L);
+    }
+
+    long sizeBytes() {
+        return directorySizes.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    int replicaCount() {
+        return sizes.size();
+    }
+
+    UsageReport.@Nullable Topics reported() {
+        return reported;
+    }
+
+    /// The growth of all logs that the broker leads, since the first of the consecutive queries.
+    TrafficHistory estimate() {
+        return estimate;
+    }
+}

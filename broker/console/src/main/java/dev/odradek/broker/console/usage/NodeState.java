@@ -1,0 +1,41 @@
+package dev.odradek.broker.console.usage;
+
+import dev.odradek.broker.replica.usage.UsageReport;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The disks and the traffic of one broker.
+///
+/// @param report null if the broker sends none, as Apache Kafka does
+/// @param cpuShare the processors in use since the previous query, or null if unknown
+/// @param atMs the monotonic time at which the state was received
+record NodeState(
+        List<Directory> directories,
+        @Nullable UsageReport report,
+        @Nullable Double cpuShare,
+        long atMs) {
+
+    /// @param totalBytes the size of the file system, or -1 if unknown
+    /// @param usableBytes its free space, or -1 if unknown
+    record Directory(String path, boolean isOffline, long totalBytes, long usableBytes) {}
+
+    static NodeState of(
+            List<Directory> directories,
+            @Nullable UsageReport report,
+            @Nullable NodeState previous,
+            long nowMs) {
+        UsageReport before = previous == null ? null : previous.report();
+        Double cpuShare = null;
+        // The processor time is lower than before if the broker has restarted.
+        if (report != null
+                && previous != null
+                && before != null
+                && before.cpuMs() >= 0
+                && report.cpuMs() >= before.cpuMs()) {
+            cpuShare =
+                    (double) (report.cpuMs() - before.cpuMs())
+                            / Math.max(1, nowMs - previous.atMs());
+        }
+        return new NodeState(directories, report, cpuShare, nowMs);
+    }
+}

@@ -1,0 +1,173 @@
+package dev.odradek.broker.replica.usage;
+
+import dev.odradek.broker.replica.usage.TrafficHistory.Sample;
+import dev.odradek.broker.replica.usage.UsageReport.Remote;
+import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.codec.MessageReader;
+import dev.odradek.wire.codec.MessageWriter;
+import dev.odradek.wire.codec.RawTaggedField;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Encodes a [UsageReport] as a tagged field of DescribeLogDirs. Kafka skips tagged fields that it
+/// does not know (KIP-482), and Odradek adds this one to a response only if the request has it, so
+/// other clients never see it. Sample times travel as ages, which makes them independent of the
+/// clocks of both nodes.
+///
+/// A later release may append data to either field; any other change needs a new tag.
+public final class UsageTag {
+    /// The letters "OD". Kafka numbers its tags from 0.
+    static final int TAG = 0x4F44;
+
+    private static final int SAMPLE_BYTES = 5 * Long.BYTES;
+    private static final int RATES_BYTES_MIN = 1 + 3 * Double.BYTES;
+    private static final int REMOTE_BYTES = Integer.BYTES + 2 * Long.BYTES;
+    private static final int OBJECT_BYTES = 64;
+
+    /// The content that a request asks for.
+    public enum Scope {
+        NODE,
+        /// Includes [UsageReport#topics()].
+        TOPICS
+    }
+
+    private UsageTag() {}
+
+    /// Returns the tagged fields of a request.
+    public static List<RawTaggedField> request(Scope scope) {
+        return List.of(
+                new RawTaggedField(TAG, new byte[] {(byte) (scope == Scope.TOPICS ? 1 : 0)}));
+    }
+
+    /// Returns the scope that a request asks for, or null if it asks for no report.
+    static @Nullable Scope requested(List<RawTaggedField> fields) {
+        RawTaggedField field = find(fields);
+        if (field == null || field.data().length == 0) {
+            return null;
+        }
+        return field.data()[0] == 0 ? Scope.NODE : Scope.TOPICS;
+    }
+
+    private static @Nullable RawTaggedField find(List<RawTaggedField> fields) {
+        return fields.stream().filter(each -> each.tag() == TAG).findFirst().orElse(null);
+    }
+
+    /// Returns the tagged fields of a response. The topics are omitted if the receiver would reject
+    /// a field of their size.
+    ///
+    /// @param nowMs the sender's monotonic time
+    static List<RawTaggedField> write(UsageReport report, long nowMs) {
+        ByteBuf buffer = Unpooled.buffer();
+        var writer = new MessageWriter(buffer);
+        writer.writeLong(report.uptimeMs());
+        writer.writeLong(report.cpuMs());
+        writer.writeLong(report.heapUsedBytes());
+        writer.writeLong(report.connections());
+        writer.writeStringList(report.stalledDirectories(), true);
+        writer.writeLength(report.history().samples().size(), true);
+        for (Sample sample : report.history().samples()) {
+            writer.writeLong(nowMs - sample.atMs());
+            writer.writeLong(sample.bytesIn());
+            writer.writeLong(sample.bytesOut());
+            writer.writeLong(sample.recordsIn());
+            writer.writeLong(sample.requests());
+        }
+        int topicsAt = buffer.writerIndex();
+        UsageReport.Topics topics = report.topics();
+        writer.writeBoolean(topics != null);
+        if (topics != null) {
+            writeTopics(writer, topics);
+        }
+        if (buffer.writerIndex() > MessageReader.UNKNOWN_TAG_BYTES_MAX) {
+            buffer.writerIndex(topicsAt).writeBoolean(false);
+        }
+        return List.of(new RawTaggedField(TAG, ByteBufUtil.getBytes(buffer)));
+    }
+
+    private static void writeTopics(MessageWriter writer, UsageReport.Topics topics) {
+        writer.writeLength(topics.rates().size(), true);
+        topics.rates()
+                .forEach((topic, rates) -> {
+                    writer.writeString(topic, true);
+                    writer.writeDouble(rates.bytesIn());
+                    writer.writeDouble(rates.bytesOut());
+                    writer.writeDouble(rates.recordsIn());
+                });
+        var byTopic =
+                topics.remote().entrySet().stream()
+                        .collect(Collectors.groupingBy(each -> each.getKey().topic()));
+        writer.writeLength(byTopic.size(), true);
+        byTopic.forEach((topic, partitions) -> {
+            writer.writeString(topic, true);
+            writer.writeLength(partitions.size(), true);
+            for (var partition : partitions) {
+                writer.writeInt(partition.getKey().partition());
+                writer.writeLong(partition.getValue().sizeBytes());
+                writer.writeLong(partition.getValue().lagBytes());
+            }
+        });
+    }
+
+    /// Returns the report in the tagged fields of a response, or null if there is none.
+    ///
+    /// @param nowMs the receiver's monotonic time
+    /// @throws dev.odradek.wire.codec.MalformedMessageException if the report is damaged
+    public static @Nullable UsageReport read(List<RawTaggedField> fields, long nowMs) {
+        RawTaggedField field = find(fields);
+        if (field == null) {
+            return null;
+        }
+        var reader = new MessageReader(Unpooled.wrappedBuffer(field.data()));
+        return new UsageReport(
+                reader.readLong(),
+                reader.readLong(),
+                reader.readLong(),
+                reader.readLong(),
+                reader.readStringList(true),
+                readHistory(reader, nowMs),
+                reader.readBoolean() ? readTopics(reader) : null);
+    }
+
+    private static TrafficHistory readHistory(MessageReader reader, long nowMs) {
+        var samples = new ArrayList<Sample>();
+        for (int left = reader.readListLength(true, SAMPLE_BYTES, OBJECT_BYTES); left > 0; left--) {
+            samples.add(
+                    new Sample(
+                            nowMs - reader.readLong(),
+                            reader.readLong(),
+                            reader.readLong(),
+                            reader.readLong(),
+                            reader.readLong()));
+        }
+        return new TrafficHistory(samples);
+    }
+
+    private static UsageReport.Topics readTopics(MessageReader reader) {
+        var rates = new HashMap<String, Rates>();
+        for (int left = reader.readListLength(true, RATES_BYTES_MIN, OBJECT_BYTES);
+                left > 0;
+                left--) {
+            rates.put(
+                    reader.readString(true),
+                    new Rates(reader.readDouble(), reader.readDouble(), reader.readDouble(), 0));
+        }
+        var remote = new HashMap<TopicPartition, Remote>();
+        for (int topics = reader.readListLength(true, 2, 0); topics > 0; topics--) {
+            String topic = reader.readString(true);
+            for (int left = reader.readListLength(true, REMOTE_BYTES, OBJECT_BYTES);
+                    left > 0;
+                    left--) {
+                remote.put(
+                        new TopicPartition(topic, reader.readInt()),
+                        new Remote(reader.readLong(), reader.readLong()));
+            }
+        }
+        return new UsageReport.Topics(rates, remote);
+    }
+}
