@@ -11,7 +11,7 @@ const { chromium } = require('playwright-core')
 const axe = readFileSync(require.resolve('axe-core/axe.min.js'), 'utf8')
 
 const WIDE = { width: 1280, height: 900 }
-const NARROW = { width: 390, height: 900 }
+const NARROW = { width: 360, height: 900 }
 const LATENCY_MS = 200
 
 const FLAGS = [

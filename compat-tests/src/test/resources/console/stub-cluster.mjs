@@ -1,5 +1,7 @@
 // The state of the stub cluster and the API operations on it.
 
+import { GAPS, history, nodeUsage, sorted, usageOf } from './stub-usage.mjs'
+
 export class ApiError extends Error {
   constructor(status, error, message) {
     super(message)
@@ -22,14 +24,19 @@ function resetTarget(to, { committed, end }) {
   return to.offset ?? (to.shift == null ? 5 : committed + to.shift)
 }
 
-function paginate(items, nameOf, { search = '', after, limit = 100 }) {
-  const matches = items
+/** @param fieldOf returns the value of an item for a sort key */
+function paginate(items, nameOf, parameters, fieldOf = (item, key) => item[key]) {
+  const { search = '', after, limit = 100, sort } = parameters
+  const named = items
     .filter(each => nameOf(each).toLowerCase().includes(search.toLowerCase()))
     .sort((a, b) => byName(nameOf(a), nameOf(b)))
-  const from = after == null ? 0 : matches.findIndex(each => nameOf(each) > after)
+  const matches = sorted(named, parameters, fieldOf)
+  let from = Number(after ?? 0)
+  if (sort == null && after != null) from = matches.findIndex(each => nameOf(each) > after)
   const selected = from < 0 ? [] : matches.slice(from, from + Number(limit))
-  const isLast = from < 0 || from + selected.length >= matches.length
-  return { total: matches.length, items: selected, next: isLast ? null : nameOf(selected.at(-1)) }
+  const to = from + selected.length
+  const next = () => (sort == null ? nameOf(selected.at(-1)) : String(to))
+  return { total: matches.length, items: selected, next: from < 0 || to >= matches.length ? null : next() }
 }
 
 const setting = (name, value, source, type, documentation) => ({
@@ -264,8 +271,10 @@ export function cluster() {
         may: ALL_PERMISSIONS
       }),
       overview: () => {
-        const upMs = Date.now() - START_MS
-        const rate = 1 + Math.sin(upMs / 5000) / 3
+        const disks = [
+          { path: '/var/lib/odradek', usedByLogs: 4e11, free: 5e11, total: 1e12 },
+          { path: `/data/${MARKUP}`, usedByLogs: 9e11, free: 2e10, total: 1e12 }
+        ]
         return {
           controllerId: 2,
           nodes: [1, 2, 3].map(id => ({
@@ -276,27 +285,22 @@ export function cluster() {
             roles: ['broker', 'controller'],
             alive: id !== 3,
             leaders: 33_000,
-            replicas: 100_000
+            replicas: 100_000,
+            usage: nodeUsage(id, disks)
           })),
           topics: topics.size,
           partitions: 100_000,
           underReplicated: 2,
           offline: 1,
           groups: groups.size,
-          self: {
-            bytesIn: 5e3 * upMs * rate,
-            bytesOut: 9e3 * upMs,
-            messagesIn: 40 * upMs,
-            requests: 3 * upMs,
-            connections: 128,
-            heapUsed: 7e7,
-            processCpuMs: upMs * 0.4,
-            uptimeMs: upMs
-          },
-          disks: [
-            { path: '/var/lib/odradek', usedByLogs: 4e11, free: 5e11, total: 1e12 },
-            { path: `/data/${MARKUP}`, usedByLogs: 9e11, free: 2e10, total: 1e12 }
-          ]
+          disks,
+          listeners: [
+            { name: 'SASL_SSL', protocol: 'SASL_SSL', interBroker: false, addresses: ['kafka-1:9094', 'kafka-2:9094'] },
+            { name: 'INTERNAL', protocol: 'PLAINTEXT', interBroker: true, addresses: ['kafka-1:9092', 'kafka-2:9092'] }
+          ],
+          usage: usageOf(topics.get('orders').partitions),
+          gaps: GAPS,
+          history: history()
         }
       },
       topics: parameters => {
@@ -306,7 +310,12 @@ export function cluster() {
             (parameters.internal === 'true' || !each.internal) &&
             (parameters.troubled !== 'true' || isUnderReplicated(each))
         )
-        const result = paginate(shown, each => each.name, parameters)
+        const result = paginate(
+          shown,
+          each => each.name,
+          parameters,
+          (each, key) => usageOf(each.partitions)[key] ?? each[key]
+        )
         const items = result.items.map(({ name, internal, partitions }) => ({
           name,
           internal,
@@ -315,9 +324,10 @@ export function cluster() {
           underReplicated: partitions.filter(each => each.isr.length < 3).length,
           offline: partitions.filter(each => each.leader < 0).length,
           size: partitions.reduce((sum, each) => sum + each.size, 0),
+          usage: usageOf(partitions),
           cleanupPolicy: 'delete'
         }))
-        return { ...result, items }
+        return { ...result, items, gaps: GAPS }
       },
       topic: ({ name, after = -1, limit = 100 }) => {
         const { partitions, ...topic } = lookup(topics, name, 'topic')
@@ -325,9 +335,13 @@ export function cluster() {
         const rest = partitions.some(each => each.id > (selected.at(-1)?.id ?? Infinity))
         return {
           ...topic,
+          replicationFactor: 3,
+          cleanupPolicy: 'delete',
+          usage: usageOf(partitions),
+          gaps: GAPS,
           partitions: {
             total: partitions.length,
-            items: selected.map(({ records, ...each }) => each),
+            items: selected.map(each => ({ ...each, records: undefined, usage: usageOf([each]), replicaSizes: {} })),
             next: rest ? selected.at(-1).id : null
           },
           may: { delete: true, alter: true, read: true, write: true, seeConfigs: true, alterConfigs: true }

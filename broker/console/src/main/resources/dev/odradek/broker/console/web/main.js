@@ -13,6 +13,7 @@ import { Topics } from './pages/topics.js'
 import { Users } from './pages/users.js'
 import { h, render, useEffect, useLayoutEffect, useRef, useState } from './ui/dom.js'
 import { keepFocus } from './ui/focus.js'
+import { PageIcon } from './ui/icons.js'
 import { NavLink, Page } from './ui/layout.js'
 import { routeUrl, useRoute } from './ui/route.js'
 import { post, useServer } from './ui/server.js'
@@ -97,7 +98,12 @@ function Menu({ me, current }) {
     ([, { permission }]) => permission === undefined || me.may[permission]
   )
   const link = ([path, { name }]) =>
-    h(NavLink, { key: path, parts: path === '' ? [] : [path], isCurrent: path === current }, name)
+    h(
+      NavLink,
+      { key: path, parts: path === '' ? [] : [path], isCurrent: path === current },
+      h(PageIcon, { path }),
+      name
+    )
   return h('nav', { 'aria-label': 'Main navigation' }, visiblePages.map(link))
 }
 

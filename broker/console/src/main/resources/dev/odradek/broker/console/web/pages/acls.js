@@ -44,16 +44,17 @@ export function Acls({ route, me }) {
         'No ACLs are defined. If an authorizer is configured, only super users have access, ' +
         'unless allow.everyone.if.no.acl.found is true.',
       columns: reload => [
-        { name: 'Principal', cell: acl => h(UntrustedText, { text: acl.principal }) },
+        { name: 'Principal', sortKey: 'principal', cell: acl => h(UntrustedText, { text: acl.principal }) },
         {
           name: 'Permission',
+          sortKey: 'permission',
           cell: acl => h(Badge, { kind: acl.permission === 'DENY' ? 'warn' : '' }, displayName(acl.permission))
         },
-        { name: 'Operation', cell: acl => displayName(acl.operation) },
-        { name: 'Resource type', cell: acl => displayName(acl.resourceType) },
-        { name: 'Resource name', cell: acl => h(UntrustedText, { text: acl.name }) },
-        { name: 'Pattern type', cell: acl => displayName(acl.pattern) },
-        { name: 'Host', cell: acl => h(UntrustedText, { text: acl.host }) },
+        { name: 'Operation', sortKey: 'operation', cell: acl => displayName(acl.operation) },
+        { name: 'Resource type', sortKey: 'resourceType', cell: acl => displayName(acl.resourceType) },
+        { name: 'Resource name', sortKey: 'name', cell: acl => h(UntrustedText, { text: acl.name }) },
+        { name: 'Pattern type', sortKey: 'pattern', cell: acl => displayName(acl.pattern) },
+        { name: 'Host', sortKey: 'host', cell: acl => h(UntrustedText, { text: acl.host }) },
         {
           name: 'Actions',
           cell: acl =>

@@ -29,11 +29,11 @@ function Values({ route, me }) {
       keyOf: each => JSON.stringify([each.instanceId, each.name, each.attributes, each.counter]),
       empty: 'No clients have pushed metrics to this node recently.',
       columns: () => [
-        { name: 'Client ID', cell: each => h(UntrustedText, { text: each.clientId }) },
-        { name: 'Host', cell: each => each.host },
-        { name: 'Metric', cell: each => h(UntrustedText, { text: each.name }) },
+        { name: 'Client ID', sortKey: 'clientId', cell: each => h(UntrustedText, { text: each.clientId }) },
+        { name: 'Host', sortKey: 'host', cell: each => each.host },
+        { name: 'Metric', sortKey: 'name', cell: each => h(UntrustedText, { text: each.name }) },
         { name: 'Attributes', cell: each => h(UntrustedText, { text: pairs(each.attributes).join(', ') || '–' }) },
-        { name: 'Value', cell: each => formatMetric(each.value), isNumber: true }
+        { name: 'Value', sortKey: 'value', cell: each => formatMetric(each.value), isNumber: true }
       ]
     })
   )
@@ -52,7 +52,7 @@ function Subscriptions({ route, me }) {
       keyOf: each => each.name,
       empty: 'No subscriptions are configured.',
       columns: reload => [
-        { name: 'Name', cell: each => h(UntrustedText, { text: each.name }) },
+        { name: 'Name', sortKey: 'name', cell: each => h(UntrustedText, { text: each.name }) },
         { name: 'Metrics', cell: each => h(ListValue, { text: each.metrics }) },
         { name: 'Push interval', cell: each => duration(each.intervalMs), isNumber: true },
         { name: 'Clients', cell: each => h(ListValue, { text: each.match, none: 'all' }) },

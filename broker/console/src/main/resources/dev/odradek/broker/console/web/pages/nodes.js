@@ -8,7 +8,7 @@ import { Tabs } from '../ui/tabs.js'
 /** The cluster-wide broker defaults, and the settings of each broker. */
 export function NodeSettings({ route, me }) {
   const [, tab = ''] = route.parts
-  const result = useServer('overview')
+  const result = useServer('overview', { brief: true })
   usePrefetch(result, settingsRequest('broker', tab.replace('node-', '')))
   const settingsOf = name => h(Settings, { key: name, type: 'broker', name, canAlter: me.may.alterConfigs })
   return h(

@@ -1,6 +1,6 @@
 import { h } from '../ui/dom.js'
 import { Page } from '../ui/layout.js'
-import { count, duration, time } from '../ui/numbers.js'
+import { count, duration, offset, time } from '../ui/numbers.js'
 import { useServer } from '../ui/server.js'
 import { Badge, Empty, Loaded, Summary } from '../ui/states.js'
 import { Table } from '../ui/table.js'
@@ -39,11 +39,16 @@ const Replicas = ({ caption, replicas, leader }) =>
     rows: replicas,
     keyOf: each => each.id,
     columns: [
-      { name: 'Node', cell: each => each.id, isNumber: true },
+      { name: 'Node', sortBy: each => each.id, cell: each => each.id },
       { name: 'Role', cell: each => (each.id === leader ? h(Badge, { kind: 'set' }, 'leader') : 'follower') },
-      { name: 'Log end offset', cell: each => String(each.logEndOffset), isNumber: true },
-      { name: 'Lag', cell: each => count(each.lag), isNumber: true },
-      { name: 'Last caught up', cell: each => caughtUp(each.lastCaughtUp) }
+      {
+        name: 'Log end offset',
+        sortBy: each => each.logEndOffset,
+        cell: each => offset(each.logEndOffset),
+        isNumber: true
+      },
+      { name: 'Lag', sortBy: each => each.lag, cell: each => count(each.lag), isNumber: true },
+      { name: 'Last caught up', sortBy: each => each.lastCaughtUp, cell: each => caughtUp(each.lastCaughtUp) }
     ]
   })
 

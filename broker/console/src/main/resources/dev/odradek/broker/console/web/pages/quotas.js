@@ -1,6 +1,7 @@
 import { h } from '../ui/dom.js'
 import { DialogButton, Field, FormDialog, postAction } from '../ui/form.js'
 import { Page } from '../ui/layout.js'
+import { Readable } from '../ui/settings.js'
 import { List } from '../ui/table.js'
 import { escapeInvisible, UntrustedText } from '../ui/text.js'
 
@@ -35,7 +36,7 @@ export function Quotas({ route, me }) {
       keyOf: quota => JSON.stringify(quota.entity),
       empty: 'No quotas are configured.',
       columns: reload => [
-        { name: 'Entity', cell: quota => h(UntrustedText, { text: nameOf(quota.entity) }) },
+        { name: 'Entity', sortKey: 'entity', cell: quota => h(UntrustedText, { text: nameOf(quota.entity) }) },
         { name: 'Limits', cell: quota => h(Limits, { values: quota.values }) },
         { name: 'Actions', cell: quota => canAlter && h(Actions, { quota, onSuccess: reload }) }
       ],
@@ -47,7 +48,8 @@ export function Quotas({ route, me }) {
 }
 
 function Limits({ values }) {
-  const item = ([name, value]) => h('li', { key: name }, h('code', null, name), ` ${value}`)
+  const item = ([name, value]) =>
+    h('li', { key: name }, h('code', null, name), ` ${value}`, h(Readable, { name, value }))
   return h('ul', { class: 'plain' }, Object.entries(values).map(item))
 }
 

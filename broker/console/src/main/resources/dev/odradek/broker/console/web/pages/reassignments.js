@@ -1,3 +1,4 @@
+import { BrokerIds } from '../ui/brokers.js'
 import { h } from '../ui/dom.js'
 import { DialogButton, Field, FormDialog, postAction } from '../ui/form.js'
 import { NameLink, Page } from '../ui/layout.js'
@@ -20,11 +21,15 @@ export function Reassignments({ route, me }) {
       keyOf: reassignment => `${reassignment.partition} ${reassignment.topic}`,
       empty: 'No reassignments are in progress.',
       columns: reload => [
-        { name: 'Topic', cell: reassignment => h(NameLink, { section: 'topics', name: reassignment.topic }) },
-        { name: 'Partition', cell: reassignment => reassignment.partition, isNumber: true },
-        { name: 'Replicas', cell: reassignment => reassignment.replicas.join(', ') },
-        { name: 'Adding replicas', cell: reassignment => reassignment.adding.join(', ') || 'none' },
-        { name: 'Removing replicas', cell: reassignment => reassignment.removing.join(', ') || 'none' },
+        {
+          name: 'Topic',
+          sortKey: 'topic',
+          cell: reassignment => h(NameLink, { section: 'topics', name: reassignment.topic })
+        },
+        { name: 'Partition', sortKey: 'partition', cell: reassignment => reassignment.partition, isNumber: true },
+        { name: 'Replicas', cell: reassignment => h(BrokerIds, { ids: reassignment.replicas }) },
+        { name: 'Adding replicas', cell: reassignment => h(BrokerIds, { ids: reassignment.adding }) },
+        { name: 'Removing replicas', cell: reassignment => h(BrokerIds, { ids: reassignment.removing }) },
         {
           name: 'Progress',
           cell: reassignment =>

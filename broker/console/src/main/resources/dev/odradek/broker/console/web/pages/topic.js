@@ -1,21 +1,21 @@
 import { h } from '../ui/dom.js'
 import { DialogButton, Field, FormDialog, postAction } from '../ui/form.js'
-import { DetailPage, Pager } from '../ui/layout.js'
-import { bytes, count, minus, offset } from '../ui/numbers.js'
-import { remoteColumns } from '../ui/remote.js'
+import { DetailPage } from '../ui/layout.js'
+import { bytes, count } from '../ui/numbers.js'
 import { navigate, routeUrl } from '../ui/route.js'
 import { usePrefetch, useServer } from '../ui/server.js'
 import { Settings, settingsRequest } from '../ui/settings.js'
-import { Badge, Loaded, Summary } from '../ui/states.js'
-import { Table } from '../ui/table.js'
+import { Loaded, Summary } from '../ui/states.js'
 import { Tabs } from '../ui/tabs.js'
 import { escapeInvisible } from '../ui/text.js'
+import { rateOf, recordsOf, sizeOf, UsageGaps } from '../ui/usage.js'
+import { Partitions } from './partitions.js'
 import { Records, recordsRequest } from './records.js'
 
 export function Topic({ route }) {
   const [, name, tab = ''] = route.parts
-  const { after } = route.parameters
-  const result = useServer('topic', { name, after: tab === '' ? after : undefined }, 5000)
+  const { after, sort, descending } = route.parameters
+  const result = useServer('topic', tab === '' ? { name, after, sort, descending } : { name, brief: true }, 5000)
   usePrefetch(
     result,
     tab === 'records' ? recordsRequest(name, route.parameters) : tab === 'settings' && settingsRequest('topic', name)
@@ -29,75 +29,43 @@ export function Topic({ route }) {
 
 function TopicTabs({ topic, name, tab, route, reload }) {
   const { may } = topic
-  const pages = { '': ['Partitions', () => h(Partitions, { topic, route, reload })] }
+  const pages = { '': ['Partitions', () => h(Details, { topic, route, reload })] }
   if (may.read) pages.records = ['Records', () => h(Records, { topic, route })]
   if (may.seeConfigs)
     pages.settings = ['Settings', () => h(Settings, { type: 'topic', name, canAlter: may.alterConfigs })]
   return h(Tabs, { parts: ['topics', name], tab, pages })
 }
 
-function Partitions({ topic, route, reload }) {
-  const { name, may, partitions } = topic
-  const { after } = route.parameters
+function Details({ topic, route, reload }) {
+  const { name, may, usage } = topic
   return [
+    h(Summary, {
+      key: 'summary',
+      entries: [
+        ['Records', recordsOf(usage)],
+        ['Size on disk', sizeOf(usage)],
+        usage.remote && ['Remote size', bytes(usage.remote.size)],
+        ['Bytes in', rateOf(usage, 'bytesIn')],
+        ['Bytes out', rateOf(usage, 'bytesOut')],
+        ['Records in', rateOf(usage, 'recordsIn')],
+        ['Partitions', count(topic.partitions.total)],
+        ['Replication factor', count(topic.replicationFactor)],
+        ['Cleanup policy', topic.cleanupPolicy]
+      ]
+    }),
+    h(UsageGaps, { key: 'gaps', gaps: topic.gaps }),
     h(
       'div',
       { key: 'bar', class: 'bar' },
-      h(Summary, {
-        entries: [
-          ['Partitions', count(partitions.total)],
-          ['Topic ID', h('code', null, topic.id)]
-        ]
-      }),
+      h('span', { class: 'identifier' }, 'Topic ID ', h('code', null, topic.id)),
       may.alter &&
         h(DialogButton, { label: 'Add partitions' }, onClose =>
           h(AddPartitions, { topic, onClose, onSuccess: reload })
         ),
       may.delete && h(DialogButton, { label: 'Delete', kind: 'danger' }, onClose => h(Delete, { name, onClose }))
     ),
-    h(Table, {
-      key: 'table',
-      caption: 'Partitions',
-      rows: partitions.items,
-      keyOf: partition => partition.id,
-      columns: [
-        {
-          name: 'Partition',
-          cell: partition => (may.read ? recordsLink(name, partition.id) : partition.id),
-          isNumber: true
-        },
-        { name: 'State', cell: partition => h(State, { partition }) },
-        { name: 'Leader', cell: partition => (hasLeader(partition) ? partition.leader : 'none'), isNumber: true },
-        { name: 'Replicas', cell: partition => partition.replicas.join(', ') },
-        { name: 'ISR', cell: partition => partition.isr.join(', ') },
-        { name: 'Start offset', cell: partition => offset(partition.start), isNumber: true },
-        { name: 'End offset', cell: partition => offset(partition.end), isNumber: true },
-        { name: 'Records', cell: recordCount, isNumber: true },
-        { name: 'Size on this node', cell: partition => bytes(partition.size), isNumber: true },
-        ...remoteColumns(partitions.items)
-      ]
-    }),
-    (after || partitions.next != null) &&
-      h(
-        Pager,
-        { key: 'pager' },
-        after && h('a', { href: routeUrl(['topics', name]) }, 'First page'),
-        partitions.next != null && h('a', { href: routeUrl(['topics', name], { after: partitions.next }) }, 'Next page')
-      )
+    h(Partitions, { key: 'partitions', topic, route })
   ]
-}
-
-const hasLeader = partition => partition.leader != null && partition.leader >= 0
-const recordCount = ({ start, end }) => (start == null || end == null ? '–' : count(minus(end, start)))
-const recordsLink = (topic, partition) =>
-  h('a', { href: routeUrl(['topics', topic, 'records'], { partition }) }, partition)
-
-function State({ partition }) {
-  if (!hasLeader(partition)) return h(Badge, { kind: 'bad' }, 'offline')
-  const outOfSync = partition.replicas.filter(id => !partition.isr.includes(id))
-  return outOfSync.length > 0
-    ? h(Badge, { kind: 'warn' }, `under-replicated (not in ISR: ${outOfSync.join(', ')})`)
-    : h('span', { class: 'healthy' }, 'in sync')
 }
 
 function AddPartitions({ topic, ...dialog }) {

@@ -1,12 +1,12 @@
 import { h } from '../ui/dom.js'
 import { Checkbox, DialogButton, Field, FormDialog, postAction } from '../ui/form.js'
 import { NameLink, Page } from '../ui/layout.js'
-import { bytes, count } from '../ui/numbers.js'
-import { remoteColumns } from '../ui/remote.js'
+import { count } from '../ui/numbers.js'
 import { navigate, routeUrl } from '../ui/route.js'
 import { parseSettings } from '../ui/settings.js'
 import { Badge } from '../ui/states.js'
 import { List } from '../ui/table.js'
+import { rateColumns, recordsOf, remoteColumns, sizeOf, UsageGaps } from '../ui/usage.js'
 
 export function Topics({ route, me }) {
   const { internal, troubled } = route.parameters
@@ -21,14 +21,22 @@ export function Topics({ route, me }) {
       keyOf: topic => topic.name,
       empty: emptyText(troubled, me),
       columns: (_reload, items) => [
-        { name: 'Name', cell: topic => h(NameLink, { section: 'topics', name: topic.name }) },
-        { name: 'State', cell: topic => h(State, { topic }) },
-        { name: 'Partitions', cell: topic => count(topic.partitions), isNumber: true },
-        { name: 'Replication factor', cell: topic => count(topic.replicationFactor), isNumber: true },
-        { name: 'Size on this node', cell: topic => bytes(topic.size), isNumber: true },
+        { name: 'Name', cell: topic => h(NameLink, { section: 'topics', name: topic.name }), sortKey: 'name' },
+        { name: 'State', cell: topic => h(State, { topic }), sortKey: 'state' },
+        { name: 'Partitions', cell: topic => count(topic.partitions), isNumber: true, sortKey: 'partitions' },
+        {
+          name: 'Replicas',
+          cell: topic => count(topic.replicationFactor),
+          isNumber: true,
+          sortKey: 'replicationFactor'
+        },
+        { name: 'Records', cell: topic => recordsOf(topic.usage), isNumber: true, sortKey: 'records' },
+        { name: 'Size on disk', cell: topic => sizeOf(topic.usage), isNumber: true, sortKey: 'size' },
         ...remoteColumns(items),
-        { name: 'Cleanup policy', cell: topic => topic.cleanupPolicy }
+        ...rateColumns('bytesIn', 'bytesOut'),
+        { name: 'Cleanup policy', cell: topic => topic.cleanupPolicy, sortKey: 'cleanupPolicy' }
       ],
+      renderHeader: ({ gaps }) => h(UsageGaps, { gaps }),
       toolbar: () => [
         h(Filter, { key: 'troubled', route, name: 'troubled', label: 'Only offline or under-replicated' }),
         h(Filter, { key: 'internal', route, name: 'internal', label: 'Show internal topics' }),
@@ -54,7 +62,7 @@ function Filter({ route, name, label }) {
 function State({ topic }) {
   if (topic.offline > 0) return h(Badge, { kind: 'bad' }, `${count(topic.offline)} offline`)
   if (topic.underReplicated > 0) return h(Badge, { kind: 'warn' }, `${count(topic.underReplicated)} under-replicated`)
-  return h('span', { class: 'healthy' }, 'in sync')
+  return h(Badge, { kind: 'good' }, 'in sync')
 }
 
 function Create({ onClose }) {

@@ -21,7 +21,7 @@ export function Users({ route, me }) {
       keyOf: user => user.name,
       empty: 'No users have SCRAM credentials.',
       columns: reload => [
-        { name: 'Name', cell: user => h(UntrustedText, { text: user.name }) },
+        { name: 'Name', sortKey: 'name', cell: user => h(UntrustedText, { text: user.name }) },
         { name: 'Mechanisms', cell: user => h(Mechanisms, { user, canAlter, reload }) },
         {
           name: 'Actions',

@@ -1,57 +1,68 @@
-import { h } from './dom.js'
-import { escapeInvisible } from './text.js'
+import { h, useState } from './dom.js'
+import { duration } from './numbers.js'
 
 const WIDTH = 600
 const HEIGHT = 120
 
+/** The spans of the time axis. A cluster that has just started gets a short one. */
+const SPANS_MS = [5, 15, 30, 60].map(minutes => minutes * 60_000)
+
 /**
- * A chart of a rate over the last few minutes.
+ * A chart of a rate over time. The caption shows the latest value, or the one under the pointer.
  *
- * @param points `{ at, value }` objects, oldest first; the value is null where there is no measurement
- * @param spanMs the time span of the x axis
+ * @param values one value for each `stepMs`, oldest first
+ * @param completeFrom the index of the first value that includes all brokers; the line is dashed before it
  * @param format formats a value
+ * @param prefix precedes the value in the caption
  * @param base the factor between units: 1000, or 1024 for bytes
  */
-export function Chart({ name, points, spanMs, format, base = 1000 }) {
-  const measuredPoints = points.filter(each => each.value != null)
-  const last = measuredPoints.at(-1)
-  const peak = Math.max(0, ...measuredPoints.map(each => each.value))
+export function Chart({ name, values, stepMs, completeFrom, format, prefix = '', base = 1000 }) {
+  const [pointedAgo, setPointedAgo] = useState(0)
+  const last = values.length - 1
+  const spanMs = SPANS_MS.find(each => each >= last * stepMs) ?? SPANS_MS.at(-1)
+  const peak = Math.max(0, ...values)
   const axisMax = roundUp(peak, base)
-  const end = points.at(-1)?.at ?? 0
-  const x = at => (WIDTH * (1 - (end - at) / spanMs)).toFixed(1)
-  const y = value => (HEIGHT * (1 - value / axisMax)).toFixed(1)
-  const segments = segmentsOf(points)
-  const line = segment => segment.map(each => `${x(each.at)},${y(each.value)}`).join('L')
-  const now = last ? format(last.value) : '–'
+  const x = i => (WIDTH * (1 - ((last - i) * stepMs) / spanMs)).toFixed(1)
+  const y = i => (HEIGHT * (1 - values[i] / axisMax)).toFixed(1)
+  const line = (from, to) => Array.from({ length: to - from + 1 }, (_, i) => `${x(from + i)},${y(from + i)}`).join('L')
+  const ago = Math.min(pointedAgo, Math.max(0, last))
+  const text = i => (i < 0 ? '–' : prefix + format(values[i]))
+  const handlePointer = event => {
+    const { right, width } = event.currentTarget.getBoundingClientRect()
+    setPointedAgo(Math.max(0, Math.round((((right - event.clientX) / width) * spanMs) / stepMs)))
+  }
   return h(
     'figure',
     { class: 'chart' },
-    h('figcaption', null, name, h('strong', null, now)),
+    h(
+      'figcaption',
+      null,
+      h('span', null, name, ago > 0 && `, ${duration(ago * stepMs)} ago`),
+      h('strong', null, text(last - ago))
+    ),
+    h('div', { class: 'scale', 'aria-hidden': true }, format(axisMax)),
     h(
       'svg',
       {
         viewBox: `0 0 ${WIDTH} ${HEIGHT}`,
         preserveAspectRatio: 'none',
         role: 'img',
-        'aria-label': escapeInvisible(`${name}: ${now}, peak ${format(peak)}`)
+        'aria-label': `${name}: ${text(last)}, peak ${format(peak)} in the last ${duration(spanMs)}`,
+        onPointerMove: handlePointer,
+        onPointerLeave: () => setPointedAgo(0)
       },
       [0, 0.5, 1].map(part =>
         h('line', { key: part, class: 'grid', x1: 0, x2: WIDTH, y1: HEIGHT * part, y2: HEIGHT * part })
       ),
-      segments.map((segment, i) => [
-        h('path', {
-          key: `area${i}`,
-          class: 'area',
-          d: `M${x(segment[0].at)},${HEIGHT}L${line(segment)}L${x(segment.at(-1).at)},${HEIGHT}Z`
-        }),
-        h('path', { key: `line${i}`, class: 'line', d: `M${line(segment)}` })
-      ])
+      last >= 0 && h('path', { class: 'area', d: `M${x(0)},${HEIGHT}L${line(0, last)}V${HEIGHT}Z` }),
+      completeFrom > 0 && h('path', { class: 'line partial', d: `M${line(0, Math.min(last, completeFrom))}` }),
+      completeFrom <= last && h('path', { class: 'line', d: `M${line(completeFrom, last)}` }),
+      ago > 0 && h('line', { class: 'cursor', x1: x(last - ago), x2: x(last - ago), y1: 0, y2: HEIGHT })
     ),
     h(
       'div',
       { class: 'scale', 'aria-hidden': true },
-      h('span', null, `${spanMs / 60_000} min ago`),
-      h('span', null, `0–${format(axisMax)}`),
+      h('span', null, `${duration(spanMs)} ago`),
       h('span', null, 'now')
     )
   )
@@ -62,19 +73,6 @@ function roundUp(value, base) {
   if (value <= 1) return 1
   const unit = base ** Math.floor(Math.log(value) / Math.log(base))
   const power = 10 ** Math.floor(Math.log10(value / unit))
-  return [1, 2, 5, 10].find(each => each * power * unit >= value) * power * unit
-}
-
-/** Splits the points into segments without gaps. */
-function segmentsOf(points) {
-  const segments = []
-  let isOpen = false
-  for (const point of points) {
-    if (point.value != null) {
-      if (!isOpen) segments.push([])
-      segments.at(-1).push(point)
-    }
-    isOpen = point.value != null
-  }
-  return segments
+  const rounded = [1, 2, 5, 10].find(each => each * power * unit >= value) * power
+  return (rounded >= 1000 ? base : rounded) * unit
 }

@@ -24,6 +24,12 @@ export function bytes(n) {
   return `${threeDigitFormat.format(value)} ${units[unit]}`
 }
 
+export const byteRate = n => (n == null ? NONE : `${bytes(n)}/s`)
+
+export const rate = n => (n == null ? NONE : `${formatMetric(n)}/s`)
+
+export const percent = fraction => (fraction == null ? NONE : `${Math.round(fraction * 100)}%`)
+
 export function duration(ms) {
   if (ms == null) return NONE
   const value = Number(ms)

@@ -5,6 +5,7 @@ import { useServer } from './server.js'
 import { Badge, Empty, Loaded } from './states.js'
 import { LongTable, Search } from './table.js'
 import { escapeInvisible, UntrustedText } from './text.js'
+import { readableValue } from './units.js'
 
 /** Parses `name=value` lines into an object. */
 export function parseSettings(lines) {
@@ -65,9 +66,13 @@ function SettingsTable({ items, ...resource }) {
           rows: matches,
           keyOf: setting => setting.name,
           columns: [
-            { name: 'Name', cell: setting => h(Name, { setting }) },
+            { name: 'Name', cell: setting => h(Name, { setting }), sortBy: setting => setting.name },
             { name: 'Value', cell: setting => h(Value, { setting }) },
-            { name: 'Source', cell: setting => h(Badge, { kind: setting.default ? '' : 'set' }, setting.source) },
+            {
+              name: 'Source',
+              cell: setting => h(Badge, { kind: setting.default ? '' : 'set' }, setting.source),
+              sortBy: setting => setting.source
+            },
             {
               name: 'Actions',
               cell: setting => resource.canAlter && !setting.readOnly && h(Actions, { setting, ...resource })
@@ -120,7 +125,14 @@ function Name({ setting }) {
 function Value({ setting }) {
   if (setting.sensitive) return h('em', null, 'hidden')
   if (setting.value == null) return h('em', null, 'none')
-  return setting.value === '' ? h('em', null, 'empty') : h('code', null, h(UntrustedText, { text: setting.value }))
+  if (setting.value === '') return h('em', null, 'empty')
+  return [h('code', null, h(UntrustedText, { text: setting.value })), h(Readable, setting)]
+}
+
+/** Repeats the value of a setting or quota in a readable unit, if it has one. */
+export function Readable({ name, value }) {
+  const text = readableValue(name, value)
+  return text && h('span', { class: 'readable' }, ` (${text})`)
 }
 
 /** Returns the source of values that are set on this resource itself and can therefore be reset. */

@@ -21,7 +21,7 @@ const PAGE_SIZE = 50
 export const Table = table => h(SortedTable, { ...table, ...useSortedRows(table) })
 
 /** Renders rows that are already in the order `sort`. */
-function SortedTable({ caption, columns, rows, keyOf, sort, onSort, renderDetails = () => null }) {
+export function SortedTable({ caption, columns, rows, keyOf, sort, onSort, renderDetails = () => null }) {
   const cellAttributes = columns.map((each, i) => ({
     ...(i === 0 && { scope: 'row' }),
     ...(each.isNumber && { class: 'number' })
@@ -176,7 +176,8 @@ export function List({
 }
 
 /** Returns the `sort` and `onSort` of a table whose order is part of the URL. */
-function urlSorting({ parameters }, parts) {
+export function urlSorting(route, parts = route.parts) {
+  const { parameters } = route
   const onSort = ({ key, isDescending }) =>
     navigate(routeUrl(parts, { ...parameters, sort: key, descending: isDescending, after: null, page: null }), true)
   return { sort: { key: parameters.sort, isDescending: parameters.descending === 'true' }, onSort }
