@@ -92,6 +92,12 @@ final class CrossChecks {
                     listener,
                     "must be mapped to SSL or SASL_SSL in listener.security.protocol.map");
         }
+        require(
+                !config.get(OwnSettings.HTTP_CONSOLE_DELEGATION_TOKENS)
+                        || DelegationTokens.secret(config) != null,
+                OwnSettings.HTTP_CONSOLE_DELEGATION_TOKENS,
+                true,
+                "requires delegation.token.secret.key, with the same value on all nodes");
         for (String proxy : config.get(OwnSettings.HTTP_TRUSTED_PROXIES)) {
             try {
                 var _ = Subnet.parse(proxy);

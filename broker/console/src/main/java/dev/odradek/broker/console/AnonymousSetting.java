@@ -91,10 +91,12 @@ record AnonymousSetting(NodeContext node, Authorization authorization) {
     /// Returns why a console without a login would grant more than the listeners do, or null. One
     /// listener without authentication is not enough, because a firewall may hide it.
     private @Nullable String obstacleForEveryone() {
-        if (authorization.isEnabled()) {
-            return "the broker has an authorizer";
-        }
-        BrokerConfig config = node.live().current();
+        return authorization.isEnabled()
+                ? "the broker has an authorizer"
+                : obstacleForEveryone(node.live().current());
+    }
+
+    static @Nullable String obstacleForEveryone(BrokerConfig config) {
         List<Listener> listeners = config.listeners().boundForBroker();
         for (Listener listener : listeners) {
             if (authenticates(config, listener)) {
@@ -110,8 +112,11 @@ record AnonymousSetting(NodeContext node, Authorization authorization) {
     }
 
     private static boolean authenticates(BrokerConfig config, Listener listener) {
-        if (listener.protocol().isSasl() || !listener.protocol().isTls()) {
-            return listener.protocol().isSasl();
+        if (listener.protocol().isSasl()) {
+            return true;
+        }
+        if (!listener.protocol().isTls()) {
+            return false;
         }
         var tls = new TlsSettings(config, listener.name());
         return tls.clientAuth() == TlsSettings.ClientAuth.REQUIRED || tls.hasCustomEngineFactory();

@@ -4,12 +4,15 @@ import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.console.access.Access;
+import dev.odradek.broker.console.access.HttpAuthenticator;
+import dev.odradek.broker.console.access.LoginMethod;
 import dev.odradek.broker.console.health.HealthChecks;
 import dev.odradek.broker.metrics.text.MetricsText;
 import dev.odradek.broker.metrics.text.MetricsText.Part;
 import dev.odradek.broker.net.http.HttpPages;
 import dev.odradek.broker.security.acl.Authorizer;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -33,6 +36,10 @@ public final class Console implements HttpPages {
 
     private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(Console.class));
     private static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
+    private static final Map<String, String> BEARER_CHALLENGE =
+            Map.of(
+                    "WWW-Authenticate", "Bearer realm=\"odradek\"",
+                    "Content-Type", "text/plain; charset=utf-8");
     private static final Set<Part> DEFAULT_PARTS =
             EnumSet.of(Part.STRIMZI, Part.KAFKA_EXPORTER, Part.CLIENTS);
 
@@ -52,8 +59,8 @@ public final class Console implements HttpPages {
     /// @param metrics supplies the metrics, or null while the node is being constructed
     /// @param console supplies the console, or null during startup and on a node that is not a
     ///   broker
-    /// @param workers the threads that render metrics and verify passwords
-    /// @param failureDelayMs how long the response to a wrong password is delayed
+    /// @param workers the threads that render metrics and verify credentials
+    /// @param failureDelayMs how long the response to a wrong credential is delayed
     public Console(
             Access access,
             HealthChecks health,
@@ -160,11 +167,7 @@ public final class Console implements HttpPages {
         try {
             switch (access.check(request)) {
                 case ALLOWED -> write(text, request, reply);
-                case NO_CREDENTIALS ->
-                        challenge(
-                                request,
-                                reply,
-                                "Metrics require authentication: send a user name and password");
+                case NO_CREDENTIALS -> requestCredentials(request, reply);
                 case INVALID_CREDENTIALS ->
                         timer.schedule(failureDelayMs, () -> rejectCredentials(request, reply));
                 case FORBIDDEN ->
@@ -181,22 +184,48 @@ public final class Console implements HttpPages {
         }
     }
 
-    /// Sends an HTTP authentication challenge if a password could be accepted on this connection,
-    /// and 403 otherwise. A needless challenge could make a browser send the password unprotected.
-    private void challenge(Request request, Responder reply, String message) {
-        String obstacle = access.authenticator().passwordObstacle(request);
-        if (obstacle == null) {
-            reply.requireAuthentication(message);
+    private void requestCredentials(Request request, Responder reply) {
+        HttpAuthenticator authenticator = access.authenticator();
+        if (authenticator.hasBearerTokens()
+                && LoginMethod.PASSWORD.obstacle(authenticator, request) != null) {
+            challenge(
+                    LoginMethod.OAUTH_TOKEN,
+                    request,
+                    reply,
+                    "Metrics require authentication: send an OAuth bearer token");
         } else {
-            reply.text(403, "Metrics require authentication. " + obstacle);
+            challenge(
+                    LoginMethod.PASSWORD,
+                    request,
+                    reply,
+                    "Metrics require authentication: send a user name and password");
         }
     }
 
     private void rejectCredentials(Request request, Responder reply) {
-        if (access.authenticator().hasPasswords()) {
-            challenge(request, reply, "Invalid user name or password");
+        HttpAuthenticator authenticator = access.authenticator();
+        LoginMethod method =
+                authenticator.bearerToken(request) == null
+                        ? LoginMethod.PASSWORD
+                        : LoginMethod.OAUTH_TOKEN;
+        if (method.isConfigured(authenticator)) {
+            challenge(method, request, reply, method.rejection());
         } else {
-            reply.requireAuthentication("Invalid user name or password");
+            reply.requireAuthentication(method.rejection());
+        }
+    }
+
+    /// Sends an HTTP authentication challenge if the credential could be accepted on this
+    /// connection, and 403 otherwise. A needless challenge could make a client send the credential
+    /// unprotected.
+    private void challenge(LoginMethod method, Request request, Responder reply, String message) {
+        String obstacle = method.obstacle(access.authenticator(), request);
+        if (obstacle != null) {
+            reply.text(403, "Metrics require authentication. " + obstacle);
+        } else if (method == LoginMethod.PASSWORD) {
+            reply.requireAuthentication(message);
+        } else {
+            reply.send(401, BEARER_CHALLENGE, (message + "\n").getBytes(StandardCharsets.UTF_8));
         }
     }
 

@@ -37,28 +37,23 @@ public final class ConsolePages {
 
     private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(ConsolePages.class));
 
-    /// The body size limit for unauthenticated requests.
-    private static final int LOGIN_BYTES_MAX = 4 * 1024;
+    /// The body size limit for unauthenticated requests. An OAuth token that lists many groups has
+    /// several kilobytes.
+    private static final int LOGIN_BYTES_MAX = 16 * 1024;
 
     /// The body size limit for authenticated requests. It must be large enough for a record that is
     /// produced from the console.
     private static final int BODY_BYTES_MAX = 1024 * 1024;
 
-    /// The maximum number of concurrent logins. Verifying a password takes milliseconds of CPU
-    /// time, and unauthenticated clients can trigger it.
-    private static final int LOGINS_MAX = 2;
-
     private final Map<String, ConsoleOperation> operations = new HashMap<>();
     private final ConsoleUsers users;
     private final SameSite site;
     private final WorkerPool workers;
-    private final TaskQueue timer;
-    private final int failureDelayMs;
+    private final ConsoleLogins logins;
     private final WebFiles files = new WebFiles();
     private final Semaphore requests = new Semaphore(REQUESTS_MAX);
-    private final Semaphore logins = new Semaphore(LOGINS_MAX);
 
-    /// @param failureDelayMs how long the response to a wrong password is delayed
+    /// @param failureDelayMs how long the response to a wrong credential is delayed
     ConsolePages(
             List<ConsoleOperation> operations,
             ConsoleUsers users,
@@ -70,8 +65,7 @@ public final class ConsolePages {
         this.users = users;
         this.site = site;
         this.workers = workers;
-        this.timer = timer;
-        this.failureDelayMs = failureDelayMs;
+        this.logins = new ConsoleLogins(users, timer, failureDelayMs);
     }
 
     /// See [HttpPages#bodyBytesMax].
@@ -121,7 +115,7 @@ public final class ConsolePages {
             site.check(request);
             String path = request.path().substring(API.length());
             if (request.isPost() && path.equals("login")) {
-                return logIn(request);
+                return logins.logIn(request, Input.of(text(request.body())));
             }
             if (request.isPost() && path.equals("logout")) {
                 return CompletableFuture.completedFuture(
@@ -148,7 +142,7 @@ public final class ConsolePages {
     private CompletableFuture<ConsoleResponse> invoke(String path, HttpPages.Request request) {
         ConsoleUser user = users.find(request);
         if (user == null) {
-            return CompletableFuture.completedFuture(loginRequired(path, request));
+            return logins.loginRequired(path, request);
         }
         ConsoleOperation operation = operations.get(path);
         if (operation == null || operation.isPost() != request.isPost()) {
@@ -161,15 +155,13 @@ public final class ConsolePages {
                 .action()
                 .handle(user, input)
                 .thenApply(json ->
-                        path.equals("me")
-                                ? json.with("openToEveryone", users.isOpenToEveryone())
-                                : json)
+                        path.equals(ConsoleLogins.ME) ? logins.describe(request, json) : json)
                 // A long-polling GET can outlast its session. A POST returns its result even if it
                 // ended the session, as changing one's own password does.
-                .thenApply(json ->
+                .thenCompose(json ->
                         !request.isPost() && user.isLoggedOut()
-                                ? loginRequired(path, request)
-                                : ConsoleResponse.of(json));
+                                ? logins.loginRequired(path, request)
+                                : CompletableFuture.completedFuture(ConsoleResponse.of(json)));
     }
 
     private static String text(byte[] body) {
@@ -197,69 +189,5 @@ public final class ConsolePages {
                 yield ConsoleResponse.failure();
             }
         };
-    }
-
-    // Logins.
-
-    /// Responds to an unauthenticated request without revealing anything about the node.
-    private ConsoleResponse loginRequired(String path, HttpPages.Request request) {
-        String advice = users.anonymousAdvice();
-        if (!path.equals("me")) {
-            throw ConsoleException.with(
-                    ConsoleException.NOT_LOGGED_IN,
-                    ErrorCode.SASL_AUTHENTICATION_FAILED,
-                    advice == null ? "Log in first" : "Log in first. " + advice);
-        }
-        return ConsoleResponse.of(
-                new JsonObject()
-                        .with("user", null)
-                        .with("loginNeeded", true)
-                        .with(
-                                "loginObstacle",
-                                advice == null || users.loginObstacle(request) == null
-                                        ? users.loginObstacle(request)
-                                        : advice)
-                        .with("clusterId", null)
-                        .with("nodeId", null)
-                        .with("version", null)
-                        .with("may", new JsonObject()));
-    }
-
-    private CompletableFuture<ConsoleResponse> logIn(HttpPages.Request request) {
-        Input input = Input.of(text(request.body()));
-        String user = input.text("user");
-        String password = input.text("password");
-        if (!logins.tryAcquire()) {
-            throw ConsoleException.with(
-                    ConsoleException.TOO_MANY_REQUESTS,
-                    ErrorCode.THROTTLING_QUOTA_EXCEEDED,
-                    "Too many logins are in progress; try again");
-        }
-        String session;
-        try {
-            session = users.logIn(request, user, password);
-        } finally {
-            logins.release();
-        }
-        if (session != null) {
-            return CompletableFuture.completedFuture(
-                    ConsoleResponse.of(200, new JsonObject().with("user", user), session));
-        }
-        String obstacle = users.loginObstacle(request);
-        if (obstacle != null) {
-            throw ConsoleException.with(
-                    ConsoleException.FORBIDDEN, ErrorCode.SASL_AUTHENTICATION_FAILED, obstacle);
-        }
-        var rejected = new CompletableFuture<ConsoleResponse>();
-        var _ =
-                timer.schedule(
-                        failureDelayMs,
-                        () ->
-                                rejected.completeExceptionally(
-                                        ConsoleException.with(
-                                                ConsoleException.NOT_LOGGED_IN,
-                                                ErrorCode.SASL_AUTHENTICATION_FAILED,
-                                                "Invalid user name or password")));
-        return rejected;
     }
 }

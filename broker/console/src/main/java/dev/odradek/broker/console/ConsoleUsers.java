@@ -8,11 +8,15 @@ import dev.odradek.broker.console.access.Proxies;
 import dev.odradek.broker.console.cluster.ConsoleUser;
 import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.net.http.HttpPages;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// Identifies the user of a console request: by session cookie, by client certificate, or as an
-/// anonymous user.
+/// Identifies the user of a console request, in this order: by session cookie, by bearer token, by
+/// client certificate, or as an anonymous user.
 ///
 /// Thread-safe. Methods that may block say so.
 final class ConsoleUsers {
@@ -21,8 +25,8 @@ final class ConsoleUsers {
     private final ConsoleSessions sessions;
 
     /// Holds the quota state and caches of users without a session cookie. It is separate from
-    /// [#sessions] because its keys (address, listener and principal) are not secret, so they must
-    /// not be accepted as session tokens.
+    /// [#sessions] because its keys (an address with a principal or with the digest of a token) are
+    /// not secret, so they must not be accepted as session tokens.
     private final ConsoleSessions cookieless;
 
     private final Clock clock;
@@ -44,8 +48,12 @@ final class ConsoleUsers {
     @Nullable ConsoleUser find(HttpPages.Request request) {
         ConsoleUser known = bySession(request);
         Identity identity = known == null ? null : known.identity();
-        if (identity != null && identity.password().revalidate()) {
+        if (identity != null && identity.credential().revalidate()) {
             return known;
+        }
+        ConsoleUser bearer = byBearerToken(request);
+        if (bearer != null) {
+            return bearer;
         }
         ConnectionState client = authenticator.byCertificate(request);
         if (client == null && access.anonymousConsole().allows(request)) {
@@ -60,43 +68,73 @@ final class ConsoleUsers {
 
     /// Whether [#find] is likely to find a user. Does not block.
     boolean looksAuthenticated(HttpPages.Request request) {
-        return bySession(request) != null
+        String bearer = authenticator.bearerToken(request);
+        return hasSession(request)
+                || (bearer != null && find(cookieless, bearerKey(request, bearer), request) != null)
                 || authenticator.certificateListener(request) != null
                 || access.anonymousConsole().allows(request);
     }
 
+    /// Whether the request belongs to a session that [#logOut] would end. Does not block.
+    boolean hasSession(HttpPages.Request request) {
+        return bySession(request) != null;
+    }
+
     private @Nullable ConsoleUser bySession(HttpPages.Request request) {
         String token = token(request);
+        return token == null ? null : find(sessions, token, request);
+    }
+
+    /// Verifies each token once, as a listener does for a connection, because a plug-in may query
+    /// the issuer.
+    private @Nullable ConsoleUser byBearerToken(HttpPages.Request request) {
+        String token = authenticator.bearerToken(request);
         if (token == null) {
             return null;
         }
-        ConsoleUser known = sessions.find(token, authenticator.proxies().clientAddress(request));
-        Identity identity = known == null ? null : known.identity();
-        return identity != null && authenticator.accepts(request, identity) ? known : null;
-    }
-
-    /// Returns why no password would be accepted with this request, or null if one could be.
-    @Nullable String loginObstacle(HttpPages.Request request) {
-        return authenticator.passwordObstacle(request);
-    }
-
-    /// Explains the setting for use without a login; null if it is of no use on this node.
-    @Nullable String anonymousAdvice() {
-        return access.anonymousConsole().rule().get().advice();
-    }
-
-    boolean isOpenToEveryone() {
-        return access.anonymousConsole().isOpenToEveryone();
-    }
-
-    /// Starts a session. May block.
-    ///
-    /// @return the value of `Set-Cookie`; null if the password is rejected
-    @Nullable String logIn(HttpPages.Request request, String user, String password) {
-        Identity identity = authenticator.byPassword(request, user, password);
+        String key = bearerKey(request, token);
+        ConsoleUser known = find(cookieless, key, request);
+        if (known != null) {
+            return known;
+        }
+        Identity identity = authenticator.byBearerToken(request, token);
         if (identity == null) {
             return null;
         }
+        // A user who already has this key may belong to a listener that this request cannot use.
+        var user = new ConsoleUser(identity, clock);
+        var _ = cookieless.findOrBegin(key, user);
+        return user;
+    }
+
+    private String bearerKey(HttpPages.Request request, String token) {
+        try {
+            byte[] digest =
+                    MessageDigest.getInstance("SHA-256")
+                            .digest(token.getBytes(StandardCharsets.UTF_8));
+            return authenticator.proxies().clientAddress(request)
+                    + " "
+                    + HexFormat.of().formatHex(digest);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("The JDK does not provide SHA-256", e);
+        }
+    }
+
+    private @Nullable ConsoleUser find(
+            ConsoleSessions among, String key, HttpPages.Request request) {
+        ConsoleUser known = among.find(key, authenticator.proxies().clientAddress(request));
+        Identity identity = known == null ? null : known.identity();
+        return identity != null && identity.requirements().test(request) ? known : null;
+    }
+
+    Access access() {
+        return access;
+    }
+
+    /// Starts a session.
+    ///
+    /// @return the value of `Set-Cookie`
+    String logIn(HttpPages.Request request, Identity identity) {
         logOut(request);
         String token = sessions.begin(new ConsoleUser(identity, clock));
         return cookie(request, token, ConsoleSessions.LIFETIME_MS / 1000);

@@ -2,6 +2,7 @@ package dev.odradek.broker.console;
 
 import dev.odradek.base.net.Subnet;
 import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.DelegationTokens;
 import dev.odradek.broker.config.table.OwnSettings;
 import dev.odradek.broker.console.access.Access;
 import dev.odradek.broker.console.access.AnonymousAccess;
@@ -19,9 +20,12 @@ import dev.odradek.broker.net.NodeTls;
 import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.security.acl.Authorization;
 import dev.odradek.broker.security.assembly.Authentication;
+import dev.odradek.broker.security.sasl.BearerLogin;
+import dev.odradek.broker.security.sasl.DelegationTokenLogin;
 import dev.odradek.broker.security.sasl.PasswordLogin;
 import dev.odradek.broker.security.tls.TlsPrincipalResolver;
 import dev.odradek.broker.security.tls.TlsSettings;
+import dev.odradek.metadata.TokenSecret;
 import dev.odradek.wire.Principal;
 import java.util.List;
 import java.util.function.Function;
@@ -47,10 +51,23 @@ record HttpAccessSetup(
         var anonymous = new AnonymousSetting(node, authorization);
         return new Access(
                 new HttpAuthenticator(
-                        listeners, role, proxies, meters, node.clock(), node.lifecycleQueue()),
+                        listeners,
+                        delegationTokens(),
+                        role,
+                        proxies,
+                        meters,
+                        node.clock(),
+                        node.lifecycleQueue()),
                 authorization,
                 NodeTls.httpListener(config) != null,
                 new AnonymousAccess(() -> anonymous.rule(listeners), new OwnHosts(node), proxies));
+    }
+
+    private @Nullable DelegationTokenLogin delegationTokens() {
+        TokenSecret secret = DelegationTokens.secret(node.config());
+        return secret != null && node.config().get(OwnSettings.HTTP_CONSOLE_DELEGATION_TOKENS)
+                ? new DelegationTokenLogin(secret, node::image, node.clock())
+                : null;
     }
 
     private ListenerPolicy policy(String listener) {
@@ -68,6 +85,7 @@ record HttpAccessSetup(
                 () -> encryption(listener),
                 sharesTls,
                 passwords,
+                BearerLogin.of(sasl),
                 sasl == null ? principalResolver(listener, sharesTls) : null);
     }
 

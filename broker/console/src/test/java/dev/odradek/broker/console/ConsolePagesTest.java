@@ -202,7 +202,7 @@ class ConsolePagesTest {
                 .isEqualTo(401);
         var me = TestAccess.get("/console/api/me", Map.of(), headers(), REMOTE);
         assertThat(exchange(me).content).contains("\"loginNeeded\":true", "\"clusterId\":null");
-        assertThat(pages.bodyBytesMax(fromRemote)).isLessThan(10_000);
+        assertThat(pages.bodyBytesMax(fromRemote)).isLessThan(20_000);
         assertThat(pages.bodyBytesMax(get("/console/api/see"))).isGreaterThan(1_000_000);
         assertThat(pages.bodyBytesMax(get("/metrics"))).isEqualTo(HttpPages.NO_POST);
         // No listener has a password mechanism.

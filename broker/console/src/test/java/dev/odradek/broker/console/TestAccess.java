@@ -29,10 +29,12 @@ public final class TestAccess {
                         () -> ListenerPolicy.Encryption.NONE,
                         false,
                         List.of(),
+                        null,
                         allowsAnonymous ? _ -> Principal.ANONYMOUS : null);
         var authenticator =
                 new HttpAuthenticator(
                         List.of(listener),
+                        null,
                         ListenerRole.BROKER,
                         new Proxies(List.of()),
                         new HttpMeters(clock),

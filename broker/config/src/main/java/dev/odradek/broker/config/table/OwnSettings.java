@@ -139,5 +139,13 @@ public final class OwnSettings {
                                     + " development, extends this to all addresses if no broker"
                                     + " listener authenticates.");
 
+    public static final Setting<Boolean> HTTP_CONSOLE_DELEGATION_TOKENS =
+            TABLE.booleanOf("odradek.http.console.delegation.tokens", false)
+                    .internal()
+                    .doc(
+                            "Whether users may log in to the console with a delegation token, in"
+                                    + " place of the certificate, Kerberos ticket or other credential"
+                                    + " of its owner. Requires delegation.token.secret.key.");
+
     private OwnSettings() {}
 }

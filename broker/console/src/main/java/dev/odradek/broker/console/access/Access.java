@@ -48,7 +48,7 @@ public record Access(
         }
         String header = request.header("authorization");
         ConnectionState client =
-                header == null ? authenticator.byCertificate(request) : byBasic(request, header);
+                header == null ? authenticator.byCertificate(request) : byHeader(request, header);
         if (client != null) {
             return mayDescribeCluster(client) ? Verdict.ALLOWED : Verdict.FORBIDDEN;
         }
@@ -66,17 +66,24 @@ public record Access(
         return authorization.allowsDescribeCluster(new RequestContext((short) 0, 0, "", 0, client));
     }
 
-    private @Nullable ConnectionState byBasic(Request request, String header) {
+    private @Nullable ConnectionState byHeader(Request request, String header) {
+        String token = authenticator.bearerToken(request);
+        Identity identity =
+                token == null
+                        ? byBasic(request, header)
+                        : authenticator.byBearerToken(request, token);
+        return identity == null ? null : identity.connection();
+    }
+
+    private @Nullable Identity byBasic(Request request, String header) {
         String credentials = decodeBasic(header);
         int colon = credentials.indexOf(':');
         if (colon <= 0) {
             authenticator.failed(request, "the Authorization header is not valid HTTP Basic");
             return null;
         }
-        Identity identity =
-                authenticator.byPassword(
-                        request, credentials.substring(0, colon), credentials.substring(colon + 1));
-        return identity == null ? null : identity.connection();
+        return authenticator.byPassword(
+                request, credentials.substring(0, colon), credentials.substring(colon + 1));
     }
 
     /// Returns `user:password`; empty if the header is malformed or has another scheme.

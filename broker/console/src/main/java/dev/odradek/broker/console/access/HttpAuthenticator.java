@@ -8,15 +8,18 @@ import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.net.AuthenticationLog;
 import dev.odradek.broker.net.HttpMeters;
 import dev.odradek.broker.net.http.HttpPages.Request;
+import dev.odradek.broker.security.sasl.BearerLogin;
+import dev.odradek.broker.security.sasl.DelegationTokenLogin;
+import dev.odradek.broker.security.sasl.LoginResult;
 import dev.odradek.broker.security.sasl.PasswordLogin;
-import dev.odradek.broker.security.sasl.VerifiedPassword;
+import dev.odradek.broker.security.sasl.VerifiedCredential;
 import dev.odradek.wire.Principal;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import javax.net.ssl.SSLPeerUnverifiedException;
+import java.util.function.Function;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
@@ -26,10 +29,12 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe. Methods that may block say so.
 ///
 /// @param listeners all listeners of `role`
+/// @param delegationTokens null unless the console accepts them
 /// @param loop the task queue that owns the [ConnectionState] objects, which represent HTTP clients
 ///   to request handlers and plug-ins
 public record HttpAuthenticator(
         List<ListenerPolicy> listeners,
+        @Nullable DelegationTokenLogin delegationTokens,
         ListenerRole role,
         Proxies proxies,
         HttpMeters meters,
@@ -38,8 +43,24 @@ public record HttpAuthenticator(
     /// The listener name under which the HTTP port appears in the log.
     private static final String PORT = "http";
 
+    private static final String BEARER = "Bearer ";
+
+    /// One way to verify the credential of a request.
+    ///
+    /// @param obstacle returns why a request may not use it, or null
+    /// @param verify may block
+    private record Attempt(
+            ListenerPolicy listener,
+            Function<Request, @Nullable String> obstacle,
+            Function<ConnectionState, LoginResult> verify) {}
+
+    TransportRules transport() {
+        return new TransportRules(proxies, clock);
+    }
+
     HttpAuthenticator on(TaskQueue owner) {
-        return new HttpAuthenticator(listeners, role, proxies, meters, clock, owner);
+        return new HttpAuthenticator(
+                listeners, delegationTokens, role, proxies, meters, clock, owner);
     }
 
     /// Whether any listener has a password mechanism.
@@ -47,108 +68,111 @@ public record HttpAuthenticator(
         return listeners.stream().anyMatch(each -> !each.passwords().isEmpty());
     }
 
-    /// Returns why no password would be accepted with this request, or null if one could be.
-    public @Nullable String passwordObstacle(Request request) {
-        String obstacle = "Password logins need a listener with SASL/PLAIN or SCRAM";
-        for (ListenerPolicy listener : listeners) {
-            for (PasswordLogin mechanism : listener.passwords()) {
-                obstacle = obstacle(request, listener, mechanism);
-                if (obstacle == null) {
-                    return null;
-                }
-            }
-        }
-        return obstacle;
+    /// Whether any listener has OAUTHBEARER.
+    public boolean hasBearerTokens() {
+        return listeners.stream().anyMatch(each -> each.bearer() != null);
     }
 
-    private @Nullable String obstacle(
-            Request request, ListenerPolicy listener, PasswordLogin mechanism) {
-        String https =
-                "use HTTPS (odradek.http.tls.listener) or a TLS proxy (odradek.http.trusted.proxies)";
-        return switch (listener.encryption().get()) {
-            case NONE ->
-                    mechanism.hidesPassword() && proxies.isExposed(request)
-                            ? "SCRAM passwords must not cross the network unencrypted: " + https
-                            : null;
-            case TLS -> proxies.isEncrypted(request) ? null : "The listener requires TLS: " + https;
-            case CUSTOM_TLS ->
-                    passedHandshake(request, listener)
-                            ? null
-                            : "The listener uses custom TLS checks: set"
-                                    + " odradek.http.tls.listener to its name, and"
-                                    + " connect over HTTPS without a proxy";
-            case CLIENT_CERTIFICATE ->
-                    hasCertificate(request, listener)
-                            ? null
-                            : "The listener requires a client certificate: set"
-                                    + " odradek.http.tls.listener to its name, and"
-                                    + " connect over HTTPS without a proxy";
-        };
-    }
-
-    /// Returns whether the client itself completed a TLS handshake with this listener's settings.
-    /// Forwarded requests do not count, because a proxy's handshake proves nothing about the
-    /// clients behind it.
-    private boolean passedHandshake(Request request, ListenerPolicy listener) {
-        return listener.sharesTls()
-                && request.transport().tls() != null
-                && !proxies.isForwarded(request);
-    }
-
-    private boolean hasCertificate(Request request, ListenerPolicy listener) {
-        SSLSession tls = request.transport().tls();
-        if (tls == null || !passedHandshake(request, listener)) {
-            return false;
-        }
-        try {
-            // Check the expiry on each request, because a connection may outlive its certificate.
-            return tls.getPeerCertificates()[0] instanceof X509Certificate certificate
-                    && clock.wallMs() <= certificate.getNotAfter().toInstant().toEpochMilli();
-        } catch (SSLPeerUnverifiedException _) {
-            return false;
-        }
-    }
-
-    /// Whether the request meets the requirements under which `identity` authenticated.
-    public boolean accepts(Request request, Identity identity) {
-        return obstacle(request, identity.listener(), identity.mechanism()) == null;
+    /// Returns the token in the request's `Authorization` header. Returns null if it has none, or
+    /// if no listener has OAUTHBEARER, because a proxy may send the header for its own purposes.
+    public @Nullable String bearerToken(Request request) {
+        String header = request.header("authorization");
+        return header != null
+                        && header.regionMatches(true, 0, BEARER, 0, BEARER.length())
+                        && hasBearerTokens()
+                ? header.substring(BEARER.length()).strip()
+                : null;
     }
 
     /// Verifies a password with each listener whose requirements the request meets. May block.
     ///
     /// @return null if none accepts it; the failure is logged and counted
     public @Nullable Identity byPassword(Request request, String user, String password) {
-        var reasons = new LinkedHashSet<String>();
+        var attempts = new ArrayList<Attempt>();
         for (ListenerPolicy listener : listeners) {
             for (PasswordLogin mechanism : listener.passwords()) {
-                String obstacle = obstacle(request, listener, mechanism);
-                if (obstacle != null) {
-                    reasons.add(listener.name() + ": " + obstacle);
-                    continue;
-                }
-                ConnectionState connection = connection(request, listener);
-                switch (mechanism.authenticate(connection, user, password)) {
-                    case PasswordLogin.Rejected(String reason) ->
-                            reasons.add(listener.name() + ": " + reason);
-                    case VerifiedPassword verified -> {
-                        connection.saslAuthenticated(verified.principal());
-                        meters.succeeded();
-                        return new Identity(connection, listener, mechanism, verified);
-                    }
+                attempts.add(
+                        new Attempt(
+                                listener,
+                                each -> transport().obstacle(each, listener, mechanism),
+                                connection -> mechanism.authenticate(connection, user, password)));
+            }
+        }
+        return firstAccepted(
+                request,
+                "user " + LogText.quoted(user),
+                attempts,
+                "no listener has SASL/PLAIN or SCRAM");
+    }
+
+    /// Like [#byPassword], for an OAuth token.
+    public @Nullable Identity byBearerToken(Request request, String token) {
+        var attempts = new ArrayList<Attempt>();
+        for (ListenerPolicy listener : listeners) {
+            BearerLogin mechanism = listener.bearer();
+            if (mechanism != null) {
+                attempts.add(
+                        new Attempt(
+                                listener,
+                                each -> transport().obstacle(each, listener),
+                                connection -> mechanism.authenticate(connection, token)));
+            }
+        }
+        return firstAccepted(request, "OAuth token", attempts, "no listener has OAUTHBEARER");
+    }
+
+    /// Like [#byPassword], for a delegation token. Its owner appears as a client of the first
+    /// listener that authenticates, whose requirements were met when the token was created.
+    public @Nullable Identity byDelegationToken(Request request, String tokenId, String hmac) {
+        var attempts = new ArrayList<Attempt>();
+        DelegationTokenLogin tokens = delegationTokens;
+        if (tokens != null) {
+            attempts.add(
+                    new Attempt(
+                            listeners.stream()
+                                    .filter(each -> !each.allowsAnonymous())
+                                    .findFirst()
+                                    .orElseGet(listeners::getFirst),
+                            transport()::delegationTokenObstacle,
+                            _ -> tokens.authenticate(tokenId, hmac)));
+        }
+        return firstAccepted(request, "delegation token", attempts, "the console accepts none");
+    }
+
+    /// @param credential names the credential in the log
+    /// @param unsupported the reason to log if there are no attempts
+    private @Nullable Identity firstAccepted(
+            Request request, String credential, List<Attempt> attempts, String unsupported) {
+        var reasons = new LinkedHashSet<String>();
+        for (Attempt attempt : attempts) {
+            var obstacles = attempt.obstacle();
+            String obstacle = obstacles.apply(request);
+            ConnectionState connection = connection(request, attempt.listener());
+            switch (obstacle == null
+                    ? attempt.verify().apply(connection)
+                    : new LoginResult.Rejected(obstacle)) {
+                case LoginResult.Rejected(String reason) ->
+                        reasons.add(attempt.listener().name() + ": " + reason);
+                case VerifiedCredential verified -> {
+                    connection.saslAuthenticated(verified.principal());
+                    meters.succeeded();
+                    return new Identity(
+                            connection, later -> obstacles.apply(later) == null, verified);
                 }
             }
         }
-        if (reasons.isEmpty()) {
-            reasons.add("no listener has SASL/PLAIN or SCRAM");
-        }
-        failed(request, "user " + LogText.quoted(user) + "; " + String.join("; ", reasons));
+        failed(
+                request,
+                credential + "; " + (reasons.isEmpty() ? unsupported : String.join("; ", reasons)));
         return null;
     }
 
     /// The SSL listener on which the request's client certificate is a credential, if any.
     public @Nullable ListenerPolicy certificateListener(Request request) {
         return listeners.stream()
-                .filter(each -> each.principalResolver() != null && hasCertificate(request, each))
+                .filter(each ->
+                        each.principalResolver() != null
+                                && transport().hasCertificate(request, each))
                 .findFirst()
                 .orElse(null);
     }
@@ -225,7 +249,7 @@ public record HttpAuthenticator(
                         proxies.clientAddress(request),
                         loop);
         SSLSession tls = request.transport().tls();
-        if (tls != null && passedHandshake(request, listener)) {
+        if (tls != null && transport().passedHandshake(request, listener)) {
             connection.tls(tls);
         }
         return connection;

@@ -1,15 +1,16 @@
 package dev.odradek.broker.console.access;
 
 import dev.odradek.broker.dispatch.ConnectionState;
-import dev.odradek.broker.security.sasl.PasswordLogin;
-import dev.odradek.broker.security.sasl.VerifiedPassword;
+import dev.odradek.broker.net.http.HttpPages.Request;
+import dev.odradek.broker.security.sasl.VerifiedCredential;
+import java.util.function.Predicate;
 
-/// An HTTP client that has authenticated with a password.
+/// An HTTP client that has authenticated with a password or a token.
 ///
-/// @param connection represents the client to handlers and authorizers, as a client of `listener`
-/// @param mechanism the mechanism that accepted the password
+/// @param connection represents the client to handlers and authorizers, as a client of a listener
+/// @param requirements tests whether a later request meets the requirements under which the client
+///   authenticated
 public record Identity(
         ConnectionState connection,
-        ListenerPolicy listener,
-        PasswordLogin mechanism,
-        VerifiedPassword password) {}
+        Predicate<Request> requirements,
+        VerifiedCredential credential) {}

@@ -1,6 +1,7 @@
 package dev.odradek.broker.console.access;
 
 import dev.odradek.broker.dispatch.ConnectionState;
+import dev.odradek.broker.security.sasl.BearerLogin;
 import dev.odradek.broker.security.sasl.PasswordLogin;
 import dev.odradek.wire.Principal;
 import java.util.List;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param sharesTls whether the HTTP port uses this listener's TLS settings, so that a completed
 ///   handshake has passed its checks
 /// @param passwords the listener's PLAIN and SCRAM mechanisms
+/// @param bearer the listener's OAUTHBEARER mechanism, if it has one
 /// @param principalResolver returns the principal of a client that does not use SASL, or null to
 ///   reject the client; may block. Null on a SASL listener
 public record ListenerPolicy(
@@ -23,6 +25,7 @@ public record ListenerPolicy(
         Supplier<Encryption> encryption,
         boolean sharesTls,
         List<PasswordLogin> passwords,
+        @Nullable BearerLogin bearer,
         @Nullable Function<ConnectionState, @Nullable Principal> principalResolver) {
 
     /// TLS requirements, from the weakest to the strongest.

@@ -27,7 +27,7 @@ public final class ConsoleUser {
     /// The cached topics that the user may describe.
     private volatile Topics.@Nullable Visible topics;
 
-    /// Creates a user who did not log in with a password.
+    /// Creates a user who sent neither a password nor a token.
     public ConsoleUser(ConnectionState connection, Clock clock) {
         this(connection, null, clock);
     }
@@ -47,14 +47,14 @@ public final class ConsoleUser {
         return connection;
     }
 
-    /// Null unless the user logged in with a password.
+    /// Null unless the user sent a password or a token.
     public @Nullable Identity identity() {
         return identity;
     }
 
     /// Whether the login is known to have expired or to be revoked. Does not block.
     public boolean isLoggedOut() {
-        return !connection.isOpen() || (identity != null && identity.password().isInvalid());
+        return !connection.isOpen() || (identity != null && identity.credential().isInvalid());
     }
 
     /// The principal, such as `User:alice`; null for an anonymous user.

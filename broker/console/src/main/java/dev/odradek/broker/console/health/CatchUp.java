@@ -1,6 +1,5 @@
 package dev.odradek.broker.console.health;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.PartitionRegistration;
@@ -34,7 +33,7 @@ public final class CatchUp {
     private volatile long fencedOffset = -1;
     private volatile long caughtUpOffset = -1;
 
-    @GuardedBy("this")
+    /// Guarded by this object's monitor.
     private Replicas counted = new Replicas(-1, 0, 0);
 
     /// The replicas that the node must catch up, as of a metadata offset.

@@ -46,7 +46,7 @@ function Console() {
   }, [])
   const content = session =>
     session.loginNeeded
-      ? h(Login, { obstacle: session.loginObstacle, onSuccess: me.reload })
+      ? h(Login, { session, onSuccess: me.reload })
       : h(Shell, { key: session.user, me: session, reload: me.reload })
   return h(Loaded, { result: me, children: content })
 }
@@ -119,7 +119,7 @@ function About({ me, reload }) {
     h('span', { class: 'cluster' }, 'Cluster ', h(UntrustedText, { text: me.clusterId })),
     me.user != null && h('span', null, h(UntrustedText, { text: me.user })),
     h(Theme),
-    me.user != null && h('button', { type: 'button', onClick: logout }, 'Log out')
+    me.canLogOut && h('button', { type: 'button', onClick: logout }, 'Log out')
   )
 }
 

@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 /// Not thread-safe: after [#open], it is used only on that event loop.
 public final class HttpListener extends ChannelInitializer<Channel> {
     private static final int MAX_LINE_BYTES = 4096;
-    private static final int MAX_HEADER_BYTES = 8192;
+
+    /// An OAuth proxy forwards a token of several kilobytes, and its own cookies that contain the
+    /// token again.
+    private static final int MAX_HEADER_BYTES = 32 * 1024;
 
     private static final int MAX_CHUNK_BYTES = 1024;
 

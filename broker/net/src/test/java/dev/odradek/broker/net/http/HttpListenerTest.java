@@ -143,7 +143,7 @@ class HttpListenerTest {
     @ParameterizedTest
     @ValueSource(strings = {"GET /", "GET / HTTP/1.1\r\nX: "})
     void rejectsOversizedRequestHead(String prefix) throws IOException {
-        assertThat(exchange(prefix + "x".repeat(9_000) + "\r\n\r\n")).startsWith("HTTP/1.1 4");
+        assertThat(exchange(prefix + "x".repeat(33_000) + "\r\n\r\n")).startsWith("HTTP/1.1 4");
     }
 
     @Test
@@ -151,7 +151,7 @@ class HttpListenerTest {
         assertThat(
                         exchange(
                                 "GET / HTTP/1.1\r\nConnection: close\r\nX: "
-                                        + "x".repeat(7_000)
+                                        + "x".repeat(30_000)
                                         + "\r\n\r\n"))
                 .startsWith("HTTP/1.1 200");
     }

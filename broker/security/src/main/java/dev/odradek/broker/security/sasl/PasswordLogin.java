@@ -40,14 +40,6 @@ public final class PasswordLogin {
     private final Clock clock;
     private final RandomGenerator random;
 
-    /// Outcome of [#authenticate].
-    public sealed interface Result permits VerifiedPassword, Rejected {}
-
-    /// The user or the password is wrong.
-    ///
-    /// @param reason for the log only: it may reveal whether the user exists
-    public record Rejected(String reason) implements Result {}
-
     private PasswordLogin(
             SaslListener.EnabledMechanism enabledMechanism,
             @Nullable ScramMechanism scram,
@@ -91,14 +83,14 @@ public final class PasswordLogin {
     }
 
     /// Verifies the password. Blocks for milliseconds, or for as long as a plug-in takes.
-    public Result authenticate(ConnectionState connection, String user, String password) {
+    public LoginResult authenticate(ConnectionState connection, String user, String password) {
         var credentials = new UserPassword(user, password);
         // Read the stored credential before the exchange, so that the result is revoked if the
         // password changes during the exchange.
         BooleanSupplier isUnchanged = watchStoredCredential(user);
         ServerExchange.Outcome result = exchange(connection, credentials);
         if (!(result instanceof ServerExchange.Accepted accepted)) {
-            return new Rejected(
+            return new LoginResult.Rejected(
                     result instanceof ServerExchange.Rejected rejection
                             ? rejection.reason()
                             : "the SASL exchange did not complete");
@@ -106,7 +98,7 @@ public final class PasswordLogin {
         Principal principal = accepted.principal();
         long lifetimeMs = enabledMechanism.sessionLifetimeMs(accepted, clock.wallMs());
         if (isUnchanged != null) {
-            return new VerifiedPassword(principal, lifetimeMs, isUnchanged, () -> true, clock);
+            return new VerifiedCredential(principal, lifetimeMs, isUnchanged, () -> true, clock);
         }
         // The credential is not in the cluster metadata, so the only way to recheck the password is
         // to repeat the exchange.
@@ -114,7 +106,7 @@ public final class PasswordLogin {
                 () ->
                         exchange(connection, credentials) instanceof ServerExchange.Accepted again
                                 && again.principal().equals(principal);
-        return new VerifiedPassword(principal, lifetimeMs, () -> true, isStillAccepted, clock);
+        return new VerifiedCredential(principal, lifetimeMs, () -> true, isStillAccepted, clock);
     }
 
     /// Returns a check of whether the user's SCRAM credential is unchanged since this call. Returns

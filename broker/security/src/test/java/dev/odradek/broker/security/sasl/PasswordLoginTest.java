@@ -63,13 +63,13 @@ class PasswordLoginTest {
         users.put(user, SHA.credential(salt, SHA.saltedPassword(password, salt, 4096), 4096));
     }
 
-    private VerifiedPassword verified(PasswordLogin login, String user, String password) {
-        return (VerifiedPassword) login.authenticate(connection, user, password);
+    private VerifiedCredential verified(PasswordLogin login, String user, String password) {
+        return (VerifiedCredential) login.authenticate(connection, user, password);
     }
 
     private void assertRejected(PasswordLogin login, String user, String password) {
         assertThat(login.authenticate(connection, user, password))
-                .isInstanceOf(PasswordLogin.Rejected.class);
+                .isInstanceOf(LoginResult.Rejected.class);
     }
 
     @Test
@@ -103,14 +103,14 @@ class PasswordLoginTest {
     @Test
     void isInvalidatedByPasswordChangeOrUserDeletion() {
         setPassword("alice", "old");
-        VerifiedPassword old = verified(scram(0), "alice", "old");
+        VerifiedCredential old = verified(scram(0), "alice", "old");
         setPassword("bob", "other");
         assertThat(old.revalidate()).isTrue();
 
         setPassword("alice", "new");
         assertThat(old.isInvalid()).isTrue();
 
-        VerifiedPassword current = verified(scram(0), "alice", "new");
+        VerifiedCredential current = verified(scram(0), "alice", "new");
         users.remove("alice");
         assertThat(current.isInvalid()).isTrue();
     }
@@ -118,7 +118,7 @@ class PasswordLoginTest {
     @Test
     void expiresAfterConnectionsMaxReauthMs() {
         setPassword("alice", "secret");
-        VerifiedPassword password = verified(scram(5_000), "alice", "secret");
+        VerifiedCredential password = verified(scram(5_000), "alice", "secret");
         tasks.runForMs(5_000);
         assertThat(password.revalidate()).isTrue();
 
@@ -129,7 +129,7 @@ class PasswordLoginTest {
 
     @Test
     void expiresWithTokenUsedAsPassword() {
-        VerifiedPassword token = verified(plugin(clock.wallMs() + 300), "alice", "token");
+        VerifiedCredential token = verified(plugin(clock.wallMs() + 300), "alice", "token");
         assertThat(token.isInvalid()).isFalse();
 
         tasks.runForMs(301);
@@ -139,19 +139,19 @@ class PasswordLoginTest {
 
     @Test
     void isInvalidatedWhenPluginRejectsPassword() {
-        VerifiedPassword password =
+        VerifiedCredential password =
                 verified(plugin(ServerExchange.Accepted.NEVER), "alice", "secret");
-        tasks.runForMs(VerifiedPassword.RECHECK_MS);
+        tasks.runForMs(VerifiedCredential.RECHECK_MS);
         assertThat(password.revalidate()).isTrue();
         assertThat(password.revalidate()).isTrue();
         assertThat(pluginCalls).isEqualTo(2);
 
         isKnownToPlugin = false;
-        tasks.runForMs(VerifiedPassword.RECHECK_MS);
+        tasks.runForMs(VerifiedCredential.RECHECK_MS);
         assertThat(password.revalidate()).isFalse();
 
         isKnownToPlugin = true;
-        tasks.runForMs(VerifiedPassword.RECHECK_MS);
+        tasks.runForMs(VerifiedCredential.RECHECK_MS);
         assertThat(password.revalidate()).isFalse();
     }
 }

@@ -4,11 +4,11 @@ import dev.odradek.base.time.Clock;
 import dev.odradek.wire.Principal;
 import java.util.function.BooleanSupplier;
 
-/// A successful password authentication. It stays valid until the credential expires,
-/// `connections.max.reauth.ms` has passed, the user is deleted, or the password changes.
+/// A successful authentication outside the Kafka protocol. It stays valid until the credential
+/// expires, changes or is deleted, or until `connections.max.reauth.ms` has passed.
 ///
 /// Thread-safe.
-public final class VerifiedPassword implements PasswordLogin.Result {
+public final class VerifiedCredential implements LoginResult {
     /// Minimum time between two calls to a mechanism, which may query another server.
     static final long RECHECK_MS = 1_000;
 
@@ -27,8 +27,8 @@ public final class VerifiedPassword implements PasswordLogin.Result {
     ///
     /// @param lifetimeMs how long the authentication stays valid; [Long#MAX_VALUE] for no limit
     /// @param isUnchanged checks that the stored credential has not changed; must not block
-    /// @param isStillAccepted checks that the mechanism still accepts the password; may block
-    VerifiedPassword(
+    /// @param isStillAccepted checks that the mechanism still accepts the credential; may block
+    VerifiedCredential(
             Principal principal,
             long lifetimeMs,
             BooleanSupplier isUnchanged,
