@@ -4,7 +4,6 @@ import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.console.cluster.ConsoleNode;
 import dev.odradek.metadata.BrokerRegistration;
 import java.util.Collection;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -31,22 +30,20 @@ public final class ClusterUsage {
         this.node = node;
         // After the pool has closed, no page waits for a result.
         Executor workers = pool::tryExecute;
-        var local = new LocalUsage(node);
+        var local = new LocalUsage(node, workers);
         var peers = new PeerUsage(node, workers);
         this.states =
                 new BrokerCache<>(
                         (broker, previous) ->
                                 broker.id() == node.nodeId()
-                                        ? CompletableFuture.supplyAsync(
-                                                () -> local.state(previous), workers)
+                                        ? local.state(previous)
                                         : peers.state(broker, previous),
                         node.clock());
         this.replicas =
                 new BrokerCache<>(
                         (broker, previous) ->
                                 broker.id() == node.nodeId()
-                                        ? CompletableFuture.supplyAsync(
-                                                () -> local.replicas(previous), workers)
+                                        ? local.replicas(previous)
                                         : peers.replicas(broker, previous),
                         node.clock());
     }

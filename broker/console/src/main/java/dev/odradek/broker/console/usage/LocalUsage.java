@@ -8,11 +8,29 @@ import dev.odradek.log.PartitionLog;
 import dev.odradek.log.node.LogDirectoryView;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the usage of this broker from memory. Must not be called on an event loop.
-record LocalUsage(ConsoleNode node) {
-    NodeState state(@Nullable NodeState previous) {
+/// Reads the usage of this broker from memory. No method blocks.
+///
+/// @param workers scan the logs, which takes a fraction of a second with 100,000 partitions
+record LocalUsage(ConsoleNode node, Executor workers) {
+    CompletableFuture<NodeState> state(@Nullable NodeState previous) {
+        return report(Scope.NODE).thenApply(report -> state(report, previous));
+    }
+
+    CompletableFuture<BrokerReplicas> replicas(@Nullable BrokerReplicas previous) {
+        return report(Scope.TOPICS)
+                .thenApplyAsync(report -> replicas(report).since(previous), workers);
+    }
+
+    private CompletableFuture<UsageReport> report(Scope scope) {
+        return CompletableFuture.completedFuture(scope)
+                .thenApplyAsync(node.replication().usage()::report, workers);
+    }
+
+    private NodeState state(UsageReport report, @Nullable NodeState previous) {
         List<NodeState.Directory> directories =
                 node.replication().logs().describe(Set.of()).stream()
                         .map(each ->
@@ -22,12 +40,10 @@ record LocalUsage(ConsoleNode node) {
                                         each.totalBytes(),
                                         each.usableBytes()))
                         .toList();
-        UsageReport report = node.replication().usage().report(Scope.NODE);
         return NodeState.of(directories, report, previous, node.clock().monotonicMs());
     }
 
-    BrokerReplicas replicas(@Nullable BrokerReplicas previous) {
-        UsageReport report = node.replication().usage().report(Scope.TOPICS);
+    private BrokerReplicas replicas(UsageReport report) {
         var replicas = new BrokerReplicas(report.topics(), node.clock().monotonicMs());
         for (LogDirectoryView directory : node.replication().logs().describe()) {
             String path = directory.path().toString();
@@ -43,6 +59,6 @@ record LocalUsage(ConsoleNode node) {
                     .futures()
                     .forEach(each -> replicas.addToDirectory(path, each.log().sizeBytes()));
         }
-        return replicas.since(previous);
+        return replicas;
     }
 }
