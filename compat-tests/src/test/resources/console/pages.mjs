@@ -15,6 +15,7 @@ const PAGES = [
   'topics',
   'topics/orders',
   'topics/orders/records',
+  'topics/orders/groups',
   'topics/orders/settings',
   'groups',
   'groups/billing',

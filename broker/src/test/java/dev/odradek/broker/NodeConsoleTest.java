@@ -214,6 +214,9 @@ class NodeConsoleTest {
             assertThat(listed.items("lagRecords")).containsOnly("4");
             assertThat(listed.items("members")).containsOnly("0");
             assertThat(listed.list("missing")).isEmpty();
+            assertThat(browser.get("topic/groups?name=orders&sort=id&descending=true").items("id"))
+                    .containsExactlyElementsOf(groups.reversed());
+            assertThat(browser.get("topic/groups?name=__consumer_offsets").at("total")).isEqualTo(0L);
             assertThat(coordinators.stream().anyMatch(each -> each != 1)).isTrue();
             for (String group : groups) {
                 assertThat(browser.post("groups/delete", "{'id':'" + group + "'}").status())
@@ -392,7 +395,7 @@ class NodeConsoleTest {
             } else if (row.path().startsWith("topic")) {
                 alice.post("topics/create", "{'name':'" + TOPIC + "'}");
             }
-            if (row.path().startsWith("group")) {
+            if (row.path().contains("group")) {
                 commit(_ -> node, TOPIC, 1, GROUP);
             }
             Response response = invoke(eve, row);
@@ -447,6 +450,7 @@ class NodeConsoleTest {
         return switch (row.path()) {
             case "topic" -> eve.get("topic?name=" + TOPIC);
             case "records" -> eve.get("records?topic=" + TOPIC + "&last=5");
+            case "topic/groups" -> eve.get("topic/groups?name=" + TOPIC);
             case "group" -> eve.get("group?id=" + GROUP);
             case "configs" -> eve.get("configs?type=topic&name=" + TOPIC);
             case "topics/create", "topics/delete" ->

@@ -422,17 +422,6 @@ public final class PartitionLog {
         }
     }
 
-    /// Returns the timestamp of the batch that contains `offset`, or of the next batch.
-    ///
-    /// @return epoch ms, or -1 if there is no such batch or it has no timestamp
-    public long timestampAt(long offset) {
-        try {
-            return timestamps.at(offset);
-        } catch (IOException e) {
-            throw state.health.failedToRead("lookup of the timestamp at offset " + offset, e);
-        }
-    }
-
     /// Returns the end offset of a leader epoch in this log.
     ///
     /// @return null if the epoch is later than all known epochs, or no epochs are known

@@ -2,7 +2,6 @@ package dev.odradek.log;
 
 import dev.odradek.base.disk.FileLease;
 import dev.odradek.log.segment.BatchFileScan;
-import dev.odradek.log.segment.BatchPosition;
 import dev.odradek.log.segment.Segment;
 import dev.odradek.log.segment.TimestampOffset;
 import dev.odradek.wire.record.BatchLayout;
@@ -66,50 +65,6 @@ final class TimestampLookup {
         long lastTiered = state.lastTieredOffset();
         boolean isKnown = lastTiered >= 0 || !state.hasRemoteRecords();
         return state.isTiered() && isKnown ? Math.max(lastTiered + 1, state.startOffset) : -1;
-    }
-
-    /// Returns the maximum timestamp of the first batch that ends at or after `offset`, or -1 if
-    /// there is no such batch.
-    long at(long offset) throws IOException {
-        LogState.End end = state.end;
-        SegmentList segments = state.segments;
-        if (offset >= end.offset()) {
-            return -1;
-        }
-        int index = Math.max(0, segments.floor(offset));
-        for (Segment segment = segments.get(index);
-                segment != null;
-                segment = segments.after(index++)) {
-            long found = timestampIn(segment, offset);
-            if (found >= 0) {
-                return found;
-            }
-            // Compaction has removed the rest of this segment.
-        }
-        return -1;
-    }
-
-    private static long timestampIn(Segment segment, long offset) throws IOException {
-        if (segment.sizeBytes() == 0) {
-            return -1;
-        }
-        FileLease lease = segment.leaseLog();
-        if (lease == null) {
-            // The segment was replaced. Skipping to the next one would miss records.
-            throw new NoSuchFileException(segment.logFile().toString());
-        }
-        try {
-            int until = segment.sizeBytes();
-            BatchPosition at = segment.find(lease, offset, until);
-            if (at == null) {
-                return -1;
-            }
-            try (var scan = segment.scan(lease, at.position(), until, BatchLayout.HEADER_BYTES)) {
-                return scan.next() ? scan.batch().maxTimestamp() : -1;
-            }
-        } finally {
-            lease.release();
-        }
     }
 
     private @Nullable TimestampOffset findFirst(long timestampMs) throws IOException {

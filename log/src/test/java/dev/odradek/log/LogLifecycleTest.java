@@ -131,19 +131,6 @@ final class LogLifecycleTest {
     }
 
     @Test
-    void timestampAtReturnsBatchTimestamp() {
-        log.appendAsLeader(batch().at(1_000).of("a", "b"), 0, AppendOrigin.CLIENT);
-        log.appendAsLeader(batch().at(2_000).of("c"), 0, AppendOrigin.CLIENT);
-        log.roll();
-        log.appendAsLeader(batch().at(3_000).of("d"), 0, AppendOrigin.CLIENT);
-
-        assertThat(log.timestampAt(1)).isEqualTo(1_000);
-        assertThat(log.timestampAt(2)).isEqualTo(2_000);
-        assertThat(log.timestampAt(3)).isEqualTo(3_000);
-        assertThat(log.timestampAt(4)).isEqualTo(-1);
-    }
-
-    @Test
     void compactedLogIgnoresTimeRetention() {
         fill(10, 1_000);
         configure(

@@ -7,10 +7,10 @@ import dev.odradek.broker.console.access.Access;
 import dev.odradek.broker.console.cluster.ConsoleNode;
 import dev.odradek.broker.coordinator.EndOffsets;
 import dev.odradek.broker.coordinator.cluster.CoordinatorsPart;
+import dev.odradek.broker.metrics.lag.ConsumerLags;
 import dev.odradek.broker.metrics.text.ClientText;
 import dev.odradek.broker.metrics.text.ClusterText;
 import dev.odradek.broker.metrics.text.MetricsText;
-import dev.odradek.broker.metrics.text.RemoteEndOffsets;
 import dev.odradek.broker.net.HttpHost;
 import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.replica.ReplicationPart;
@@ -26,11 +26,13 @@ import org.jspecify.annotations.Nullable;
 final class BrokerConsole implements AutoCloseable {
     private static final int WORKERS = 4;
     private static final int QUEUE_CAPACITY = 1_000;
+    private static final int END_OFFSETS_TIMEOUT_MS = 2_000;
 
     private final NodeContext node;
     private final ReplicationPart replication;
     private final CoordinatorsPart coordinators;
     private final ClientMetrics clientMetrics;
+    private final ConsumerLags lags;
     private volatile @Nullable Opened opened;
 
     /// @param requests the task queue on which the console's calls to request handlers start, so
@@ -46,6 +48,7 @@ final class BrokerConsole implements AutoCloseable {
         this.replication = replication;
         this.coordinators = coordinators;
         this.clientMetrics = clientMetrics;
+        this.lags = new ConsumerLags(node, replication.partitions());
     }
 
     /// The node's metrics together with those of topics, groups and clients.
@@ -56,8 +59,7 @@ final class BrokerConsole implements AutoCloseable {
                         node::image,
                         replication.partitions(),
                         coordinators.groups(),
-                        new RemoteEndOffsets(endOffsets()),
-                        node.clock());
+                        lags);
         return new MetricsText(metrics, cluster, new ClientText(clientMetrics::forEach));
     }
 
@@ -96,7 +98,7 @@ final class BrokerConsole implements AutoCloseable {
         TaskQueue requests = node.tasks().queue("console-requests", QUEUE_CAPACITY);
         ConsolePages pages =
                 ConsoleOperations.pages(
-                        new ConsoleNode(node, replication, endOffsets(), clientMetrics),
+                        new ConsoleNode(node, replication, endOffsets(), lags, clientMetrics),
                         access.on(requests),
                         new ConsoleOperations.Dependencies(
                                 workers, host::everySecond, new OwnHosts(node)));
@@ -104,7 +106,7 @@ final class BrokerConsole implements AutoCloseable {
     }
 
     private EndOffsets endOffsets() {
-        return coordinators.endOffsets(RemoteEndOffsets.TIMEOUT_MS);
+        return coordinators.endOffsets(END_OFFSETS_TIMEOUT_MS);
     }
 
     @Override
@@ -114,5 +116,6 @@ final class BrokerConsole implements AutoCloseable {
             current.workers().close(WorkerPool.CLOSE_TIMEOUT_MS);
             current.requests().close();
         }
+        lags.close();
     }
 }

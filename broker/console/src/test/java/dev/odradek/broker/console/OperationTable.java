@@ -43,7 +43,7 @@ public final class OperationTable {
                         queue,
                         null,
                         _ -> {});
-        var node = new ConsoleNode(context, null, (_, _) -> {}, null);
+        var node = new ConsoleNode(context, null, (_, _) -> {}, null, null);
         var access = TestAccess.of(true, clock, queue);
         var dependencies =
                 new ConsoleOperations.Dependencies(tasks.pool("test", 1), _ -> {}, _ -> false);

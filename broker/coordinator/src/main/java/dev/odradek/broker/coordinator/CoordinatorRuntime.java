@@ -105,8 +105,13 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
     /// transactional ID or a share partition. Source: Kafka 4.3.1
     /// GroupCoordinatorService.partitionFor.
     public int partitionFor(String key) {
+        return partitionFor(key, partitionCount.get());
+    }
+
+    /// Like [#partitionFor(String)], for an internal topic with `partitionCount` partitions.
+    public static int partitionFor(String key, int partitionCount) {
         int hash = key.hashCode();
-        return (hash == Integer.MIN_VALUE ? 0 : Math.abs(hash)) % partitionCount.get();
+        return (hash == Integer.MIN_VALUE ? 0 : Math.abs(hash)) % partitionCount;
     }
 
     // Requests

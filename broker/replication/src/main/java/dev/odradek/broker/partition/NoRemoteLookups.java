@@ -34,11 +34,6 @@ final class NoRemoteLookups implements RemoteLookups {
     }
 
     @Override
-    public long estimateTimestampMs(PartitionLog log, long offset) {
-        return -1;
-    }
-
-    @Override
     public CompletableFuture<List<RemoteSegment>> segmentsAt(PartitionId partition, long offset) {
         return CompletableFuture.completedFuture(List.of());
     }

@@ -42,12 +42,6 @@ public interface RemoteLookups {
     /// [OffsetQuery#NO_MATCH] if that timestamp is less than `timestampMsMin`.
     CompletableFuture<OffsetQuery> findLargest(PartitionLog log, long timestampMsMin);
 
-    /// Estimates the timestamp of a record in the remote part of `log` from segment metadata,
-    /// without accessing the store.
-    ///
-    /// @return epoch ms, or -1 if unknown
-    long estimateTimestampMs(PartitionLog log, long offset);
-
     /// Returns the completely copied segments that contain `offset` or end just before it. They may
     /// hold records that the leader has truncated. Waits for the latest metadata if none is known.
     CompletableFuture<List<RemoteSegment>> segmentsAt(PartitionId partition, long offset);

@@ -74,11 +74,6 @@ public final class ScriptedLookups implements RemoteLookups {
     }
 
     @Override
-    public long estimateTimestampMs(PartitionLog log, long offset) {
-        return -1;
-    }
-
-    @Override
     public CompletableFuture<List<RemoteSegment>> segmentsAt(PartitionId partition, long offset) {
         RemoteSegments segments = RemoteSegments.EMPTY;
         for (Copy copy : copies) {

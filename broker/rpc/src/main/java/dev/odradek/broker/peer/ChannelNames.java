@@ -33,6 +33,9 @@ public final class ChannelNames {
     /// End offset lookups from group coordinators to partition leaders.
     public static final String END_OFFSETS = "end-offsets";
 
+    /// Offset lookups and fetches that measure consumer lag.
+    public static final String CONSUMER_LAG = "consumer-lag";
+
     /// Console queries for state that only another broker has.
     public static final String CONSOLE = "console";
 

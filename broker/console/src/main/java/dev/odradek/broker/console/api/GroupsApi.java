@@ -23,10 +23,12 @@ import dev.odradek.broker.console.cluster.Groups;
 import dev.odradek.broker.console.cluster.NodeRequests;
 import dev.odradek.broker.console.cluster.Offsets;
 import dev.odradek.broker.console.cluster.Topics;
+import dev.odradek.broker.console.cluster.TotalLag;
 import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.console.json.Input;
 import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.broker.console.json.Listing;
+import dev.odradek.broker.console.json.SortKeys;
 import dev.odradek.log.OffsetForTime;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.wire.TopicPartition;
@@ -40,6 +42,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Console operations for groups of all types: members, lag, offset resets and deletion.
 public final class GroupsApi {
@@ -63,13 +67,14 @@ public final class GroupsApi {
         this.groups = groups;
         this.offsets = offsets;
         this.committed = new GroupOffsets(requests, node::image);
-        this.lags = new GroupLags(node, committed, offsets);
+        this.lags = new GroupLags(node.lags(), committed);
         this.requests = requests;
     }
 
     public List<ConsoleOperation> operations() {
         return List.of(
                 get("groups", this::list, to(DESCRIBE, GROUP)),
+                get("topic/groups", this::listOfTopic, to(DESCRIBE, TOPIC), to(DESCRIBE, GROUP)),
                 get("group", this::show, to(DESCRIBE, GROUP)),
                 post(
                         "groups/reset",
@@ -82,24 +87,68 @@ public final class GroupsApi {
     }
 
     private JsonObject list(ConsoleUser user, Input input) {
-        Listing listing = Listing.of(input);
+        return page(user, Listing.of(input), null);
+    }
+
+    private JsonObject listOfTopic(ConsoleUser user, Input input) {
+        return page(user, Listing.of(input), topics.find(user, input.text("name")).name());
+    }
+
+    /// Returns a page of groups. Lags and member counts are queried only for that page, unless they
+    /// decide which groups are on it.
+    ///
+    /// @param topic restricts the groups and their lags to one topic; null for all topics
+    private JsonObject page(ConsoleUser user, Listing listing, @Nullable String topic) {
         GroupListing all = groups.list(user);
-        List<Item> found = all.items().stream().filter(each -> listing.matches(each.id())).toList();
-        List<Item> shown = listing.shown(found, Item::id);
-        Map<String, Integer> members = new GroupMembers(requests, user).counts(shown);
-        Map<String, GroupLags.Lag> sums = lags.sums(user, shown);
-        return listing.page(
+        var found = new ArrayList<>(all.items());
+        found.removeIf(group -> !listing.matches(group.id()));
+        String sort = String.valueOf(listing.sort());
+        var totals = new HashMap<String, TotalLag>();
+        var members = new HashMap<String, Integer>();
+        boolean needsAllLags = topic != null || sort.equals("lagRecords") || sort.equals("lagMs");
+        boolean needsAllMembers = sort.equals("members");
+        if (needsAllLags) {
+            totals.putAll(lags.totals(user, found, name -> topic == null || topic.equals(name)));
+            found.removeIf(group -> topic != null && !totals.containsKey(group.id()));
+        }
+        if (needsAllMembers) {
+            members.putAll(new GroupMembers(requests, user).counts(found));
+        }
+        Function<Item, TotalLag> lag = group -> totals.getOrDefault(group.id(), TotalLag.UNKNOWN);
+        List<Item> sorted =
+                listing.sorted(
                         found,
+                        new SortKeys<Item>()
+                                .with("id", Item::id)
+                                .with("type", Item::type)
+                                .with("state", Item::state)
+                                .with("protocol", Item::protocol)
+                                .with("coordinator", Item::coordinator)
+                                .<Integer>with("members", group -> members.get(group.id()))
+                                .<Long>with("lagRecords", group -> lag.apply(group).recordsMin())
+                                .<Long>with("lagMs", group -> lag.apply(group).msMin()));
+        List<Item> shown = listing.shown(sorted, Item::id);
+        if (!needsAllLags) {
+            totals.putAll(lags.totals(user, shown, _ -> true));
+        }
+        if (!needsAllMembers) {
+            members.putAll(new GroupMembers(requests, user).counts(shown));
+        }
+        return listing.page(
+                        sorted,
                         Item::id,
-                        group -> {
-                            GroupLags.Lag lag = sums.get(group.id());
-                            return summary(group)
-                                    .with("protocol", group.protocol())
-                                    .with("members", members.get(group.id()))
-                                    .with("lagRecords", lag == null ? null : lag.records())
-                                    .with("lagMs", lag == null ? null : lag.ms());
-                        })
+                        group -> row(group, members.get(group.id()), lag.apply(group)))
                 .with("missing", all.missing());
+    }
+
+    private static JsonObject row(Item group, @Nullable Integer members, TotalLag lag) {
+        return summary(group)
+                .with("protocol", group.protocol())
+                .with("members", members)
+                .with("lagRecords", lag.records())
+                .with("lagMs", lag.ms())
+                .with("lagRecordsMin", lag.recordsMin())
+                .with("lagMsMin", lag.msMin());
     }
 
     private static JsonObject summary(Item group) {
@@ -114,14 +163,14 @@ public final class GroupsApi {
         Item group = groups.find(user, input.text("id"));
         List<JsonObject> list =
                 lags.of(user, group).stream()
-                        .map(lag ->
+                        .map(each ->
                                 new JsonObject()
-                                        .with("topic", lag.partition().topic())
-                                        .with("partition", lag.partition().partition())
-                                        .with("committed", lag.committed())
-                                        .with("end", lag.end())
-                                        .with("lagRecords", lag.records())
-                                        .with("lagMs", lag.ms()))
+                                        .with("topic", each.partition().topic())
+                                        .with("partition", each.partition().partition())
+                                        .with("committed", each.committed())
+                                        .with("end", each.lag().endOffset())
+                                        .with("lagRecords", each.lag().records())
+                                        .with("lagMs", each.lag().ms()))
                         .toList();
         return summary(group)
                 .with("members", new GroupMembers(requests, user).of(group))

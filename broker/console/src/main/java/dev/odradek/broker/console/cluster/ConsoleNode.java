@@ -2,6 +2,7 @@ package dev.odradek.broker.console.cluster;
 
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.coordinator.EndOffsets;
+import dev.odradek.broker.metrics.lag.ConsumerLags;
 import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.partition.BrokerMeters;
 import dev.odradek.broker.partition.Partitions;
@@ -16,6 +17,7 @@ public record ConsoleNode(
         NodeContext context,
         ReplicationPart replication,
         EndOffsets ends,
+        ConsumerLags lags,
         ClientMetrics clientMetrics) {
 
     public int nodeId() {

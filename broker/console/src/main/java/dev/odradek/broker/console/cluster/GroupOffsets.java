@@ -56,7 +56,8 @@ public record GroupOffsets(NodeRequests requests, Supplier<ClusterImage> image) 
         }
     }
 
-    /// Returns the positions of several groups, by group ID.
+    /// Returns the positions of several groups, by group ID. A group with an error is omitted,
+    /// unless it is the only one.
     public Map<String, SortedMap<TopicPartition, Position>> of(
             ConsoleUser user, Source source, List<String> ids) {
         return source.isShare()
@@ -78,6 +79,9 @@ public record GroupOffsets(NodeRequests requests, Supplier<ClusterImage> image) 
         var committed = new LinkedHashMap<String, SortedMap<TopicPartition, Position>>();
         for (var group :
                 requests.callBroker(coordinator, user, Apis.OFFSET_FETCH, request).groups()) {
+            if (ids.size() > 1 && group.errorCode() != ErrorCode.NONE.code()) {
+                continue;
+            }
             ConsoleException.check(group.errorCode(), null);
             var offsets = new TreeMap<TopicPartition, Position>(ORDER);
             for (var topic : group.topics()) {
@@ -115,7 +119,11 @@ public record GroupOffsets(NodeRequests requests, Supplier<ClusterImage> image) 
         var response =
                 requests.callBroker(coordinator, user, Apis.DESCRIBE_SHARE_GROUP_OFFSETS, request);
         var positions = new LinkedHashMap<String, SortedMap<TopicPartition, Position>>();
-        response.groups().forEach(group -> positions.put(group.groupId(), positions(group)));
+        for (var group : response.groups()) {
+            if (ids.size() == 1 || group.errorCode() == ErrorCode.NONE.code()) {
+                positions.put(group.groupId(), positions(group));
+            }
+        }
         return positions;
     }
 

@@ -4,7 +4,12 @@ import dev.odradek.base.time.Clock;
 import dev.odradek.broker.console.cluster.GroupListing.Item;
 import dev.odradek.broker.console.cluster.HandlerCall.Pending;
 import dev.odradek.broker.console.json.ConsoleException;
+import dev.odradek.broker.coordinator.CoordinatorRuntime;
 import dev.odradek.metadata.BrokerRegistration;
+import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.metadata.TopicImage;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.ListGroupsRequest;
 import dev.odradek.wire.message.ListGroupsResponse;
@@ -28,6 +33,9 @@ public final class Groups {
     /// every broker to list all its groups.
     private static final long COUNT_CACHE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
+    /// How long the list waits for all brokers together, so that a frozen one does not block it.
+    private static final long LIST_TIMEOUT_MS = 2_000;
+
     private final ConsoleNode node;
     private final NodeRequests requests;
     private final Clock clock;
@@ -40,27 +48,50 @@ public final class Groups {
 
     /// Returns the number of groups, which may be some seconds out of date.
     public int count(ConsoleUser user) {
-        return listing(user, COUNT_CACHE_NANOS).items().size();
-    }
-
-    private GroupListing listing(ConsoleUser user, long cacheNanos) {
         GroupListing known = user.groups();
-        return known == null || clock.nanoTime() - known.nanos() > cacheNanos ? list(user) : known;
+        if (known == null || clock.nanoTime() - known.nanos() > COUNT_CACHE_NANOS) {
+            known = list(user);
+        }
+        return known.items().size();
     }
 
     /// @throws ConsoleException if the group does not exist or the user may not describe it
     public Item find(ConsoleUser user, String id) {
-        Item known = find(listing(user, CACHE_NANOS), id);
+        GroupListing cached = user.groups();
+        Item known =
+                cached == null || clock.nanoTime() - cached.nanos() > CACHE_NANOS
+                        ? null
+                        : find(cached.items(), id);
         // The group may be newer than the cached listing.
-        Item found = known == null ? find(list(user), id) : known;
+        Item found = known == null ? find(listAtCoordinator(user, id), id) : known;
         if (found == null) {
             throw ConsoleException.unknownGroup(id);
         }
         return found;
     }
 
-    private static @Nullable Item find(GroupListing listing, String id) {
-        for (Item item : listing.items()) {
+    /// Lists the groups of only the broker that coordinates `id`, so that no other can delay it.
+    private List<Item> listAtCoordinator(ConsoleUser user, String id) {
+        TopicImage topic = node.image().topics().topic(InternalTopics.GROUP_OFFSETS);
+        if (topic == null) {
+            return List.of();
+        }
+        PartitionRegistration shard =
+                topic.partition(CoordinatorRuntime.partitionFor(id, topic.partitions().size()));
+        if (shard == null || !shard.hasLeader()) {
+            throw ConsoleException.of(
+                    ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                    "The group has no coordinator, because its partition of %s is offline"
+                            .formatted(topic.name()));
+        }
+        return items(
+                shard.leader(),
+                requests.callBroker(
+                        shard.leader(), user, Apis.LIST_GROUPS, new ListGroupsRequest()));
+    }
+
+    private static @Nullable Item find(List<Item> items, String id) {
+        for (Item item : items) {
             if (item.id().equals(id)) {
                 return item;
             }
@@ -89,20 +120,12 @@ public final class Groups {
         }
         var byId = new LinkedHashMap<String, Item>();
         var missing = new ArrayList<Integer>();
+        long deadlineMs = clock.monotonicMs() + LIST_TIMEOUT_MS;
         inFlight.forEach((broker, pending) -> {
             try {
-                ListGroupsResponse response = requests.await(pending);
-                ConsoleException.check(response.errorCode(), null);
-                response.groups()
-                        .forEach(group ->
-                                byId.put(
-                                        group.groupId(),
-                                        new Item(
-                                                group.groupId(),
-                                                typeOf(group),
-                                                group.groupState(),
-                                                group.protocolType(),
-                                                broker)));
+                long leftMs = Math.max(0, deadlineMs - clock.monotonicMs());
+                items(broker, requests.await(pending, leftMs))
+                        .forEach(item -> byId.put(item.id(), item));
             } catch (ConsoleException error) {
                 if (error.status() == ConsoleException.TOO_MANY_REQUESTS) {
                     throw error;
@@ -114,6 +137,19 @@ public final class Groups {
         var listing = new GroupListing(sorted, missing, clock.nanoTime());
         user.groups(listing);
         return listing;
+    }
+
+    private static List<Item> items(int broker, ListGroupsResponse response) {
+        ConsoleException.check(response.errorCode(), null);
+        return response.groups().stream()
+                .map(group ->
+                        new Item(
+                                group.groupId(),
+                                typeOf(group),
+                                group.groupState(),
+                                group.protocolType(),
+                                broker))
+                .toList();
     }
 
     /// Before Kafka 3.8, brokers report no type, and all their groups are classic.

@@ -1,13 +1,12 @@
 package dev.odradek.broker.metrics.text;
 
-import dev.odradek.base.time.Clock;
 import dev.odradek.broker.coordinator.CoordinatorRuntime;
+import dev.odradek.broker.metrics.lag.ConsumerLags;
 import dev.odradek.broker.partition.Partitions;
 import dev.odradek.groups.GroupCoordinatorShard;
 import dev.odradek.groups.GroupProgress;
 import dev.odradek.metadata.ClusterImage;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -26,12 +25,7 @@ public final class ClusterText {
     private final Supplier<ClusterImage> image;
     private final Partitions partitions;
     private final CoordinatorRuntime<GroupCoordinatorShard> groups;
-    private final RemoteEndOffsets remoteEndOffsets;
-    private final Clock clock;
-
-    /// The timestamp of the next record to read at each offset where a group was lagging in the
-    /// last scrape.
-    private volatile Map<GroupProgress.Position, Long> recordTimestamps = Map.of();
+    private final ConsumerLags lags;
 
     /// @param groups queried for the committed offsets, on its own threads
     public ClusterText(
@@ -39,21 +33,17 @@ public final class ClusterText {
             Supplier<ClusterImage> image,
             Partitions partitions,
             CoordinatorRuntime<GroupCoordinatorShard> groups,
-            RemoteEndOffsets remoteEndOffsets,
-            Clock clock) {
+            ConsumerLags lags) {
         this.brokerId = brokerId;
         this.image = image;
         this.partitions = partitions;
         this.groups = groups;
-        this.remoteEndOffsets = remoteEndOffsets;
-        this.clock = clock;
+        this.lags = lags;
     }
 
     void write(TextWriter out) {
         new PartitionText(brokerId, image.get(), partitions.all(), out).write();
-        var lag = new GroupText(partitions::get, clock.wallMs(), recordTimestamps);
-        lag.write(progress(), remoteEndOffsets::of, out);
-        recordTimestamps = lag.recordTimestamps();
+        GroupText.write(progress(), lags::of, out);
     }
 
     private List<GroupProgress> progress() {

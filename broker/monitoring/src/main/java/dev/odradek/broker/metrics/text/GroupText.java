@@ -1,38 +1,24 @@
 package dev.odradek.broker.metrics.text;
 
-import dev.odradek.broker.partition.Partition;
-import dev.odradek.broker.partition.RecordTimestamps;
+import dev.odradek.broker.metrics.lag.Lag;
 import dev.odradek.groups.GroupProgress;
-import dev.odradek.wire.TopicPartition;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
-import org.jspecify.annotations.Nullable;
 
 /// Writes consumer lag under the names of kafka_exporter, for the groups that this broker
-/// coordinates. A partition's end offset comes from the local replica, or from its leader if there
-/// is no local replica.
+/// coordinates.
 final class GroupText {
     private static final long UNKNOWN = -1;
     private static final double MS = 1e3;
 
-    private final Function<TopicPartition, @Nullable Partition> hosted;
-    private final long nowMs;
-    private final Map<GroupProgress.Position, Long> previousTimestamps;
-    private final Map<GroupProgress.Position, Long> recordTimestamps = new HashMap<>();
-
-    /// The end offsets looked up in this scrape. Many groups read the same partitions.
-    private final Map<TopicPartition, Long> endOffsets = new HashMap<>();
-
     /// A group's offset and lag in one partition.
     ///
     /// @param lag in records; [#UNKNOWN] if the end offset is unknown
-    /// @param lagMs the age of the next record to read; [#UNKNOWN] without a local replica
+    /// @param lagMs the age of the next record to read; [#UNKNOWN] if it was not found
     private record PartitionLag(
             String groupId, String topic, String partition, long offset, long lag, long lagMs) {}
 
@@ -41,30 +27,22 @@ final class GroupText {
     /// @param lag [#UNKNOWN] if the lag of any partition is unknown
     private record TopicLag(String groupId, String topic, long offset, long lag) {}
 
-    /// @param nowMs the wall-clock time
-    /// @param previousTimestamps the [#recordTimestamps] of the previous scrape, so that a stalled
-    ///   consumer costs one disk read instead of one per scrape
-    GroupText(
-            Function<TopicPartition, @Nullable Partition> hosted,
-            long nowMs,
-            Map<GroupProgress.Position, Long> previousTimestamps) {
-        this.hosted = hosted;
-        this.nowMs = nowMs;
-        this.previousTimestamps = previousTimestamps;
-    }
+    private GroupText() {}
 
-    /// @param remoteEndOffsets returns the end offsets of partitions without a local replica
-    void write(
+    /// @param lookup returns the lag of each position
+    static void write(
             List<GroupProgress> groups,
-            Function<Collection<TopicPartition>, Map<TopicPartition, Long>> remoteEndOffsets,
+            Function<List<GroupProgress.Position>, List<Lag>> lookup,
             TextWriter out) {
-        findEndOffsets(groups, remoteEndOffsets);
+        Iterator<Lag> lags =
+                lookup.apply(groups.stream().flatMap(group -> group.positions().stream()).toList())
+                        .iterator();
         var partitionLags = new ArrayList<PartitionLag>();
         var totals = new ArrayList<TopicLag>();
         for (GroupProgress group : groups) {
             var byTopic = new HashMap<String, TopicLag>();
             for (GroupProgress.Position position : group.positions()) {
-                PartitionLag partitionLag = partitionLag(group.groupId(), position);
+                PartitionLag partitionLag = partitionLag(group.groupId(), position, lags.next());
                 partitionLags.add(partitionLag);
                 byTopic.merge(
                         partitionLag.topic(),
@@ -106,63 +84,15 @@ final class GroupText {
                 TopicLag::lag);
     }
 
-    private void findEndOffsets(
-            List<GroupProgress> groups,
-            Function<Collection<TopicPartition>, Map<TopicPartition, Long>> remoteEndOffsets) {
-        var unknown = new HashSet<TopicPartition>();
-        for (GroupProgress group : groups) {
-            for (GroupProgress.Position position : group.positions()) {
-                TopicPartition partition = position.partition();
-                if (!endOffsets.containsKey(partition)) {
-                    Partition local = hosted.apply(partition);
-                    if (local == null) {
-                        unknown.add(partition);
-                    } else {
-                        endOffsets.put(partition, local.log().highWatermark());
-                    }
-                }
-            }
-        }
-        if (!unknown.isEmpty()) {
-            endOffsets.putAll(remoteEndOffsets.apply(unknown));
-        }
-    }
-
-    private PartitionLag partitionLag(String groupId, GroupProgress.Position position) {
-        TopicPartition partition = position.partition();
-        Long end = endOffsets.get(partition);
-        // A commit may be newer than the end offset that was looked up.
-        long lag = end == null ? UNKNOWN : Math.max(0, end - position.offset());
+    private static PartitionLag partitionLag(
+            String groupId, GroupProgress.Position position, Lag lag) {
         return new PartitionLag(
                 groupId,
-                partition.topic(),
-                Integer.toString(partition.partition()),
+                position.partition().topic(),
+                Integer.toString(position.partition().partition()),
                 position.offset(),
-                lag,
-                lag <= 0 ? lag : ageMs(partition, position.offset()));
-    }
-
-    private long ageMs(TopicPartition partition, long offset) {
-        Partition local = hosted.apply(partition);
-        if (local == null) {
-            return UNKNOWN;
-        }
-        // Records that retention has deleted will never be read.
-        var next =
-                new GroupProgress.Position(
-                        partition, Math.max(offset, local.log().logStartOffset()));
-        Long known = recordTimestamps.getOrDefault(next, previousTimestamps.get(next));
-        long writtenMs = known == null ? RecordTimestamps.at(local, next.offset()) : known;
-        if (writtenMs < 0) {
-            return UNKNOWN;
-        }
-        recordTimestamps.put(next, writtenMs);
-        return Math.max(0, nowMs - writtenMs);
-    }
-
-    /// The timestamp of the next record to read, for each position at which a group is lagging.
-    Map<GroupProgress.Position, Long> recordTimestamps() {
-        return recordTimestamps;
+                lag.records() == null ? UNKNOWN : lag.records(),
+                lag.ms() == null ? UNKNOWN : lag.ms());
     }
 
     private static TopicLag sum(TopicLag one, TopicLag other) {
@@ -194,7 +124,7 @@ final class GroupText {
                 family(
                         out,
                         "lag_seconds",
-                        "Age in seconds of the next record that the group will consume",
+                        "Age in seconds of the first record that the group has yet to read",
                         "consumergroup",
                         "topic",
                         "partition");

@@ -8,6 +8,7 @@ import dev.odradek.base.measure.Metric;
 import dev.odradek.base.measure.Metrics;
 import dev.odradek.base.measure.Timer;
 import dev.odradek.base.time.Clock;
+import dev.odradek.broker.metrics.lag.Lag;
 import dev.odradek.broker.metrics.text.MetricsText.Part;
 import dev.odradek.broker.partition.metrics.PartitionSources;
 import dev.odradek.groups.GroupProgress;
@@ -171,7 +172,7 @@ class MetricsTextTest {
     }
 
     @Test
-    void computesConsumerGroupLag() {
+    void writesKnownConsumerGroupLag() {
         var here = new TopicPartition("t", 0);
         var there = new TopicPartition("t", 1);
         var deleted = new TopicPartition("deleted", 0);
@@ -184,10 +185,9 @@ class MetricsTextTest {
                                 new GroupProgress.Position(there, 7),
                                 new GroupProgress.Position(deleted, 1)));
 
-        String output =
-                text(out ->
-                        new GroupText(_ -> null, 0, Map.of())
-                                .write(List.of(group), _ -> Map.of(here, 15L, there, 6L), out));
+        var lags = List.of(new Lag(15L, 5L, 1_500L), new Lag(6L, 0L, null), Lag.UNKNOWN);
+
+        String output = text(out -> GroupText.write(List.of(group), _ -> lags, out));
 
         assertThat(output)
                 .contains("kafka_consumergroup_members{consumergroup=\"g\"} 2\n")
@@ -197,6 +197,8 @@ class MetricsTextTest {
                 .contains(
                         "kafka_consumergroup_lag"
                                 + "{consumergroup=\"g\",topic=\"t\",partition=\"1\"} 0\n")
+                .contains("lag_seconds{consumergroup=\"g\",topic=\"t\",partition=\"0\"} 1.5\n")
+                .containsOnlyOnce("lag_seconds{")
                 .contains("kafka_consumergroup_lag_sum{consumergroup=\"g\",topic=\"t\"} 5\n")
                 .contains(
                         "kafka_consumergroup_current_offset_sum"

@@ -156,28 +156,6 @@ public final class TierLookups implements RemoteLookups {
         }
     }
 
-    /// Interpolates between the largest timestamps of the segment and of its predecessor.
-    @Override
-    public long estimateTimestampMs(PartitionLog log, long offset) {
-        RemoteSegments segments = segments(log);
-        CountedSegment counted =
-                segments == null ? null : segments.containing(offset, log.epochs());
-        if (segments == null || counted == null) {
-            return -1;
-        }
-        RemoteSegment segment = counted.segment();
-        long endMs = segment.maxTimestampMs();
-        CountedSegment before = segments.containing(segment.startOffset() - 1, log.epochs());
-        long startMs = before == null ? endMs : before.segment().maxTimestampMs();
-        if (startMs < 0 || startMs >= endMs) {
-            return endMs;
-        }
-        double fraction =
-                Math.max(0, offset + 1 - segment.startOffset())
-                        / (double) (segment.endOffset() + 1 - segment.startOffset());
-        return startMs + Math.round(fraction * (endMs - startMs));
-    }
-
     @Override
     public CompletableFuture<List<RemoteSegment>> segmentsAt(PartitionId partition, long offset) {
         RemoteSegments loaded = catalog.segments(partition);

@@ -8,7 +8,6 @@ import dev.odradek.broker.partition.OffsetQuery;
 import dev.odradek.broker.partition.OffsetQuery.Failed;
 import dev.odradek.broker.partition.OffsetQuery.Found;
 import dev.odradek.broker.partition.OffsetSearch;
-import dev.odradek.broker.partition.RecordTimestamps;
 import dev.odradek.broker.partition.TestTiering;
 import dev.odradek.broker.partition.TestTiering.Copy;
 import dev.odradek.broker.tier.store.MemoryStore.Call;
@@ -372,21 +371,5 @@ class TimestampSearchTest {
         assertThat(searches)
                 .map(CompletableFuture::resultNow)
                 .containsOnly(new Failed(ErrorCode.REPLICA_NOT_AVAILABLE));
-    }
-
-    @Test
-    void estimatesTimestampsForLagWithoutStore() {
-        Copy first = remoteSegment(50, 100);
-        remoteSegment(110, 120, 130, 500);
-        append(600);
-
-        assertThat(
-                        Stream.of(0, 1, 2, 3, 4, 5, 6)
-                                .map(offset -> RecordTimestamps.at(tier.partition, offset)))
-                .containsExactly(100L, 100L, 200L, 300L, 400L, 500L, 600L);
-        assertThat(reads()).isEmpty();
-
-        tier.catalog.unload(first.segment().partition());
-        assertThat(RecordTimestamps.at(tier.partition, 0)).isEqualTo(-1);
     }
 }

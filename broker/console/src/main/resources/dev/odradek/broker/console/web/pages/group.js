@@ -1,5 +1,6 @@
 import { h } from '../ui/dom.js'
 import { DialogButton, FormDialog, postAction } from '../ui/form.js'
+import { totalOrBound } from '../ui/lag.js'
 import { DetailPage, NameLink } from '../ui/layout.js'
 import { count, duration, offset, pluralize, plus } from '../ui/numbers.js'
 import { navigate, routeUrl } from '../ui/route.js'
@@ -35,14 +36,14 @@ function GroupTabs({ group, id, tab, reload }) {
 
 function Offsets({ group, reload }) {
   const { id, may, offsets, members } = group
-  const lag = offsets.reduce((sum, each) => plus(sum, each.lagRecords ?? 0), 0)
   return [
     h(
       'div',
       { key: 'bar', class: 'bar' },
       h(Summary, {
         entries: [
-          ['Consumer lag', pluralize(lag, 'record')],
+          ['Consumer lag', total(offsets, 'lagRecords', plus, n => (n == null ? '–' : pluralize(n, 'record')))],
+          ['Time lag', total(offsets, 'lagMs', Math.max, duration)],
           ['State', group.state],
           ['Members', count(members.length)],
           ['Type', group.type],
@@ -60,25 +61,73 @@ function Offsets({ group, reload }) {
   ]
 }
 
-const OffsetTable = ({ group }) =>
-  h(LongTable, {
-    caption: 'Offsets, largest lag first',
+/** Formats the total of a field over all partitions. */
+function total(offsets, field, combine, format) {
+  const known = offsets.map(each => each[field]).filter(value => value != null)
+  const bound = known.reduce((a, b) => combine(a, b), 0)
+  return totalOrBound(known.length === offsets.length ? bound : null, bound, format)
+}
+
+const partitionKey = ({ topic, partition }) => `${partition} ${topic}`
+
+/** Returns the members that each partition is assigned to. Only in a share group can there be several. */
+function ownersByPartition(members) {
+  const owners = new Map()
+  for (const member of members)
+    for (const { topic, partitions } of member.assignment)
+      for (const partition of partitions) {
+        const key = partitionKey({ topic, partition })
+        owners.set(key, [...(owners.get(key) ?? []), member])
+      }
+  return owners
+}
+
+function OffsetTable({ group }) {
+  const owners = ownersByPartition(group.members)
+  const ownerColumn = (name, field) => {
+    const values = each => [...new Set(owners.get(partitionKey(each))?.map(member => member[field]))]
+    return { name, cell: each => h(Owners, { values: values(each) }), sortBy: each => values(each)[0] }
+  }
+  return h(LongTable, {
+    caption: 'Offsets',
     noun: 'partition',
-    rows: group.offsets.toSorted((a, b) => Number(b.lagRecords ?? 0) - Number(a.lagRecords ?? 0)),
-    keyOf: each => `${each.partition} ${each.topic}`,
+    rows: group.offsets,
+    initialSort: { key: 'Consumer lag', isDescending: true },
+    keyOf: partitionKey,
     columns: [
-      { name: 'Topic', cell: each => h(NameLink, { section: 'topics', name: each.topic }) },
-      { name: 'Partition', cell: each => each.partition, isNumber: true },
-      { name: 'Consumer lag', cell: each => count(each.lagRecords), isNumber: true },
-      { name: 'Time lag', cell: each => duration(each.lagMs), isNumber: true },
-      {
-        name: group.type === 'share' ? 'Start offset' : 'Committed offset',
-        cell: each => offset(each.committed),
-        isNumber: true
-      },
-      { name: 'End offset', cell: each => offset(each.end), isNumber: true }
+      { name: 'Topic', cell: each => h(NameLink, { section: 'topics', name: each.topic }), sortBy: each => each.topic },
+      numberColumn('Partition', 'partition', offset),
+      numberColumn('Consumer lag', 'lagRecords', count),
+      numberColumn('Time lag', 'lagMs', duration),
+      numberColumn(group.type === 'share' ? 'Start offset' : 'Committed offset', 'committed', offset),
+      numberColumn('End offset', 'end', offset),
+      ...(group.members.length > 0 ? [ownerColumn('Client ID', 'clientId'), ownerColumn('Host', 'host')] : [])
     ]
   })
+}
+
+const numberColumn = (name, field, format) => ({
+  name,
+  cell: each => format(each[field]),
+  isNumber: true,
+  sortBy: each => each[field]
+})
+
+const textColumn = (name, field) => ({
+  name,
+  cell: each => (each[field] == null ? '–' : h(UntrustedText, { text: each[field] })),
+  sortBy: each => each[field]
+})
+
+function Owners({ values }) {
+  const SHOWN = 3
+  if (values.length === 0) return 'unassigned'
+  const more = values.length - SHOWN
+  return [
+    h(UntrustedText, { key: 'shown', text: values.slice(0, SHOWN).join(', ') }),
+    more > 0 && ` and ${count(more)} more`
+  ]
+}
 
 const Members = ({ members }) =>
   members.length === 0
@@ -89,15 +138,12 @@ const Members = ({ members }) =>
         rows: members,
         keyOf: each => each.id,
         columns: [
-          { name: 'Client ID', cell: each => h(UntrustedText, { text: each.clientId ?? '–' }) },
-          { name: 'Host', cell: each => h(UntrustedText, { text: each.host ?? '–' }) },
+          textColumn('Client ID', 'clientId'),
+          textColumn('Host', 'host'),
           { name: 'Partitions', cell: each => h(Assignment, { assignment: each.assignment }) },
           ...(members[0].tasks ? [{ name: 'Tasks', cell: each => h(Tasks, { tasks: each.tasks }) }] : []),
-          { name: 'Member ID', cell: each => h(UntrustedText, { text: each.id }) },
-          {
-            name: 'Instance ID',
-            cell: each => (each.instanceId == null ? '–' : h(UntrustedText, { text: each.instanceId }))
-          }
+          textColumn('Member ID', 'id'),
+          textColumn('Instance ID', 'instanceId')
         ]
       })
 

@@ -1,6 +1,7 @@
 import { h } from '../ui/dom.js'
+import { lagColumns } from '../ui/lag.js'
 import { NameLink, Page } from '../ui/layout.js'
-import { count, duration } from '../ui/numbers.js'
+import { count } from '../ui/numbers.js'
 import { List } from '../ui/table.js'
 import { UntrustedText } from '../ui/text.js'
 
@@ -8,25 +9,34 @@ export function Groups({ route, me }) {
   return h(
     Page,
     { title: 'Groups' },
-    h(List, {
+    h(GroupList, {
       path: 'groups',
-      noun: 'group',
       route,
-      keyOf: group => group.id,
-      empty: me.user == null ? 'No groups exist yet.' : 'There are no groups that you are authorized to view.',
-      renderHeader: ({ missing = [] }) =>
-        missing.length > 0 &&
-        h('p', { class: 'problem' }, `The list is incomplete: no response from broker ${missing.join(', ')}.`),
-      columns: () => [
-        { name: 'Group ID', cell: group => h(NameLink, { section: 'groups', name: group.id }) },
-        { name: 'Consumer lag', cell: group => count(group.lagRecords), isNumber: true },
-        { name: 'Time lag', cell: group => duration(group.lagMs), isNumber: true },
-        { name: 'State', cell: group => group.state },
-        { name: 'Members', cell: group => count(group.members), isNumber: true },
-        { name: 'Type', cell: group => group.type },
-        { name: 'Protocol', cell: group => (group.protocol ? h(UntrustedText, { text: group.protocol }) : '–') },
-        { name: 'Coordinator', cell: group => group.coordinator ?? '–', isNumber: true }
-      ]
+      empty: me.user == null ? 'No groups exist yet.' : 'There are no groups that you are authorized to view.'
     })
   )
 }
+
+/** A list of groups with their lag. Takes the `path`, `query`, `route` and `empty` of a `List`. */
+export const GroupList = list =>
+  h(List, {
+    ...list,
+    noun: 'group',
+    keyOf: group => group.id,
+    renderHeader: ({ missing = [] }) =>
+      missing.length > 0 &&
+      h('p', { class: 'problem' }, `The list is incomplete: no response from broker ${missing.join(', ')}.`),
+    columns: () => [
+      { name: 'Group ID', cell: group => h(NameLink, { section: 'groups', name: group.id }), sortKey: 'id' },
+      ...lagColumns,
+      { name: 'State', cell: group => group.state, sortKey: 'state' },
+      { name: 'Members', cell: group => count(group.members), isNumber: true, sortKey: 'members' },
+      { name: 'Type', cell: group => group.type, sortKey: 'type' },
+      {
+        name: 'Protocol',
+        cell: group => (group.protocol ? h(UntrustedText, { text: group.protocol }) : '–'),
+        sortKey: 'protocol'
+      },
+      { name: 'Coordinator', cell: group => group.coordinator ?? '–', isNumber: true, sortKey: 'coordinator' }
+    ]
+  })

@@ -11,6 +11,7 @@ import { escapeInvisible } from '../ui/text.js'
 import { rateOf, recordsOf, sizeOf, UsageGaps } from '../ui/usage.js'
 import { Partitions } from './partitions.js'
 import { Records, recordsRequest } from './records.js'
+import { TopicGroups } from './topic-groups.js'
 
 export function Topic({ route }) {
   const [, name, tab = ''] = route.parts
@@ -31,6 +32,7 @@ function TopicTabs({ topic, name, tab, route, reload }) {
   const { may } = topic
   const pages = { '': ['Partitions', () => h(Details, { topic, route, reload })] }
   if (may.read) pages.records = ['Records', () => h(Records, { topic, route })]
+  pages.groups = ['Consumer groups', () => h(TopicGroups, { name, route })]
   if (may.seeConfigs)
     pages.settings = ['Settings', () => h(Settings, { type: 'topic', name, canAlter: may.alterConfigs })]
   return h(Tabs, { parts: ['topics', name], tab, pages })

@@ -1,0 +1,182 @@
+package dev.odradek.broker.metrics.lag;
+
+import dev.odradek.base.check.OwnedBy;
+import dev.odradek.base.logging.RateLimitedLog;
+import dev.odradek.base.net.PeerAddress;
+import dev.odradek.base.time.Clock;
+import dev.odradek.broker.metrics.lag.LagSources.Response;
+import dev.odradek.broker.peer.ChannelNames;
+import dev.odradek.broker.peer.PeerChannel;
+import dev.odradek.broker.peer.PeerChannels;
+import dev.odradek.broker.peer.PeerOutcome;
+import dev.odradek.wire.Api;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.codec.BufferedRecords;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.FetchRequest;
+import dev.odradek.wire.message.FetchRequest.FetchPartition;
+import dev.odradek.wire.message.FetchRequest.FetchTopic;
+import dev.odradek.wire.message.FetchResponse;
+import dev.odradek.wire.message.FetchResponse.PartitionData;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.LoggerFactory;
+
+/// Reads records from leaders with a consumer's Fetch request, which Kafka brokers serve too. The
+/// request does not wait and has no session, so it cannot evict a follower's session.
+@OwnedBy("the queue of ConsumerLags")
+final class LeaderReads {
+    /// The last version that a replica selector cannot redirect (KIP-392).
+    private static final short FETCH_VERSION = 10;
+
+    /// How long a topic is left alone after a denial, because the leader logs each one.
+    private static final long DENIED_MS = 60_000;
+
+    private final RateLimitedLog failures =
+            RateLimitedLog.forFailures(LoggerFactory.getLogger(LeaderReads.class));
+    private final PeerChannels peers;
+    private final Clock clock;
+
+    /// Each source has its own connection, because a broker serves a connection's requests in
+    /// order.
+    private final Map<ReadSource, Connection> connections = new HashMap<>();
+
+    private final Map<String, Long> deniedUntilMs = new HashMap<>();
+
+    private record Connection(PeerAddress address, PeerChannel channel) {}
+
+    LeaderReads(PeerChannels peers, Clock clock) {
+        this.peers = peers;
+        this.clock = clock;
+    }
+
+    void read(
+            ReadSource source,
+            PeerAddress address,
+            List<RecordRead> reads,
+            Consumer<Supplier<Response>> then) {
+        long nowMs = clock.monotonicMs();
+        deniedUntilMs.values().removeIf(untilMs -> untilMs <= nowMs);
+        FetchRequest request = request(source, reads);
+        if (request.topics().isEmpty()) {
+            then.accept(() -> Response.failed(reads, 0));
+            return;
+        }
+        channel(source, address)
+                .send(
+                        Apis.FETCH,
+                        _ -> request,
+                        LeaderRanges.TIMEOUT_MS,
+                        outcome -> {
+                            if (outcome
+                                    instanceof
+                                    PeerOutcome.Responded<FetchResponse>(var response, _)) {
+                                Map<TopicPartition, PartitionData> data = copy(response);
+                                then.accept(
+                                        () -> scan(source, reads, data, response.throttleTimeMs()));
+                            } else {
+                                then.accept(() -> Response.failed(reads, 0));
+                            }
+                        });
+    }
+
+    private PeerChannel channel(ReadSource source, PeerAddress address) {
+        Connection known = connections.get(source);
+        if (known != null && known.address().equals(address)) {
+            return known.channel();
+        }
+        if (known != null) {
+            known.channel().close();
+        }
+        PeerChannel channel = peers.open(ChannelNames.CONSUMER_LAG, address, LeaderReads::version);
+        connections.put(source, new Connection(address, channel));
+        return channel;
+    }
+
+    private static short version(Api<?, ?> api) {
+        return api.equals(Apis.FETCH) ? FETCH_VERSION : api.highestStableVersion();
+    }
+
+    private FetchRequest request(ReadSource source, List<RecordRead> reads) {
+        var topics = new LinkedHashMap<String, FetchTopic>();
+        for (RecordRead read : reads) {
+            TopicPartition id = read.route().id();
+            if (!deniedUntilMs.containsKey(id.topic())) {
+                topics.computeIfAbsent(id.topic(), name -> new FetchTopic().topic(name))
+                        .partitions()
+                        .add(
+                                new FetchPartition()
+                                        .partition(id.partition())
+                                        .currentLeaderEpoch(read.route().leaderEpoch())
+                                        .fetchOffset(read.offset())
+                                        .partitionMaxBytes(read.bytesMax()));
+            }
+        }
+        return new FetchRequest()
+                .isolationLevel(
+                        source.isStable()
+                                ? LeaderRanges.READ_COMMITTED
+                                : LeaderRanges.READ_UNCOMMITTED)
+                .maxBytes(RecordSearch.READ_BYTES_MAX)
+                .topics(new ArrayList<>(topics.values()));
+    }
+
+    /// Copies the records, because they are released with the network frame.
+    private static Map<TopicPartition, PartitionData> copy(FetchResponse response) {
+        var byPartition = new HashMap<TopicPartition, PartitionData>();
+        for (var topic : response.responses()) {
+            for (PartitionData data : topic.partitions()) {
+                if (data.records() instanceof BufferedRecords(ByteBuf records)) {
+                    data.records(new BufferedRecords(Unpooled.copiedBuffer(records)));
+                }
+                byPartition.put(new TopicPartition(topic.topic(), data.partitionIndex()), data);
+            }
+        }
+        return byPartition;
+    }
+
+    private Response scan(
+            ReadSource source,
+            List<RecordRead> reads,
+            Map<TopicPartition, PartitionData> fetched,
+            int throttleMs) {
+        var results = new ArrayList<List<ScanResult>>();
+        long sizeBytes = 0;
+        for (RecordRead read : reads) {
+            PartitionData data = fetched.get(read.route().id());
+            if (data == null || data.errorCode() != ErrorCode.NONE.code()) {
+                if (data != null
+                        && data.errorCode() == ErrorCode.TOPIC_AUTHORIZATION_FAILED.code()) {
+                    onDenied(source, read.route().id().topic());
+                }
+                results.add(RecordScan.all(read, ScanResult.FAILED));
+                continue;
+            }
+            ByteBuf batches =
+                    data.records() instanceof BufferedRecords(ByteBuf records)
+                            ? records
+                            : Unpooled.EMPTY_BUFFER;
+            sizeBytes += batches.readableBytes();
+            List<FetchResponse.AbortedTransaction> aborted =
+                    Objects.requireNonNullElse(data.abortedTransactions(), List.of());
+            results.add(RecordScan.of(read, batches, source.isStable() ? aborted : null));
+        }
+        return new Response(results, sizeBytes, throttleMs);
+    }
+
+    private void onDenied(ReadSource source, String topic) {
+        deniedUntilMs.put(topic, clock.monotonicMs() + DENIED_MS);
+        failures.warn(() ->
+                "Broker %d denied this broker a fetch from topic %s, so the lag in time of its groups is unknown. Grant the brokers' principal Read on the topic"
+                        .formatted(source.leader(), topic));
+    }
+}

@@ -1,0 +1,12 @@
+/// Consumer lag in records and in time, for the metrics and the console.
+///
+/// A [LagLookup] first gets the [ReadableRange] of each partition, which gives the lag in records.
+/// For each position before the end, a [RecordSearch] then finds the first record that a consumer
+/// would receive. Searches are cached, and read through one [ReadQueue] per log directory or
+/// leader, so that a slow source delays only its own partitions.
+///
+/// The state belongs to one task queue. [LagSources] is the only way to disks and other brokers.
+@NullMarked
+package dev.odradek.broker.metrics.lag;
+
+import org.jspecify.annotations.NullMarked;
