@@ -64,7 +64,9 @@ export async function runningClients(page, driver) {
     'Consumer lag': '5',
     'Time lag': NONZERO_DURATION,
     'Start offset': '\\d+',
-    'End offset': '20'
+    'End offset': '20',
+    'Client ID': 'worker',
+    Host: '127.0.0.1'
   })
   await driver.checkAll('share')
   await assertResetAndDeleteRejected('workers')
@@ -90,6 +92,12 @@ export async function runningClients(page, driver) {
   await expectRow({ 'Group ID': 'workers', Type: 'share', State: 'Stable', Members: '1', 'Consumer lag': '5' })
   await expectRow({ 'Group ID': 'counter', Type: 'streams', State: 'Stable', Members: '1', 'Consumer lag': '0' })
   await driver.checkAll('groups')
+
+  await driver.goto('#/topics/jobs')
+  await clickLink('Consumer groups')
+  await expectRow({ 'Group ID': 'workers', 'Consumer lag': '5', 'Time lag': NONZERO_DURATION })
+  await expectText('1 group')
+  await driver.checkAll('topic-groups')
 
   await driver.goto('')
   for (const ID of ['1', '2', '3']) await expectRow({ ID, State: 'online' })

@@ -15,6 +15,7 @@ const PAGES = {
   'topics?troubled=true': 0,
   'topics/topic-00007/records': 50,
   groups: 50,
+  'topics/topic-00006/groups': 1,
   'groups/wide': 50,
   'groups/group-00006': 10,
   'groups/wide/members': 1,

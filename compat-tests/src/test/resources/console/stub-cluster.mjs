@@ -244,7 +244,15 @@ export function cluster() {
   const reject = (status, error, message) => {
     throw new ApiError(status, error, message)
   }
-  const lag = (group, name) => group.offsets.reduce((sum, each) => sum + each[name], 0)
+  function listGroups(selected, parameters) {
+    const rows = selected.map(({ offsets, members, ...group }) => ({
+      ...group,
+      members: members.length,
+      lagRecords: offsets.reduce((sum, each) => sum + each.lagRecords, 0),
+      lagMs: offsets.length === 0 ? null : Math.max(...offsets.map(each => each.lagMs))
+    }))
+    return { ...paginate(rows, each => each.id, parameters), missing: [] }
+  }
 
   function items(type, name) {
     const overrides = settings.get(`${type} ${name}`) ?? {}
@@ -387,16 +395,12 @@ export function cluster() {
         const unread = offset == null ? end : BigInt(offset)
         return { records, nextOffset: lastOffset == null ? unread : BigInt(lastOffset) + 1n, start, end }
       },
-      groups: parameters => {
-        const result = paginate([...groups.values()], each => each.id, parameters)
-        const items = result.items.map(({ offsets, members, ...group }) => ({
-          ...group,
-          members: members.length,
-          lagRecords: lag({ offsets }, 'lagRecords'),
-          lagMs: offsets.length === 0 ? null : Math.max(...offsets.map(each => each.lagMs))
-        }))
-        return { ...result, items, missing: [] }
-      },
+      groups: parameters => listGroups([...groups.values()], parameters),
+      'topic/groups': parameters =>
+        listGroups(
+          [...groups.values()].filter(group => group.offsets.some(each => each.topic === parameters.name)),
+          parameters
+        ),
       group: ({ id }) => ({
         ...lookup(groups, id, 'group'),
         may: { reset: true, delete: true, seeConfigs: true, alterConfigs: true }

@@ -216,7 +216,8 @@ class NodeConsoleTest {
             assertThat(listed.list("missing")).isEmpty();
             assertThat(browser.get("topic/groups?name=orders&sort=id&descending=true").items("id"))
                     .containsExactlyElementsOf(groups.reversed());
-            assertThat(browser.get("topic/groups?name=__consumer_offsets").at("total")).isEqualTo(0L);
+            assertThat(browser.get("topic/groups?name=__consumer_offsets").at("total"))
+                    .isEqualTo(0L);
             assertThat(coordinators.stream().anyMatch(each -> each != 1)).isTrue();
             for (String group : groups) {
                 assertThat(browser.post("groups/delete", "{'id':'" + group + "'}").status())
