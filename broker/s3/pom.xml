@@ -27,7 +27,7 @@
       <groupId>software.amazon.awssdk</groupId><artifactId>sts</artifactId><version>${aws.version}</version><scope>runtime</scope>
       <exclusions><exclusion><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></exclusion></exclusions>
     </dependency>
-    <!-- Discards the SDK's logging. See S3ClassLoader. -->
+    <!-- Discards the SDK's logging. See S3Module. -->
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><version>${slf4j.version}</version><scope>runtime</scope></dependency>
 
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-tier</artifactId><type>test-jar</type></dependency>

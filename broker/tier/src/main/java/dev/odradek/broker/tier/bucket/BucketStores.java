@@ -46,8 +46,7 @@ public final class BucketStores {
     private static ObjectStore objects(BucketSettings settings, NodeEnvironment environment) {
         S3Settings s3 = settings.s3();
         if (s3 != null) {
-            return LazyS3Store.start(
-                    S3ClassLoader.ofThisProcess(environment.disk()), s3, environment);
+            return LazyS3Store.start(S3Module.ofThisProcess(environment.disk()), s3, environment);
         }
         Path root = settings.root();
         if (root != null) {

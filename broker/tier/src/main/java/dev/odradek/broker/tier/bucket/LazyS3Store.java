@@ -3,6 +3,7 @@ package dev.odradek.broker.tier.bucket;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.text.LogText;
 import dev.odradek.broker.config.NodeEnvironment;
+import dev.odradek.broker.node.ModuleClassLoader;
 import dev.odradek.broker.tier.store.StoreException;
 import dev.odradek.broker.tier.store.StoreException.Kind;
 import java.io.IOException;
@@ -23,7 +24,7 @@ final class LazyS3Store implements ObjectStore {
         T on(ObjectStore store) throws StoreException, E;
     }
 
-    private final ClassLoader loader;
+    private final ModuleClassLoader loader;
     private final S3Settings settings;
     private final NodeEnvironment environment;
     private final WorkerPool background;
@@ -31,14 +32,16 @@ final class LazyS3Store implements ObjectStore {
     private volatile @Nullable ObjectStore client;
     private volatile boolean closed;
 
-    private LazyS3Store(ClassLoader loader, S3Settings settings, NodeEnvironment environment) {
+    private LazyS3Store(
+            ModuleClassLoader loader, S3Settings settings, NodeEnvironment environment) {
         this.loader = loader;
         this.settings = settings;
         this.environment = environment;
         this.background = environment.tasks().pool("s3-loader", 1);
     }
 
-    static LazyS3Store start(ClassLoader loader, S3Settings settings, NodeEnvironment environment) {
+    static LazyS3Store start(
+            ModuleClassLoader loader, S3Settings settings, NodeEnvironment environment) {
         var store = new LazyS3Store(loader, settings, environment);
         store.background.execute(store::preload);
         return store;
@@ -88,7 +91,7 @@ final class LazyS3Store implements ObjectStore {
         Consumer<String> warnings = log::warn;
         try {
             return (ObjectStore)
-                    loader.loadClass(S3ClassLoader.MODULE_PACKAGE + "S3Store")
+                    loader.moduleClass("S3Store")
                             .getConstructor(S3Settings.class, NodeEnvironment.class, Consumer.class)
                             .newInstance(settings, environment, warnings);
         } catch (ReflectiveOperationException | LinkageError e) {

@@ -128,7 +128,7 @@ class BucketSettingsTest {
         assertThatThrownBy(() -> open(List.of(BUCKET)))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContaining("has no S3 client");
-        assertThatThrownBy(() -> S3ClassLoader.of(new RealDisk(), empty))
+        assertThatThrownBy(() -> S3Module.of(new RealDisk(), empty))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContaining("missing from " + empty);
     }
