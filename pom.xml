@@ -39,6 +39,7 @@
     <module>broker/monitoring</module>
     <module>broker/request</module>
     <module>broker/console</module>
+    <module>broker/schema</module>
     <module>broker/plugin</module>
     <module>broker</module>
     <module>testing</module>

@@ -3,9 +3,9 @@
 # Process and directory helpers for Linux (including Alpine) and macOS. The other scripts source this file.
 #
 #   odradek_home <script>            prints the installation directory, given a script path that is not a symbolic link
-#   odradek_libraries <home>         sets `broker_folder`, `s3_folder` and `tools_folder` to the directories with the jars of
-#                                    the broker, its S3 client and Kafka's tools, and `build_folder` to the directory of the
-#                                    build lock and log
+#   odradek_libraries <home>         sets `broker_folder`, `s3_folder`, `schema_folder` and `tools_folder` to the directories
+#                                    with the jars of the broker, its S3 client, its Avro and Protobuf decoders and Kafka's
+#                                    tools, and `build_folder` to the directory of the build lock and log
 #   odradek_processes [pid]          prints the ID and the command line of all processes, or of one
 #   odradek_writable_folder <home> <name> [read-only]
 #                                    sets `folder` to the default directory for data, logs or a cluster: <home>/<name>. If
@@ -31,9 +31,11 @@ odradek_home() {
 odradek_libraries() {
   if [ -d "$1/libs/broker" ]; then
     # This is an installed package.
-    broker_folder=$1/libs/broker s3_folder=$1/libs/s3 tools_folder=$1/libs/tools build_folder=$1/libs
+    broker_folder=$1/libs/broker s3_folder=$1/libs/s3 schema_folder=$1/libs/schema
+    tools_folder=$1/libs/tools build_folder=$1/libs
   else
-    broker_folder=$1/broker/target s3_folder=$1/broker/s3/target tools_folder=$1/tools/target build_folder=$1/target
+    broker_folder=$1/broker/target s3_folder=$1/broker/s3/target schema_folder=$1/broker/schema/target
+    tools_folder=$1/tools/target build_folder=$1/target
   fi
 }
 

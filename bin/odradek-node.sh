@@ -41,6 +41,8 @@ jvm+=(-Djavax.management.builder.initial=dev.odradek.broker.metrics.NodeMBeans)
 jvm+=("-Dodradek.kafka.jars=$tools_folder/lib")
 # These are loaded only if it names an S3 bucket.
 jvm+=("-Dodradek.s3.jars=$s3_folder")
+# These are loaded when the console first decodes Avro or Protobuf.
+jvm+=("-Dodradek.schema.jars=$schema_folder")
 if [ -z "${KAFKA_LOG4J_OPTS:-}" ] && [ -r "$base_dir/config/log4j2.yaml" ]; then
   odradek_file_url "$base_dir/config/log4j2.yaml"
   jvm+=("-Dlog4j2.configurationFile=$file_url")

@@ -31,7 +31,11 @@
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-replication</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-share</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-console</artifactId><type>test-jar</type></dependency>
-    <!-- Not on the broker's class path, but built before it: a complete broker has the S3 client. -->
+    <!-- Not on the broker's class path, but built before it: a complete broker has the S3 client, Avro and Protobuf. -->
+    <dependency>
+      <groupId>dev.odradek</groupId><artifactId>odradek-broker-schema</artifactId><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency>
       <groupId>dev.odradek</groupId><artifactId>odradek-broker-s3</artifactId><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
@@ -87,8 +91,9 @@
               <ignoredUnusedDeclaredDependencies combine.children="append">
                 <dependency>org.bitbucket.b_c:jose4j</dependency>
                 <dependency>org.apache.logging.log4j:log4j-core</dependency>
-                <!-- Only ArchitectureTest reads its classes. -->
+                <!-- Only ArchitectureTest reads their classes. -->
                 <dependency>dev.odradek:odradek-broker-s3</dependency>
+                <dependency>dev.odradek:odradek-broker-schema</dependency>
               </ignoredUnusedDeclaredDependencies>
             </configuration>
           </execution>

@@ -9,7 +9,7 @@ home=$PWD/package/target/archive/odradek-$version
 debian=$PWD/package/target/debian
 
 rm -rf package/target/archive "$debian"
-mkdir -p "$home"/{bin,config,libs/broker,libs/s3,libs/tools}
+mkdir -p "$home"/{bin,config,libs/broker,libs/s3,libs/schema,libs/tools}
 
 # The simulation and benchmark scripts need the sources, so they are not packaged.
 for script in bin/*; do
@@ -21,6 +21,7 @@ cp broker/target/odradek-broker-"$version".jar "$home/libs/broker"
 cp -R broker/target/lib broker/target/native "$home/libs/broker"
 rm -rf "$home/libs/broker/native/unpacked"
 cp -R broker/s3/target/odradek-broker-s3-"$version".jar broker/s3/target/lib "$home/libs/s3"
+cp -R broker/schema/target/odradek-broker-schema-"$version".jar broker/schema/target/lib "$home/libs/schema"
 cp tools/target/odradek-tools-"$version".jar tools/target/libraries.txt "$home/libs/tools"
 cp -R tools/target/{lib,connect,trogdor} "$home/libs/tools"
 cp tools/target/plugins/*.jar "$home/libs"

@@ -17,6 +17,7 @@
   </properties>
 
   <dependencies>
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-net</artifactId></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-monitoring</artifactId></dependency>
 

@@ -473,6 +473,18 @@ record ArchitectureRules(String root) {
                         .because("the S3 client is not on the broker's class path"),
                 noClasses()
                         .that(ours())
+                        .and(not(resideIn(List.of("broker.schema"))))
+                        .should()
+                        .dependOnClassesThat(
+                                resideIn(List.of("broker.schema"))
+                                        .or(
+                                                resideInAnyPackage(
+                                                        "org.apache.avro..",
+                                                        "com.google.protobuf..",
+                                                        "com.squareup..")))
+                        .because("Avro and Protobuf are not on the broker's class path"),
+                noClasses()
+                        .that(ours())
                         .and(not(resideIn(List.of("broker.plugin.log4j"))))
                         .should()
                         .dependOnClassesThat(resideInAPackage("org.apache.logging.log4j.."))

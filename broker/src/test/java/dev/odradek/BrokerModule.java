@@ -22,6 +22,7 @@ enum BrokerModule {
     MONITORING(List.of("metrics", "logging", "telemetry"), COORDINATOR),
     REQUEST(List.of("request"), SECURITY, COORDINATOR, SHARE),
     CONSOLE(List.of("console"), NET, MONITORING),
+    SCHEMA(List.of("schema"), CONSOLE),
     PLUGIN(List.of("plugin"), SECURITY, MONITORING, TIER);
 
     private static final List<String> BELOW_ALL =

@@ -47,6 +47,7 @@ class SettingReadersTest {
                     "DynamicUpdateChecks",
                     "ConfigChanges",
                     "MetadataOutline",
+                    "SchemaRegistryChecks",
                     "StartupWarnings",
                     "TieringChecks");
 

@@ -48,6 +48,7 @@ final class CrossChecks {
         checks.listeners();
         checks.connections();
         checks.http();
+        SchemaRegistryChecks.check(config);
     }
 
     /// Parses `host:limit` pairs.

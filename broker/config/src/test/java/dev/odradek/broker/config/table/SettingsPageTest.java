@@ -41,7 +41,10 @@ class SettingsPageTest {
 
     @Test
     void pageIsUpToDate() throws IOException {
-        List<Setting<?>> own = OwnSettings.TABLE.rows();
+        List<Setting<?>> own =
+                Stream.of(OwnSettings.TABLE, SchemaRegistrySettings.TABLE)
+                        .flatMap(table -> table.rows().stream())
+                        .toList();
         Files.writeString(
                 GENERATED_PAGE,
                 INTRODUCTION

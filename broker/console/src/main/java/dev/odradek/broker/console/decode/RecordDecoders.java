@@ -1,18 +1,51 @@
 package dev.odradek.broker.console.decode;
 
+import dev.odradek.base.task.WorkerPool;
+import dev.odradek.base.time.Clock;
+import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.NodeEnvironment;
+import dev.odradek.broker.config.table.SchemaRegistrySettings;
 import dev.odradek.broker.console.cluster.ConsoleNode;
 import dev.odradek.broker.console.cluster.ConsolePermissions;
 import dev.odradek.broker.console.cluster.ConsoleUser;
+import dev.odradek.broker.console.registry.SchemaRegistry;
+import org.jspecify.annotations.Nullable;
 
 /// Chooses how the records of a topic are decoded. A console has one instance, which caches the
 /// schemas.
 ///
 /// Thread-safe.
 public final class RecordDecoders {
-    public RecordDecoders(ConsoleNode node, ConsolePermissions permissions) {}
+    private final Clock clock;
+    private final int timeoutMs;
 
-    /// Begins the decoding for one request. The caller has checked that the user may read the topic.
+    /// Null if none is configured.
+    private final @Nullable SchemaRegistry registry;
+
+    public RecordDecoders(ConsoleNode node, ConsolePermissions permissions) {
+        this(
+                node.context().config(),
+                node.context().environment(),
+                node.context().tasks().pool("schema-registry", 2));
+    }
+
+    /// @param downloads the threads that wait for the schema registry
+    public RecordDecoders(BrokerConfig config, NodeEnvironment environment, WorkerPool downloads) {
+        this.clock = environment.clock();
+        this.timeoutMs = config.get(SchemaRegistrySettings.TIMEOUT_MS);
+        this.registry =
+                config.get(SchemaRegistrySettings.URL).isEmpty()
+                        ? null
+                        : new SchemaRegistry(config, environment.disk(), clock, downloads);
+    }
+
+    /// Begins the decoding for one request. The caller has checked that the user may read the
+    /// topic.
     public Decoding begin(ConsoleUser user, String topic) {
-        return Decoding.NONE;
+        Decoding internal = InternalDecoding.of(topic);
+        if (internal != null) {
+            return internal;
+        }
+        return registry == null ? Decoding.NONE : new RegistryDecoding(registry, clock, timeoutMs);
     }
 }

@@ -1,0 +1,119 @@
+package dev.odradek.broker.console.decode;
+
+import dev.odradek.base.time.Clock;
+import dev.odradek.broker.console.format.DecodingException;
+import dev.odradek.broker.console.format.PayloadReader;
+import dev.odradek.broker.console.registry.Lookup;
+import dev.odradek.broker.console.registry.Lookup.Found;
+import dev.odradek.broker.console.registry.Lookup.Missing;
+import dev.odradek.broker.console.registry.Lookup.Unavailable;
+import dev.odradek.broker.console.registry.SchemaRegistry;
+import java.nio.ByteBuffer;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/// Decodes data in Confluent's wire format: a zero byte, a big-endian 32-bit schema ID, and the
+/// payload.
+///
+/// All lookups of a request share one timeout. Once it has passed, the registry has failed, or
+/// [#MISSES_MAX] IDs were unknown, the request uses only cached schemas.
+final class RegistryDecoding implements Decoding {
+    /// Limits the lookups for other binary data that happens to begin with a zero byte.
+    static final int MISSES_MAX = 16;
+
+    private static final int HEADER_BYTES = 1 + Integer.BYTES;
+
+    private final SchemaRegistry registry;
+    private final Clock clock;
+    private final int timeoutMs;
+    private long waitedNanos;
+    private int misses;
+
+    /// The reason why this request starts no more lookups.
+    private @Nullable Unavailable stopped;
+
+    RegistryDecoding(SchemaRegistry registry, Clock clock, int timeoutMs) {
+        this.registry = registry;
+        this.clock = clock;
+        this.timeoutMs = timeoutMs;
+    }
+
+    @Override
+    public @Nullable Decoded key(byte[] key) {
+        return decode(key);
+    }
+
+    @Override
+    public @Nullable Decoded value(byte @Nullable [] key, byte[] value) {
+        return decode(value);
+    }
+
+    private @Nullable Decoded decode(byte[] data) {
+        if (data.length < HEADER_BYTES || data[0] != 0) {
+            return null;
+        }
+        int id = ByteBuffer.wrap(data).getInt(1);
+        // IDs begin at 1. A small number from LongSerializer would appear to have the ID 0.
+        if (id <= 0) {
+            return null;
+        }
+        return switch (find(id)) {
+            case Found schema -> decode(data, id, schema);
+            case Missing(String reason) -> new Decoded(Decoded.UNKNOWN_FORMAT, id, null, reason);
+            case Unavailable(String reason) ->
+                    new Decoded(Decoded.UNKNOWN_FORMAT, id, null, reason);
+        };
+    }
+
+    private static Decoded decode(byte[] data, int id, Found schema) {
+        PayloadReader reader;
+        try {
+            reader = schema.reader();
+        } catch (DecodingException e) {
+            return new Decoded(
+                    schema.format(), id, null, "Schema " + id + " cannot be parsed: " + e.reason());
+        }
+        return Decoded.of(schema.format(), id, data, out -> reader.read(data, HEADER_BYTES, out));
+    }
+
+    private Lookup find(int id) {
+        Lookup known = registry.cached(id);
+        if (known != null) {
+            return known;
+        }
+        if (stopped != null) {
+            return stopped;
+        }
+        Lookup outcome = await(id);
+        if (outcome instanceof Unavailable failure) {
+            stopped = failure;
+        } else if (outcome instanceof Missing && ++misses == MISSES_MAX) {
+            stopped =
+                    new Unavailable(
+                            "The schema was not looked up, because "
+                                    + MISSES_MAX
+                                    + " other IDs in these records are unknown");
+        }
+        return outcome;
+    }
+
+    private Lookup await(int id) {
+        long startNanos = clock.nanoTime();
+        try {
+            long leftNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMs) - waitedNanos;
+            return registry.lookUp(id).get(leftNanos, TimeUnit.NANOSECONDS);
+        } catch (TimeoutException _) {
+            return new Unavailable(
+                    "The schema registry did not respond within " + timeoutMs + " ms");
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return new Unavailable("The node is shutting down");
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("Lookups do not complete exceptionally", e);
+        } finally {
+            waitedNanos += clock.nanoTime() - startNanos;
+        }
+    }
+}

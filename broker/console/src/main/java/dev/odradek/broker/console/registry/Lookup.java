@@ -1,0 +1,60 @@
+package dev.odradek.broker.console.registry;
+
+import dev.odradek.broker.console.format.DecodingException;
+import dev.odradek.broker.console.format.PayloadReader;
+import dev.odradek.broker.console.format.SchemaCompiler;
+import dev.odradek.broker.console.format.SchemaCompiler.Source;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The outcome of looking up a schema ID. The reasons are shown to console users, so they contain
+/// neither addresses nor text from the registry's error responses.
+public sealed interface Lookup {
+    /// The registry responded, but has no usable schema with this ID.
+    record Missing(String reason) implements Lookup {}
+
+    /// The registry cannot be used at present, for any ID.
+    record Unavailable(String reason) implements Lookup {}
+
+    /// A schema with all schemas that it refers to. Thread-safe.
+    final class Found implements Lookup {
+        private final SchemaType type;
+        private final List<Source> sources;
+        private final SchemaCompiler compiler;
+        private @Nullable PayloadReader reader;
+        private @Nullable DecodingException invalid;
+
+        Found(SchemaType type, List<Source> sources, SchemaCompiler compiler) {
+            this.type = type;
+            this.sources = sources;
+            this.compiler = compiler;
+        }
+
+        /// The name of the format, for display.
+        public String format() {
+            return type.displayName();
+        }
+
+        int sizeChars() {
+            return sources.stream().mapToInt(source -> source.text().length()).sum();
+        }
+
+        /// Returns the reader of the schema, which the first call parses.
+        ///
+        /// @throws DecodingException if the schema cannot be parsed
+        public synchronized PayloadReader reader() {
+            if (invalid != null) {
+                throw invalid;
+            }
+            if (reader == null) {
+                try {
+                    reader = compiler.compile(sources);
+                } catch (DecodingException e) {
+                    invalid = e;
+                    throw e;
+                }
+            }
+            return reader;
+        }
+    }
+}

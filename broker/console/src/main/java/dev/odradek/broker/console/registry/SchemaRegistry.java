@@ -1,0 +1,122 @@
+package dev.odradek.broker.console.registry;
+
+import dev.odradek.base.disk.Disk;
+import dev.odradek.base.logging.BugLog;
+import dev.odradek.base.task.WorkerPool;
+import dev.odradek.base.time.Clock;
+import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.console.registry.Lookup.Found;
+import dev.odradek.broker.console.registry.Lookup.Unavailable;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/// Looks up schemas by ID in the background, and caches the outcomes. Concurrent lookups of one ID
+/// share a download. After a failure of the registry, no download starts for [#OUTAGE_MS].
+///
+/// Thread-safe.
+public final class SchemaRegistry {
+    /// IDs are immutable, but are assigned again if a registry is reset, as in development.
+    public static final long FOUND_MS = 10 * 60_000;
+
+    public static final long MISSING_MS = 30_000;
+    public static final long OUTAGE_MS = 5_000;
+
+    private static final int FOUND_CHARS_MAX = 4 * SchemaDownload.CHARS_MAX;
+
+    /// The overhead of a cached schema, which limits the number of small ones.
+    private static final int ENTRY_CHARS = 1024;
+
+    private static final int MISSING_MAX = 1024;
+    private static final int PENDING_MAX = 32;
+
+    private record Outage(Unavailable failure, long untilMs) {}
+
+    private final BugLog bugs = new BugLog(LoggerFactory.getLogger(SchemaRegistry.class));
+    private final RegistryClient client;
+    private final SchemaCompilers compilers;
+    private final WorkerPool downloads;
+    private final Clock clock;
+    private final SchemaCache found;
+
+    /// Separate from [#found], so that binary data that only resembles IDs evicts no schemas.
+    private final SchemaCache missing;
+
+    private final Map<Integer, CompletableFuture<Lookup>> pending = new ConcurrentHashMap<>();
+    private volatile @Nullable Outage outage;
+
+    public SchemaRegistry(BrokerConfig config, Disk disk, Clock clock, WorkerPool downloads) {
+        this.client = new RegistryClient(config, new RegistryTls(config, disk, clock), clock);
+        this.compilers = new SchemaCompilers(disk);
+        this.downloads = downloads;
+        this.clock = clock;
+        this.found = new SchemaCache(clock, FOUND_MS, FOUND_CHARS_MAX);
+        this.missing = new SchemaCache(clock, MISSING_MS, MISSING_MAX);
+    }
+
+    /// Returns the outcome for an ID if it is known without a request to the registry.
+    public @Nullable Lookup cached(int id) {
+        Lookup known = found.get(id);
+        if (known == null) {
+            known = missing.get(id);
+        }
+        Outage last = outage;
+        return known == null && last != null && clock.monotonicMs() < last.untilMs()
+                ? last.failure()
+                : known;
+    }
+
+    /// Starts or joins the download of a schema. The future never completes exceptionally.
+    public CompletableFuture<Lookup> lookUp(int id) {
+        if (pending.size() >= PENDING_MAX) {
+            return CompletableFuture.completedFuture(
+                    new Unavailable("Too many lookups are waiting for the schema registry"));
+        }
+        var result = new CompletableFuture<Lookup>();
+        CompletableFuture<Lookup> running = pending.putIfAbsent(id, result);
+        if (running != null) {
+            return running;
+        }
+        if (!downloads.tryExecute(() -> finish(id, download(id)))) {
+            finish(id, new Unavailable("The node is shutting down"));
+        }
+        return result;
+    }
+
+    private void finish(int id, Lookup outcome) {
+        CompletableFuture<Lookup> result = pending.remove(id);
+        if (result != null) {
+            result.complete(outcome);
+        }
+    }
+
+    private Lookup download(int id) {
+        // The registry may have failed while this task was queued.
+        Lookup known = cached(id);
+        if (known != null) {
+            return known;
+        }
+        try {
+            Lookup outcome = SchemaDownload.run(client, compilers, id);
+            if (outcome instanceof Found schema) {
+                found.put(id, schema, ENTRY_CHARS + schema.sizeChars());
+            } else {
+                missing.put(id, outcome, 1);
+            }
+            return outcome;
+        } catch (RegistryException e) {
+            return beginOutage(e.reason());
+        } catch (RuntimeException e) {
+            bugs.report("looking up a schema", e);
+            return beginOutage("The schema lookup failed; see the node's log");
+        }
+    }
+
+    private Unavailable beginOutage(String reason) {
+        var failure = new Unavailable(reason);
+        outage = new Outage(failure, clock.monotonicMs() + OUTAGE_MS);
+        return failure;
+    }
+}
