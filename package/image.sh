@@ -170,11 +170,15 @@ for part in debian java libraries odradek; do
 done
 list() { local IFS=,; echo "$*"; }
 
+# A user's own health check inherits these values, so the timeout and the number of retries keep Docker's defaults.
+second=1000000000
 cat >"$work/config.json" <<END
 {"created":"$stamp","architecture":"$architecture","os":"linux",
  "config":{
   "User":"1000","Cmd":["/etc/kafka/docker/run"],"WorkingDir":"/","ExposedPorts":{"9092/tcp":{}},
   "Env":["PATH=/usr/sbin:/usr/bin:/opt/java/bin","JAVA_HOME=/opt/java","LC_ALL=C.UTF-8"],
+  "Healthcheck":{"Test":["CMD","/etc/kafka/docker/healthcheck"],"Interval":$((10 * second)),
+   "StartPeriod":$((300 * second)),"StartInterval":$second},
   "Volumes":{"/etc/kafka/secrets":{},"/var/lib/kafka/data":{},"/mnt/shared/config":{}},
   "Labels":{"org.opencontainers.image.title":"Odradek","org.opencontainers.image.version":"$version",
    "org.opencontainers.image.licenses":"Apache-2.0"}},
