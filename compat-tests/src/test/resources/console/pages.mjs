@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict'
 import { withConsole } from './browser.mjs'
 import { reassignPartitions, runningClients, stoppedClients } from './cluster.mjs'
+import { useWithoutLogin } from './compose.mjs'
 import { CHANGES, Keyboard, VIEWS } from './keyboard.mjs'
 import { measure } from './speed.mjs'
 
@@ -265,6 +266,8 @@ const tests = {
 
   /** Reassigns partitions, which requires several nodes. */
   moves: () => withConsole({ base, screenshotDir }, reassignPartitions),
+
+  compose: () => withConsole({ base, screenshotDir }, useWithoutLogin),
 
   /** A hidden page sends no requests, and resumes polling when it becomes visible. */
   async hidden() {
