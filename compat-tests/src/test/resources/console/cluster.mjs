@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 
 /** Returns mouse actions and assertions for a page. */
-function mouse(page) {
+export function mouse(page) {
   const dialog = page.getByRole('dialog')
   return {
     clickButton: name => page.getByRole('button', { name, exact: true }).click(),

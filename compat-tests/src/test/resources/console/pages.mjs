@@ -7,6 +7,7 @@ import { reassignPartitions, runningClients, stoppedClients } from './cluster.mj
 import { useWithoutLogin } from './compose.mjs'
 import { CHANGES, Keyboard, VIEWS } from './keyboard.mjs'
 import { measure } from './speed.mjs'
+import { frozenBroker, kafkaBroker, tablesAndCharts } from './usage.mjs'
 
 const [testName, base, screenshotDir] = process.argv.slice(2)
 
@@ -268,6 +269,12 @@ const tests = {
   moves: () => withConsole({ base, screenshotDir }, reassignPartitions),
 
   compose: () => withConsole({ base, screenshotDir }, useWithoutLogin),
+
+  tables: () => withConsole({ base, screenshotDir }, tablesAndCharts),
+
+  kafka: () => withConsole({ base, screenshotDir }, kafkaBroker),
+
+  frozen: () => withConsole({ base, screenshotDir }, frozenBroker),
 
   /** A hidden page sends no requests, and resumes polling when it becomes visible. */
   async hidden() {

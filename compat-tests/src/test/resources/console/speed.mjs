@@ -14,6 +14,7 @@ const PAGES = {
   'topics/topic-00006/records': 50,
   'topics?troubled=true': 0,
   'topics/topic-00007/records': 50,
+  'topics?sort=size&descending=true': 50,
   groups: 50,
   'topics/topic-00006/groups': 1,
   'groups/wide': 50,

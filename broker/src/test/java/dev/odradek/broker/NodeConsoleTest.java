@@ -493,7 +493,7 @@ class NodeConsoleTest {
     }
 
     /// Adds a separate listener for console logins, and an authorizer.
-    private static RunningNode secured(RunningNode node) {
+    static RunningNode secured(RunningNode node) {
         String users =
                 "org.apache.kafka.common.security.plain.PlainLoginModule required"
                         + " user_alice=\"alice-secret\" user_eve=\"eve-secret\";";

@@ -50,6 +50,14 @@ class ConsoleIT {
         }
     }
 
+    @Tag("long")
+    @Test
+    void sortsTablesAndExplainsFigures() {
+        try (ConsoleStub stub = ConsoleStub.start()) {
+            Browser.run("tables", stub.address());
+        }
+    }
+
     @Test
     void everyActionWorks() throws Exception {
         var settings = Map.of("odradek.http.port", Integer.toString(port));

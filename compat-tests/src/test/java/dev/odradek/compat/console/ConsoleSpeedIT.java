@@ -80,6 +80,7 @@ class ConsoleSpeedIT {
                     "topics",
                     "topics?search=99",
                     "topics?troubled=true",
+                    "topics?sort=size&descending=true",
                     "topic?name=topic-00006",
                     "records?topic=topic-00006&last=50",
                     "groups",

@@ -1,0 +1,85 @@
+package dev.odradek.broker.console.usage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.broker.console.json.ConsoleException;
+import dev.odradek.metadata.BrokerRegistration;
+import dev.odradek.sim.SimClock;
+import dev.odradek.sim.SimTasks;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.codec.Uuid;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+
+class BrokerCacheTest {
+    private static final long MAX_AGE_MS = 2_000;
+    private static final List<BrokerRegistration> ONE = List.of(broker(1, false));
+
+    private final SimClock clock = new SimClock();
+    private final SimTasks time = new SimTasks(clock, new Random(1));
+    private final List<CompletableFuture<String>> queries = new ArrayList<>();
+    private Supplier<CompletableFuture<String>> next =
+            () -> CompletableFuture.completedFuture("result " + queries.size());
+    private final BrokerCache<String> cache =
+            new BrokerCache<>(
+                    (_, _) -> {
+                        queries.add(next.get());
+                        return queries.getLast();
+                    },
+                    clock);
+
+    private static BrokerRegistration broker(int id, boolean isFenced) {
+        return new BrokerRegistration(
+                id, 1, Uuid.ZERO, Map.of(), Map.of(), null, isFenced, false, false, List.of(),
+                null);
+    }
+
+    @Test
+    void queriesAgainOnlyWhenAnOldResultIsRead() {
+        assertThat(cache.get(ONE, MAX_AGE_MS).values()).containsEntry(1, "result 0");
+        time.runForMs(MAX_AGE_MS - 1);
+        assertThat(cache.get(ONE, MAX_AGE_MS).values()).containsEntry(1, "result 0");
+        time.runForMs(10 * MAX_AGE_MS);
+        assertThat(queries).hasSize(1);
+        assertThat(cache.get(ONE, MAX_AGE_MS).values()).containsEntry(1, "result 1");
+    }
+
+    @Test
+    void showsPreviousResultOfFrozenBrokerUntilItsOnlyQueryFails() {
+        cache.get(ONE, MAX_AGE_MS);
+        next = CompletableFuture::new;
+        for (int i = 0; i < 3; i++) {
+            time.runForMs(MAX_AGE_MS);
+            assertThat(cache.get(ONE, MAX_AGE_MS).values()).containsEntry(1, "result 0");
+        }
+        assertThat(queries).hasSize(2);
+
+        queries.getLast()
+                .completeExceptionally(
+                        ConsoleException.of(ErrorCode.BROKER_NOT_AVAILABLE, "did not respond"));
+
+        assertThat(cache.get(ONE, MAX_AGE_MS))
+                .isEqualTo(new BrokerCache.Results<String>(Map.of(), Map.of(1, "did not respond")));
+    }
+
+    @Test
+    void doesNotQueryFencedBroker() {
+        assertThat(cache.get(List.of(broker(2, true)), MAX_AGE_MS).missing())
+                .containsEntry(2, "is down");
+        assertThat(queries).isEmpty();
+    }
+
+    @Test
+    void dropsResultsThatAreNoLongerRead() {
+        cache.get(ONE, MAX_AGE_MS);
+        time.runForMs(BrokerCache.IDLE_MS - 1);
+        assertThat(cache.expire()).isFalse();
+        time.runForMs(1);
+        assertThat(cache.expire()).isTrue();
+    }
+}

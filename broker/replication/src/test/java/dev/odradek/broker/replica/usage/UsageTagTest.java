@@ -1,0 +1,78 @@
+package dev.odradek.broker.replica.usage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.odradek.broker.replica.usage.TrafficHistory.Sample;
+import dev.odradek.broker.replica.usage.UsageReport.Remote;
+import dev.odradek.broker.replica.usage.UsageTag.Scope;
+import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.codec.MalformedMessageException;
+import dev.odradek.wire.codec.RawTaggedField;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class UsageTagTest {
+    private static final UsageReport.Topics TOPICS =
+            new UsageReport.Topics(
+                    Map.of("orders", new Rates(1.5, 2.5, 3.5, 0)),
+                    Map.of(new TopicPartition("orders", 3), new Remote(1 << 30, 4096)));
+
+    private static UsageReport report(long sampledMs, UsageReport.@Nullable Topics topics) {
+        var history = new TrafficHistory(List.of(new Sample(sampledMs, 1, 2, 3, 4)));
+        return new UsageReport(5, 6, 7, 8, List.of("/data"), history, topics);
+    }
+
+    @Test
+    void movesSamplesToTheClockOfTheReceiver() {
+        List<RawTaggedField> sent = UsageTag.write(report(900_000, TOPICS), 1_000_000);
+
+        assertThat(UsageTag.read(sent, -5)).isEqualTo(report(-100_005, TOPICS));
+    }
+
+    @Test
+    void omitsTopicsThatTheReceiverWouldReject() {
+        Map<String, Rates> rates =
+                IntStream.range(0, 5000)
+                        .mapToObj("%0240d"::formatted)
+                        .collect(Collectors.toMap(name -> name, _ -> Rates.ZERO));
+
+        List<RawTaggedField> sent =
+                UsageTag.write(report(0, new UsageReport.Topics(rates, Map.of())), 0);
+
+        assertThat(UsageTag.read(sent, 0)).isEqualTo(report(0, null));
+    }
+
+    @Test
+    void ignoresOtherTagsAndAppendedData() {
+        var other = List.of(new RawTaggedField(0, new byte[] {1}));
+        byte[] data = UsageTag.write(report(0, TOPICS), 0).getFirst().data();
+
+        assertThat(UsageTag.requested(other)).isNull();
+        assertThat(UsageTag.requested(field(new byte[0]))).isNull();
+        assertThat(UsageTag.requested(UsageTag.request(Scope.TOPICS))).isEqualTo(Scope.TOPICS);
+        assertThat(UsageTag.read(other, 0)).isNull();
+        assertThat(UsageTag.read(field(Arrays.copyOf(data, data.length + 9)), 0))
+                .isEqualTo(report(0, TOPICS));
+    }
+
+    @Test
+    void rejectsTruncatedReport() {
+        byte[] data = UsageTag.write(report(0, TOPICS), 0).getFirst().data();
+
+        for (int length = 0; length < data.length; length++) {
+            List<RawTaggedField> truncated = field(Arrays.copyOf(data, length));
+            assertThatThrownBy(() -> UsageTag.read(truncated, 0))
+                    .isInstanceOf(MalformedMessageException.class);
+        }
+    }
+
+    private static List<RawTaggedField> field(byte[] data) {
+        return List.of(new RawTaggedField(UsageTag.TAG, data));
+    }
+}
