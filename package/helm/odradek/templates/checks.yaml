@@ -1,0 +1,6 @@
+{{- include "odradek.checkValues" . -}}
+{{- include "odradek.checkSecrets" . -}}
+{{- range splitList " " (include "odradek.roles" .) -}}
+{{- include "odradek.checkSettings" (dict "root" $ "role" .) -}}
+{{- include "odradek.checkUpgrade" (dict "root" $ "role" .) -}}
+{{- end -}}

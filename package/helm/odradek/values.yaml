@@ -1,0 +1,169 @@
+# Values marked "fixed" cannot change after the installation.
+
+image:
+  repository: odradek
+  # The default is the chart's appVersion.
+  tag: ""
+  # Takes precedence over the tag.
+  digest: ""
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+# The prefix of all object names. The default is the release name, followed by "-odradek" unless it contains that. Fixed.
+fullnameOverride: ""
+clusterDomain: cluster.local
+
+# An ID from `kafka-storage.sh random-uuid`. The default is derived from the namespace and the prefix. Fixed.
+clusterId: ""
+
+# The defaults of new topics, and the values of internal topics.
+replicationFactor: 3
+minInsyncReplicas: 2
+
+# Further lines of server.properties, for all nodes. They are stored in a ConfigMap, so pass secrets in extraEnv.
+settings: {}
+
+brokers:
+  # Node IDs are the pods' ordinals.
+  count: 3
+  # Override the common settings.
+  settings: {}
+  resources:
+    requests: {cpu: 500m, memory: 2Gi}
+    limits: {memory: 2Gi}
+  # KAFKA_HEAP_OPTS. The default is 512 MiB each of heap and direct memory, or less in a small container.
+  heapOptions: ""
+  storage:
+    # The number of volumes for log directories, and the size of each.
+    volumes: 1
+    size: 100Gi
+    # The metadata log has its own volume, so that a full log directory does not stop the node.
+    metadataSize: 5Gi
+    # The default is the cluster's default storage class.
+    className: ""
+  nodeSelector: {}
+  tolerations: []
+  # Replaces the affinity that spread.nodes generates.
+  affinity: {}
+
+controllers:
+  # Fixed.
+  count: 3
+  # If false, the first brokers are also the controllers, and the values below are unused. If true, controllers have their own
+  # pods, with node IDs from 9000. Fixed.
+  separate: false
+  settings: {}
+  resources:
+    requests: {cpu: 100m, memory: 768Mi}
+    limits: {memory: 768Mi}
+  heapOptions: ""
+  storage:
+    metadataSize: 5Gi
+    className: ""
+  nodeSelector: {}
+  tolerations: []
+  affinity: {}
+
+# Whether pods must be on different nodes, and evenly spread over zones: required, preferred or none.
+spread:
+  nodes: preferred
+  zones: preferred
+
+rack:
+  # The source of broker.rack:
+  #   none
+  #   podLabel   the pod's label, which the PodTopologyLabels admission plug-in copies from the node
+  #   nodeLabel  the node's label, which an init container reads; creates a ClusterRole that may get nodes
+  source: none
+  label: topology.kubernetes.io/zone
+
+tls:
+  # A Secret with tls.crt, tls.key (PKCS #8) and ca.crt. Enables TLS on all listeners and on the HTTP port.
+  secretName: ""
+  # A cert-manager issuer, such as {name: ca, kind: Issuer}. If set, the chart creates the Certificate for that Secret.
+  issuerRef: {}
+  # Further names for that Certificate.
+  extraDnsNames: []
+
+auth:
+  # A Secret with one password for each name in users and nodeUsers. Enables SASL on all listeners. Requires TLS.
+  secretName: ""
+  # SCRAM-SHA-512 users, created when the cluster is first formatted. Manage them with kafka-configs.sh afterward.
+  users: [admin]
+  # Nodes authenticate to each other with the first of these names, and accept all. They are super users.
+  nodeUsers: [node]
+  # Whether ACLs are enforced.
+  acls: true
+  superUsers: [admin]
+
+external:
+  # How clients outside Kubernetes connect: none, NodePort or LoadBalancer. Each broker gets its own Service.
+  type: none
+  # The advertised host, in which {id} stands for the node ID. Required for LoadBalancer. The default for NodePort is the
+  # address of the pod's node.
+  host: ""
+  # For NodePort: the bootstrap port. Broker 0 gets the next port, and so on.
+  firstNodePort: 31090
+  # For LoadBalancer: the CIDR blocks that may connect.
+  sourceRanges: []
+  # Annotations of the brokers' Services, in which {id} is replaced too, and of the bootstrap Service.
+  annotations: {}
+  bootstrapAnnotations: {}
+
+networkPolicy:
+  # Restricts the controller and replication ports to the cluster's own pods.
+  enabled: true
+  # The peers that may connect to the client port and to the HTTP port. Empty means all.
+  clients: []
+  http: []
+
+disruptionBudget:
+  enabled: true
+
+rollout:
+  # How long a restarted node may take to recover its logs and get in sync, before its container is restarted.
+  syncTimeoutSeconds: 21600
+  # The pause before the next pod is stopped. It lets DNS caches forget the previous pod's address.
+  minReadySeconds: 40
+  # How long a pod that is in sync postpones its shutdown while another one is not.
+  peerWaitSeconds: 300
+  # The time for the controlled shutdown.
+  shutdownSeconds: 120
+
+monitoring:
+  podMonitor:
+    enabled: false
+    labels: {}
+    interval: 30s
+    # With auth: the name in auth.users as which Prometheus authenticates. It needs Describe on the cluster.
+    user: ""
+  prometheusRule:
+    enabled: false
+    labels: {}
+
+serviceAccount:
+  annotations: {}
+
+# The defaults meet the restricted Pod Security Standard. On OpenShift, set the three IDs to null.
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 1000
+  runAsGroup: 1000
+  fsGroup: 1000
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: {drop: [ALL]}
+
+priorityClassName: ""
+podLabels: {}
+podAnnotations: {}
+# KAFKA_OPTS.
+jvmOptions: ""
+# A variable such as KAFKA_DELEGATION_TOKEN_SECRET_KEY sets the setting of that name.
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []
+extraInitContainers: []
