@@ -121,9 +121,7 @@ disruptionBudget:
   enabled: true
 
 rollout:
-  # How long a restarted node may take to recover its logs and get in sync, before its container is restarted.
-  syncTimeoutSeconds: 21600
-  # The pause before the next pod is stopped. It lets DNS caches forget the previous pod's address.
+  # The pause between a pod getting in sync and the next one being stopped. It lets DNS caches forget the previous pod's address.
   minReadySeconds: 40
   # How long a pod that is in sync postpones its shutdown while another one is not.
   peerWaitSeconds: 300
@@ -138,6 +136,7 @@ monitoring:
     # With auth: the name in auth.users as which Prometheus authenticates. It needs Describe on the cluster.
     user: ""
   prometheusRule:
+    # The rules cover every cluster that Prometheus scrapes, so one release is enough.
     enabled: false
     labels: {}
 

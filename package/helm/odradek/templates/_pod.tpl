@@ -22,18 +22,18 @@ ports:
   - {name: external, containerPort: 9094}
   {{- end }}
   {{- end }}
-{{- /*
-A pod is not ready before its startup probe has passed, so a rolling update waits until the node is in sync. As a readiness probe,
-the same check could remove all brokers from the bootstrap Service at once, when load makes each fall behind in some partition.
-The script reports the node's reasons in the pod's events, which an HTTP probe does not.
-*/}}
+{{- /* The node responds while it recovers its logs, so a long recovery needs no longer startup probe. */}}
 startupProbe:
-  exec: {command: [bash, /mnt/shared/config/synced.sh, localhost]}
-  periodSeconds: 5
+  httpGet: {path: /health/live, port: http}
+  periodSeconds: 2
   timeoutSeconds: 5
-  failureThreshold: {{ div $values.rollout.syncTimeoutSeconds 5 }}
+  failureThreshold: 300
+{{- /*
+Rolling updates and evictions wait for this probe. Once it has passed, a lagging replica does not fail it, so load cannot remove
+all brokers from the bootstrap Service.
+*/}}
 readinessProbe:
-  httpGet: {path: /health/ready, port: http}
+  httpGet: {path: /health/synced, port: http}
   periodSeconds: 5
   timeoutSeconds: 5
 livenessProbe:

@@ -357,6 +357,8 @@ record ArchitectureRules(String root) {
                                                         "broker.plugin",
                                                         // Inspects the JVM's files and /proc.
                                                         "broker.check",
+                                                        // A tool that runs before the node.
+                                                        "broker.kubernetes",
                                                         // A client that the build runs.
                                                         "broker.training",
                                                         // Reads Kafka's message definitions during

@@ -36,7 +36,8 @@ public final class NodeLabelTool {
         String host = System.getenv("KUBERNETES_SERVICE_HOST");
         String port = System.getenv("KUBERNETES_SERVICE_PORT");
         if (args.length != 4 || host == null || port == null) {
-            System.err.println("Usage, in a pod: NodeLabelTool <credentials> <node> <label> <file>");
+            System.err.println(
+                    "Usage, in a pod: NodeLabelTool <credentials> <node> <label> <file>");
             System.exit(1);
             return;
         }
@@ -78,7 +79,8 @@ public final class NodeLabelTool {
         connection.setInstanceFollowRedirects(false);
         connection.setRequestProperty("Accept", METADATA_ONLY);
         connection.setRequestProperty(
-                "Authorization", "Bearer " + Files.readString(credentials.resolve("token")).strip());
+                "Authorization",
+                "Bearer " + Files.readString(credentials.resolve("token")).strip());
         if (connection.getResponseCode() != HttpsURLConnection.HTTP_OK) {
             throw new IOException(
                     "the API server returned status "
