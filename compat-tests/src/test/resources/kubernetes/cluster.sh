@@ -10,7 +10,7 @@ work=$PWD
 api=10.200.0.1
 dns=10.200.0.53
 nodes=(1 2 3)
-volumes_per_node=12
+volumes_per_node=20
 export KUBECONFIG=$work/kubeconfig PATH=$PATH:/usr/sbin
 
 await() {

@@ -13,18 +13,25 @@ public final class Machine implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
     private final Child shell;
+    private final Duration timeout;
     private int typed;
 
-    private Machine(Child shell) {
+    private Machine(Child shell, Duration timeout) {
         this.shell = shell;
+        this.timeout = timeout;
     }
 
     /// @param directory the shell's working directory, which also receives its output
     public static Machine start(Path directory, Map<String, String> environment) {
+        return start(directory, environment, TIMEOUT);
+    }
+
+    /// Like [#start(Path, Map)], with another time limit for each command.
+    public static Machine start(Path directory, Map<String, String> environment, Duration timeout) {
         Requirement.program("mount", "mount");
         var command = new ArrayList<>(Namespaces.processes(directory));
         command.add("bash");
-        var machine = new Machine(Child.start(directory, "shell", environment, command));
+        var machine = new Machine(Child.start(directory, "shell", environment, command), timeout);
         machine.type("exec 2>&1");
         // A JVM locks a file here that is named after its process ID, and prints a warning to
         // standard output if a JVM on another machine has the same ID.
@@ -41,7 +48,7 @@ public final class Machine implements AutoCloseable {
         Pattern end = Pattern.compile("\n?<command " + ++typed + " ended with (\\d+)>\n");
         shell.type("{\n" + commands + "\n} </dev/null");
         shell.type("printf '\\n<command " + typed + " ended with %s>\\n' $?");
-        shell.awaitOutput(commands, out -> end.matcher(out).find(from), TIMEOUT);
+        shell.awaitOutput(commands, out -> end.matcher(out).find(from), timeout);
         String out = shell.out();
         Matcher found = end.matcher(out);
         if (!found.find(from)) {

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +21,7 @@ import org.testcontainers.utility.DockerImageName;
 
 /// Odradek's container image, built from the current package and loaded into the engine on first
 /// use. The test is skipped where that is not possible.
-final class Image {
+public final class Image {
     private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(15);
 
     /// The last line of `package/image.sh`: the archive and the name of the image.
@@ -38,16 +39,28 @@ final class Image {
         return name.asCompatibleSubstituteFor(other);
     }
 
+    /// Returns the image as an archive, which needs no engine. The property `odradek.image.archive`
+    /// names one to use instead of building it.
+    public static Path archive() {
+        String given = System.getProperty("odradek.image.archive");
+        return Home.checkout().resolve(given != null ? given : built().group(1));
+    }
+
     private static DockerImageName buildAndLoad() {
         Debian.requireEngine();
-        Matcher built = BUILT.matcher(build());
-        assertThat(built.find()).as("package/image.sh prints the archive and image name").isTrue();
+        Matcher built = built();
         try (InputStream archive = Files.newInputStream(Home.checkout().resolve(built.group(1)))) {
             DockerClientFactory.lazyClient().loadImageCmd(archive).exec();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         return DockerImageName.parse(built.group(2));
+    }
+
+    private static Matcher built() {
+        Matcher built = BUILT.matcher(build());
+        assertThat(built.find()).as("package/image.sh prints the archive and image name").isTrue();
+        return built;
     }
 
     private static String build() {

@@ -1,0 +1,161 @@
+package dev.odradek.compat.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.compat.harness.Child;
+import dev.odradek.compat.harness.Home;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Checks what the chart renders without a cluster. `KubernetesPageIT` runs it.
+class ChartTest {
+    private static final Path CHART = Home.checkout().resolve("package/helm/odradek");
+    private static final String EVERYTHING =
+            "--values="
+                    + Home.checkout()
+                            .resolve("compat-tests/src/test/resources/kubernetes/everything.yaml");
+    private static final String STATEFUL_SETS = "--show-only=templates/statefulsets.yaml";
+
+    @Test
+    void passesLint() {
+        succeeded(helm("lint", "--strict"));
+        succeeded(helm("lint", "--strict", EVERYTHING));
+    }
+
+    @Test
+    void deploysTheVersionOfThisCheckout() throws IOException {
+        String pom = Files.readString(Home.checkout().resolve("pom.xml"));
+
+        assertThat(render()).contains("image: \"odradek:" + find("<version>(.*?)<", pom) + "\"");
+    }
+
+    @Test
+    void clusterIdIsValidAndDependsOnlyOnNameAndNamespace() {
+        String id = clusterId();
+
+        assertThat(Uuid.fromString(id)).hasToString(id);
+        assertThat(clusterId(EVERYTHING)).isEqualTo(id);
+        assertThat(clusterId("--namespace=other")).isNotEqualTo(id);
+        assertThat(clusterId("--set=fullnameOverride=other")).isNotEqualTo(id);
+        assertThat(clusterId("--set=clusterId=-L6g3nShT-eMCtK--X86sw"))
+                .isEqualTo("-L6g3nShT-eMCtK--X86sw");
+    }
+
+    @Test
+    void scalingChangesNoPod() {
+        assertThat(render(STATEFUL_SETS, EVERYTHING, "--set=brokers.count=100"))
+                .isEqualTo(
+                        render(STATEFUL_SETS, EVERYTHING, "--set=brokers.count=4")
+                                .replace("replicas: 4", "replicas: 100"));
+    }
+
+    @Test
+    void settingsOfOnePoolRestartOnlyThatPool() {
+        List<String> before = findAll("odradek.dev/config: (.*)", render(EVERYTHING));
+        List<String> after =
+                findAll(
+                        "odradek.dev/config: (.*)",
+                        render(EVERYTHING, "--set=controllers.settings.a=b"));
+
+        assertThat(after).hasSize(2).startsWith(before.getFirst()).doesNotContain(before.getLast());
+    }
+
+    @Test
+    void writesSettingsAsProperties() {
+        assertThat(render(EVERYTHING))
+                .contains(
+                        " log.retention.bytes=107374182400\n",
+                        " auto.create.topics.enable=false\n",
+                        " log.cleaner.min.cleanable.ratio=0.25\n",
+                        " ssl.principal.mapping.rules=RULE:^CN=(\\\\w+)$/$1/\n",
+                        " config.providers=passwords,env\n",
+                        " log.dirs=/var/lib/odradek/data-0/log,/var/lib/odradek/data-1/log\n");
+    }
+
+    @Test
+    void exposesEachBrokerUnderItsOwnName() {
+        assertThat(render(EVERYTHING))
+                .contains("example.com/hostname: \"kafka-3.example.com\"", "- kafka-3.example.com")
+                .doesNotContain("kafka-4.example.com", "kafka--1");
+    }
+
+    @Test
+    void offersEveryAlert() throws IOException {
+        String alerts = Files.readString(Home.checkout().resolve("package/monitoring/alerts.yml"));
+
+        assertThat(findAll("alert: (\\w+)", render(EVERYTHING)))
+                .isNotEmpty()
+                .isEqualTo(findAll("alert: (\\w+)", alerts));
+    }
+
+    @Test
+    void onlyTheNodeLookupNeedsClusterPermissions() {
+        assertThat(render("--set=rack.source=podLabel"))
+                .doesNotContain("ClusterRole", "serviceAccountToken:");
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(
+            delimiterString = "=>",
+            textBlock =
+                    """
+                    brokers.count=2                          => replicationFactor is 3, but brokers.count is only 2
+                    minInsyncReplicas=4                      => minInsyncReplicas is 4
+                    controllers.count=5                      => only 3 brokers can host a controller
+                    controllers.count=2                      => controllers/count
+                    broker.count=4                           => broker
+                    clusterId=short                          => clusterId
+                    fullnameOverride=a.b                     => cannot prefix host names
+                    auth.secretName=a                        => requires tls.secretName
+                    auth.users={node}                        => in both auth.users and auth.nodeUsers
+                    tls.issuerRef.name=a                     => requires tls.secretName
+                    external.type=LoadBalancer               => set external.host
+                    settings.listeners=a                     => manages the setting listeners
+                    brokers.settings.log\\.dirs=a            => manages the setting log.dirs
+                    settings.default\\.replication\\.factor=4 => brokers.count is only 3
+                    settings.ssl\\.key\\.password=a          => set KAFKA_SSL_KEY_PASSWORD from a Secret
+                    tls.secretName=a,tls.issuerRef.name=a,external.type=NodePort => set external.host
+                    tls.secretName=a,auth.secretName=a,monitoring.podMonitor.enabled=true => set monitoring.podMonitor.user
+                    """)
+    void rejectsBadValues(String values, String message) {
+        Child.Ended ended = helm("template", "--set=" + values);
+
+        assertThat(ended.status()).isNotZero();
+        assertThat(ended.err()).contains(message);
+    }
+
+    private static String clusterId(String... options) {
+        return find("CLUSTER_ID, value: \"(.*)\"", render(options));
+    }
+
+    private static String find(String regex, String text) {
+        return findAll(regex, text).getFirst();
+    }
+
+    private static List<String> findAll(String regex, String text) {
+        return Pattern.compile(regex).matcher(text).results().map(each -> each.group(1)).toList();
+    }
+
+    private static String render(String... options) {
+        return succeeded(helm("template", options));
+    }
+
+    private static String succeeded(Child.Ended ended) {
+        assertThat(ended.status()).as(ended.err() + ended.out()).isZero();
+        return ended.out();
+    }
+
+    private static Child.Ended helm(String action, String... options) {
+        var command = new ArrayList<>(List.of("env", "helm", action, CHART.toString()));
+        command.addAll(List.of(options));
+        return Child.run(Home.work(), Tools.require("helm"), command);
+    }
+}

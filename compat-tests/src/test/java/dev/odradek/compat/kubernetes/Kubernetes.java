@@ -1,0 +1,103 @@
+package dev.odradek.compat.kubernetes;
+
+import dev.odradek.compat.harness.Await;
+import dev.odradek.compat.harness.Folders;
+import dev.odradek.compat.harness.Home;
+import dev.odradek.compat.harness.Machine;
+import dev.odradek.compat.harness.Page;
+import dev.odradek.compat.harness.Requirement;
+import dev.odradek.compat.harness.StockTool;
+import dev.odradek.compat.start.Image;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+
+/// A shell beside the Kubernetes cluster of `cluster.sh`. In it, `kubectl` and `helm` reach the
+/// cluster, `outside` runs a program on the nodes' network, `client` runs one in a pod, and
+/// `$resources` is the directory of that script.
+final class Kubernetes implements AutoCloseable {
+    private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(12);
+
+    private final Machine shell;
+
+    private Kubernetes(Machine shell) {
+        this.shell = shell;
+    }
+
+    /// Starts the cluster, with the image of this checkout on every node.
+    static Kubernetes start() {
+        if (!System.getProperty("user.name").equals("root")) {
+            Requirement.skip("a kubelet needs root");
+        }
+        var environment =
+                new HashMap<>(
+                        Tools.require("helm", "kubelet", "kube-apiserver", "etcd", "coredns"));
+        Requirement.program("containerd", "containerd");
+        Requirement.program("kcat", "kcat");
+        if (!Files.exists(Path.of("/usr/lib/cni/bridge"))) {
+            Requirement.missing("CNI plug-ins", "apt-get install containernetworking-plugins");
+        }
+        environment.put("archive", Image.archive().toString());
+        environment.put("checkout", Home.checkout().toString());
+        Path directory = Home.work().resolve("kubernetes");
+        Folders.deleteTree(directory);
+        var kubernetes = new Kubernetes(Machine.start(directory, environment, COMMAND_TIMEOUT));
+        kubernetes.run(
+                """
+                resources=$checkout/compat-tests/src/test/resources/kubernetes
+                ln -s "$checkout/package" package
+                mkdir cluster
+                export KUBECONFIG=$PWD/cluster/kubeconfig
+                env -C cluster unshare --net --mount --pid --fork --kill-child --mount-proc \\
+                  bash "$resources/cluster.sh" "$archive" >cluster.log 2>&1 &
+                cluster=$!
+                outside() { nsenter --target $cluster --net "$@"; }
+                kubectl() { outside kubectl "$@"; }
+                helm() { outside helm "$@"; }
+                client() { kubectl exec -i client -- "$@"; }
+                until grep -qx ready cluster.log; do kill -0 $cluster || { cat cluster.log; false; }; sleep 1; done
+                """);
+        return kubernetes;
+    }
+
+    /// Runs commands, each of which must succeed.
+    void run(String commands) {
+        shell.succeeds(commands);
+    }
+
+    /// Returns the output of a command that must succeed.
+    String output(String command) {
+        return attempt(command).succeeded().strip();
+    }
+
+    StockTool.Result attempt(String command) {
+        return shell.type(command);
+    }
+
+    /// Repeats a command until it prints the text.
+    void await(String command, String text) {
+        Await.until(command, () -> attempt(command).output(), output -> output.contains(text));
+    }
+
+    void follow(List<String> blocks) {
+        blocks.forEach(block -> Page.follow(block, shell));
+    }
+
+    /// Starts the pod for the shell's `client` function in the current namespace.
+    void startClient() {
+        run(
+                """
+                kubectl create -f "$resources/client.yaml"
+                kubectl wait --for=condition=Ready pod/client --timeout=5m
+                """);
+    }
+
+    @Override
+    public void close() {
+        try (shell) {
+            shell.type("touch cluster/stop; wait $cluster");
+        }
+    }
+}
