@@ -58,8 +58,8 @@ export class Keyboard {
     assert.deepEqual(await missed(), [], 'Tab does not reach every control')
   }
 
-  async enter(name) {
-    await this.tabTo(name)
+  async enter(name, key = 'Tab') {
+    await this.tabTo(name, key)
     await this.keys.press('Enter')
   }
 
@@ -161,7 +161,8 @@ export const CHANGES = {
     await keyboard.expectFocus('Add partitions')
   },
   async 'records/produce'(keyboard) {
-    await keyboard.enter('Records')
+    // Tab would reach the column heading of the same name first.
+    await keyboard.enter('Records', 'Shift+Tab')
     await keyboard.enter('Produce record')
     await keyboard.fill('Key', 'a key')
     await keyboard.fill('Value', 'by hand')

@@ -29,7 +29,8 @@ class ConsoleUsageIT {
     void showsFiguresOfKafkaBroker(KafkaRelease release) throws Exception {
         Browser.require();
         var shape = new Shape(List.of(Shape.Role.COMBINED, Shape.Role.BROKER), Shape.Voters.STATIC);
-        var settings = Map.of("odradek.http.port", Integer.toString(port));
+        var settings =
+                Map.of("odradek.http.port", Integer.toString(port), "min.insync.replicas", "1");
         try (var cluster = Cluster.create("console-usage", shape, settings).of(Kind.KAFKA)) {
             cluster.members().forEach(member -> release.installOn(member.node()));
             cluster.format().member(1).become(Kind.ODRADEK);
