@@ -174,6 +174,22 @@ export const CHANGES = {
     await keyboard.expectNotification('at offset 0')
     await keyboard.expectFocus('Produce record')
   },
+  async 'records/search'(keyboard) {
+    await keyboard.fill('Search', 'BY HAND')
+    await keyboard.keys.press('Enter')
+    await keyboard.expectText('Complete.')
+    await keyboard.expectText('1 match;')
+  },
+  async 'records/resend'(keyboard) {
+    await keyboard.enter('by hand 1 header')
+    await keyboard.enter('Resend')
+    await keyboard.expectFocus('Topic')
+    await keyboard.fill('Value', 'again')
+    await keyboard.enter('Remove header 1')
+    await keyboard.enter('Resend')
+    await keyboard.expectNotification('at offset 1')
+    await keyboard.expectFocus('Resend')
+  },
   async 'configs/alter'(keyboard) {
     await keyboard.open('Client metrics')
     await keyboard.enter('Add subscription')

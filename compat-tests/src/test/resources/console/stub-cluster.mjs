@@ -1,5 +1,6 @@
 // The state of the stub cluster and the API operations on it.
 
+import { readPage, searchStep } from './stub-records.mjs'
 import { GAPS, history, nodeUsage, sorted, usageOf } from './stub-usage.mjs'
 
 export class ApiError extends Error {
@@ -263,9 +264,19 @@ export function cluster() {
     return [...defaults, ...others.map(each => setting(each, overrides[each], type, 'string', ''))]
   }
 
-  function read(partition, from, limit) {
-    const at = partition.records.findIndex(each => each.offset >= from)
-    return at < 0 ? [] : partition.records.slice(at, at + limit)
+  function selectPartitions({ topic, partition }) {
+    const { partitions } = lookup(topics, topic, 'topic')
+    if (partition == null) return partitions
+    return [
+      partitions[partition] ?? reject(404, 'UNKNOWN_TOPIC_OR_PARTITION', `${topic} has no partition ${partition}.`)
+    ]
+  }
+
+  function produce({ topic, partition, key, value, headers }) {
+    const [to] = selectPartitions({ topic, partition })
+    const offset = to.end++
+    to.records.push({ ...record(to.id, offset, key, value, headers), timestamp: Date.now() })
+    return { partition: to.id, offset }
   }
 
   return {
@@ -355,46 +366,7 @@ export function cluster() {
           may: { delete: true, alter: true, read: true, write: true, seeConfigs: true, alterConfigs: true }
         }
       },
-      records: async ({ topic, partition, offset, time, last, from, limit = 100, maxWaitMs = 0 }) => {
-        const { partitions } = lookup(topics, topic, 'topic')
-        if (from != null) {
-          const positions = from.split(',').map(each => each.split(':'))
-          const available = () => positions.flatMap(([id, at]) => read(partitions[id], BigInt(at), Number(limit)))
-          const end = Date.now() + Number(maxWaitMs)
-          while (available().length === 0 && Date.now() < end) await new Promise(resolve => setTimeout(resolve, 20))
-          const next = positions.map(([id, at]) => [id, read(partitions[id], BigInt(at), Number(limit)).at(-1)?.offset])
-          return {
-            records: available(),
-            next: Object.fromEntries(
-              next.map(([id, lastOffset], i) => [
-                id,
-                lastOffset == null ? BigInt(positions[i][1]) : BigInt(lastOffset) + 1n
-              ])
-            )
-          }
-        }
-        const requested =
-          partition == null
-            ? partitions
-            : [
-                partitions[partition] ??
-                  reject(404, 'UNKNOWN_TOPIC_OR_PARTITION', `${topic} has no partition ${partition}.`)
-              ]
-        const selected = requested
-          .flatMap(each => {
-            if (last != null) return each.records.slice(-last)
-            return time == null
-              ? read(each, BigInt(offset), Number(limit))
-              : each.records.filter(one => one.timestamp >= time)
-          })
-          .sort((a, b) => a.timestamp - b.timestamp)
-        const records = last == null ? selected.slice(0, limit) : selected.slice(-last)
-        if (partition == null) return { records, next: Object.fromEntries(requested.map(each => [each.id, each.end])) }
-        const [{ start, end }] = requested
-        const lastOffset = records.at(-1)?.offset
-        const unread = offset == null ? end : BigInt(offset)
-        return { records, nextOffset: lastOffset == null ? unread : BigInt(lastOffset) + 1n, start, end }
-      },
+      records: parameters => readPage(selectPartitions(parameters), parameters),
       groups: parameters => listGroups([...groups.values()], parameters),
       'topic/groups': parameters =>
         listGroups(
@@ -477,13 +449,10 @@ export function cluster() {
         for (let id = partitions.length; id < count; id++) partitions.push(partition(id))
         return {}
       },
-      'records/produce': ({ topic, partition, key, value, headers }) => {
-        const { partitions } = lookup(topics, topic, 'topic')
-        const to = partitions[partition ?? 0]
-        const offset = to.end++
-        to.records.push({ ...record(to.id, offset, key, value, headers), timestamp: Date.now() })
-        return { partition: to.id, offset }
-      },
+      'records/produce': produce,
+      'records/search': request => searchStep(selectPartitions(request), request),
+      'records/resend': ({ source, ...request }) =>
+        produce({ ...selectPartitions(source)[0].records.find(each => each.offset === source.offset), ...request }),
       'groups/reset': ({ id, topics: requestedTopics, to, preview }) => {
         const group = lookup(groups, id, 'group')
         if (group.members.length > 0)

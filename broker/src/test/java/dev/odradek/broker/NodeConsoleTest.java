@@ -396,6 +396,9 @@ class NodeConsoleTest {
             } else if (row.path().startsWith("topic")) {
                 alice.post("topics/create", "{'name':'" + TOPIC + "'}");
             }
+            if (row.path().startsWith("record")) {
+                alice.post("records/produce", "{'topic':'" + TOPIC + "','partition':0}");
+            }
             if (row.path().contains("group")) {
                 commit(_ -> node, TOPIC, 1, GROUP);
             }
@@ -452,6 +455,13 @@ class NodeConsoleTest {
             case "topic" -> eve.get("topic?name=" + TOPIC);
             case "records" -> eve.get("records?topic=" + TOPIC + "&last=5");
             case "topic/groups" -> eve.get("topic/groups?name=" + TOPIC);
+            case "record" -> eve.get("record?topic=" + TOPIC + "&partition=0&offset=0");
+            case "records/search" -> eve.post(row.path(), "{'topic':'" + TOPIC + "','text':'v'}");
+            case "records/resend" ->
+                    eve.post(
+                            row.path(),
+                            "{'topic':'%s','source':{'topic':'%s','partition':0,'offset':0}}"
+                                    .formatted(TOPIC, TOPIC));
             case "group" -> eve.get("group?id=" + GROUP);
             case "configs" -> eve.get("configs?type=topic&name=" + TOPIC);
             case "topics/create", "topics/delete" ->

@@ -22,6 +22,7 @@ import dev.odradek.broker.console.cluster.NodeActivity;
 import dev.odradek.broker.console.cluster.NodeRequests;
 import dev.odradek.broker.console.cluster.Offsets;
 import dev.odradek.broker.console.cluster.Topics;
+import dev.odradek.broker.console.decode.RecordDecoders;
 import dev.odradek.broker.console.usage.ClusterUsage;
 import dev.odradek.broker.node.NodeContext;
 import java.util.List;
@@ -94,7 +95,13 @@ public final class ConsoleOperations {
                                 .operations(),
                         new TopicsApi(node, permissions, topics, usage, offsets, requests)
                                 .operations(),
-                        new RecordsApi(node, permissions, topics, offsets, requests, random)
+                        new RecordsApi(
+                                        node,
+                                        permissions,
+                                        topics,
+                                        requests,
+                                        new RecordDecoders(node, permissions),
+                                        random)
                                 .operations(),
                         new GroupsApi(node, permissions, topics, groups, offsets, requests)
                                 .operations(),

@@ -9,6 +9,7 @@
 /// | `api` | the operations of the console API, in one class per resource |
 /// | `cluster` | the view of the cluster that a user is authorized to see |
 /// | `json` | request input, response objects, paging and errors |
+/// | `records` | reading, searching and producing records |
 /// | `usage` | the sizes and traffic of all brokers |
 ///
 /// Threads: metrics scrapes run on the `metrics` thread pool, and console operations on the

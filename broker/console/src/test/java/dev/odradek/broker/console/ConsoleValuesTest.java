@@ -3,17 +3,12 @@ package dev.odradek.broker.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.odradek.broker.console.api.RecordText;
 import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.console.json.Input;
 import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.broker.console.json.Listing;
 import dev.odradek.wire.record.KeyHash;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
@@ -21,30 +16,6 @@ import org.junit.jupiter.api.Test;
 
 /// Tests how the console parses input values and renders output values.
 class ConsoleValuesTest {
-    private static @Nullable JsonObject render(byte[] bytes) {
-        ByteBuf buffer = Unpooled.wrappedBuffer(bytes);
-        return RecordText.of(buffer, 0, bytes.length);
-    }
-
-    @Test
-    void rendersUtf8AsTextAndOtherBytesAsBase64() {
-        assertThat(render("ü\u0000".getBytes(StandardCharsets.UTF_8)))
-                .isEqualTo(Map.of("text", "ü\u0000"));
-        assertThat(render(new byte[0])).isEqualTo(Map.of("text", ""));
-        assertThat(render(new byte[] {'a', (byte) 0xC3})).isEqualTo(Map.of("base64", "YcM="));
-        assertThat(RecordText.of(Unpooled.EMPTY_BUFFER, 0, -1)).isNull();
-    }
-
-    @Test
-    void truncatesLongValueAtCharacterBoundary() {
-        String text = "x" + "ü".repeat(RecordText.SHOWN_BYTES_MAX);
-        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        assertThat(render(bytes))
-                .containsEntry("truncated", true)
-                .containsEntry("bytes", bytes.length)
-                .containsEntry("text", text.substring(0, RecordText.SHOWN_BYTES_MAX / 2));
-    }
-
     @Test
     void keyHashMatchesKafkaProducer() {
         var random = new Random(7);
@@ -91,7 +62,8 @@ class ConsoleValuesTest {
                 .isEqualTo(page(5, List.of(), null));
         assertThat(new Listing("", "4", 2, null, false).pageByIndex(names, each -> each))
                 .isEqualTo(page(5, List.of("e"), null));
-        assertThatThrownBy(() -> new Listing("", "x", 2, null, false).pageByIndex(names, each -> each))
+        assertThatThrownBy(
+                        () -> new Listing("", "x", 2, null, false).pageByIndex(names, each -> each))
                 .isInstanceOf(ConsoleException.class);
     }
 

@@ -27,6 +27,7 @@ public final class RequestDispatcher {
 
     private volatile Map<ListenerRole, List<@Nullable Route<?, ?>>> routes = Map.of();
     private volatile Map<String, Authenticator.Factory> authenticators = Map.of();
+    private volatile RequestQuotas quotas = RequestQuotas.NONE;
 
     /// Creates a dispatcher whose handlers are supplied later by [#install], because ports are
     /// bound before the handlers exist.
@@ -70,6 +71,12 @@ public final class RequestDispatcher {
             }
         }
         routes = routesByRole;
+        this.quotas = quotas;
+    }
+
+    /// The installed quotas, for requests that this node sends to other nodes on a user's behalf.
+    public RequestQuotas quotas() {
+        return quotas;
     }
 
     /// Installs the authenticators. Must be called before the first connection is served.

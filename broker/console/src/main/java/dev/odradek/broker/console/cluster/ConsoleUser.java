@@ -72,7 +72,7 @@ public final class ConsoleUser {
     }
 
     /// Returns the remaining throttle time in ms, or 0.
-    long throttledMs() {
+    public long throttledMs() {
         return Math.max(0, TimeUnit.NANOSECONDS.toMillis(throttledUntilNanos - clock.nanoTime()));
     }
 

@@ -8,6 +8,7 @@ import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.RequestDispatcher;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.RequestQuotas.Charge;
 import dev.odradek.broker.peer.ChannelNames;
 import dev.odradek.broker.peer.PeerChannels;
 import dev.odradek.broker.peer.PeerOutcome;
@@ -110,6 +111,11 @@ public final class NodeRequests {
         return pending.thenApplyAsync(Pending::read, workers::execute);
     }
 
+    /// Returns a future that completes on a worker thread once `calls` has succeeded or failed.
+    public CompletableFuture<?> onWorker(CompletableFuture<?> calls) {
+        return calls.handleAsync((_, _) -> null, workers::execute);
+    }
+
     /// Waits for a request that [#begin] started.
     ///
     /// @throws ConsoleException if there is no response
@@ -152,10 +158,7 @@ public final class NodeRequests {
             ConsoleUser user, int broker, Api<Q, R> api, Q request) {
         long throttledMs = user.throttledMs();
         if (throttledMs > 0) {
-            return CompletableFuture.failedFuture(
-                    ConsoleException.of(
-                            ErrorCode.THROTTLING_QUOTA_EXCEEDED,
-                            "Quota exceeded; try again in " + throttledMs + " ms"));
+            return CompletableFuture.failedFuture(ConsoleException.throttled(throttledMs));
         }
         return broker == brokerId
                 ? beginLocal(user, api, request)
@@ -212,6 +215,7 @@ public final class NodeRequests {
             return CompletableFuture.completedFuture(() -> error);
         }
         var pending = new CompletableFuture<Pending<R>>();
+        Charge charge = api.equals(Apis.FETCH) ? chargeFetch(user, request) : Charge.NONE;
         // Fetches have their own channel. Responses on a channel arrive in order, so a fetch that
         // waits for records would delay other requests.
         String channelName =
@@ -224,6 +228,7 @@ public final class NodeRequests {
                         outcome -> {
                             if (outcome instanceof PeerOutcome.Responded<R>(R response, _)) {
                                 prepareResponse(response);
+                                throttle(user, charge, response);
                                 pending.complete(
                                         () -> permissions.complete(user, checked, response));
                             } else {
@@ -231,6 +236,26 @@ public final class NodeRequests {
                             }
                         });
         return pending;
+    }
+
+    /// Charges a fetch from another broker to the user's quotas on this broker, because the other
+    /// broker sees only this broker's principal.
+    private Charge chargeFetch(ConsoleUser user, Message request) {
+        Charge charge =
+                dispatcher
+                        .quotas()
+                        .begin(user.context(Apis.FETCH.highestStableVersion()), request, 0);
+        charge.handled();
+        return charge;
+    }
+
+    private static void throttle(ConsoleUser user, Charge charge, Message response) {
+        if (response instanceof FetchResponse fetched) {
+            int timeMs = Math.max(charge.completed(fetched), fetched.throttleTimeMs());
+            if (timeMs > 0) {
+                user.throttle(timeMs);
+            }
+        }
     }
 
     private static ConsoleException failure(int broker, Api<?, ?> api, PeerOutcome<?> outcome) {

@@ -133,7 +133,8 @@ public final class Offsets {
         return offsets;
     }
 
-    private static ListOffsetsRequest request(
+    /// Returns the request for one leader's partitions.
+    public static ListOffsetsRequest request(
             TopicImage topic, List<Integer> partitions, long timestampMs) {
         var requestTopic = new ListOffsetsTopic().name(topic.name());
         for (int partition : partitions) {
@@ -164,17 +165,19 @@ public final class Offsets {
                         topic.name() + " has no partition " + number);
             }
             if (!partition.hasLeader()) {
-                throw ConsoleException.of(
-                        ErrorCode.LEADER_NOT_AVAILABLE,
-                        "Partition "
-                                + number
-                                + " of "
-                                + topic.name()
-                                + " has no leader: start one of the brokers "
-                                + partition.replicas());
+                throw noLeader(topic, number, partition);
             }
             byLeader.computeIfAbsent(partition.leader(), _ -> new ArrayList<>()).add(number);
         }
         return byLeader;
+    }
+
+    /// Returns the error for an offline partition.
+    public static ConsoleException noLeader(
+            TopicImage topic, int number, PartitionRegistration partition) {
+        return ConsoleException.of(
+                ErrorCode.LEADER_NOT_AVAILABLE,
+                "Partition %d of %s has no leader: start one of the brokers %s"
+                        .formatted(number, topic.name(), partition.replicas()));
     }
 }

@@ -11,6 +11,11 @@ public interface Decoding {
     Decoding NONE =
             new Decoding() {
                 @Override
+                public boolean mayDecode(byte firstByte) {
+                    return false;
+                }
+
+                @Override
                 public @Nullable Decoded key(byte[] key) {
                     return null;
                 }
@@ -20,6 +25,12 @@ public interface Decoding {
                     return null;
                 }
             };
+
+    /// Returns false if data with this first byte is always plain, so that a search need not copy
+    /// it.
+    default boolean mayDecode(byte firstByte) {
+        return true;
+    }
 
     /// Returns null for plain data.
     @Nullable Decoded key(byte[] key);

@@ -41,6 +41,11 @@ final class RegistryDecoding implements Decoding {
     }
 
     @Override
+    public boolean mayDecode(byte firstByte) {
+        return firstByte == 0;
+    }
+
+    @Override
     public @Nullable Decoded key(byte[] key) {
         return decode(key);
     }

@@ -45,6 +45,13 @@ public final class ConsoleException extends RuntimeException {
         return new ConsoleException(FORBIDDEN, "BAD_REQUEST", message);
     }
 
+    /// Returns the error for a user who has exceeded a quota.
+    public static ConsoleException throttled(long remainingMs) {
+        return of(
+                ErrorCode.THROTTLING_QUOTA_EXCEEDED,
+                "Quota exceeded; try again in " + remainingMs + " ms");
+    }
+
     /// Like [#of], with an explicit HTTP status.
     public static ConsoleException with(int status, ErrorCode error, String message) {
         return new ConsoleException(status, error.name(), message);
@@ -109,6 +116,10 @@ public final class ConsoleException extends RuntimeException {
     /// The name of a Kafka error, or `BAD_REQUEST`.
     public String error() {
         return error;
+    }
+
+    public boolean is(ErrorCode code) {
+        return error.equals(code.name());
     }
 
     /// The message for the user.

@@ -16,19 +16,27 @@ export function stringifyJson(value) {
   return `{${members.map(([name, member]) => `${JSON.stringify(name)}:${stringifyJson(member)}`).join()}}`
 }
 
-/** Pretty-prints valid JSON. The text is only tokenized, so numbers stay exactly as written. */
+/** Iterates over the tokens of JSON text, which may end in the middle of a string. */
+export const tokenize = text => text.matchAll(/"(?:[^"\\]|\\.?)*"?|[{}[\],:]|[^\s{}[\],:"]+/g)
+
+/** Deeper levels are not indented further, because the size of the result would grow with the square of the depth. */
+const MAX_INDENTED_DEPTH = 32
+
+/** Pretty-prints JSON. The text is only tokenized, so numbers stay exactly as written. */
 export function indent(text) {
   let depth = 0
-  const line = () => `\n${'  '.repeat(depth)}`
-  const tokens = text.match(/"(?:[^"\\]|\\.)*"|[{}[\],:]|[^\s{}[\],:"]+/g) ?? []
+  const line = () => `\n${'  '.repeat(Math.max(0, Math.min(depth, MAX_INDENTED_DEPTH)))}`
+  const opens = token => token === '{' || token === '['
+  const closes = token => token === '}' || token === ']'
+  const tokens = Array.from(tokenize(text), ([token]) => token)
   return tokens.reduce((out, token, i) => {
-    if (token === '{' || token === '[') {
+    if (opens(token)) {
       depth++
-      return out + token + (/[}\]]/.test(tokens[i + 1]) ? '' : line())
+      return out + token + (closes(tokens[i + 1]) ? '' : line())
     }
-    if (token === '}' || token === ']') {
+    if (closes(token)) {
       depth--
-      return out + (/[{[]/.test(tokens[i - 1]) ? '' : line()) + token
+      return out + (opens(tokens[i - 1]) ? '' : line()) + token
     }
     if (token === ',') return out + token + line()
     return out + (token === ':' ? ': ' : token)

@@ -44,8 +44,9 @@ export function usePrefetch(result, request) {
   }, [String(url), result.failure])
 }
 
-export function post(path, body = {}) {
+export function post(path, body = {}, signal = undefined) {
   return send(new URL(path, API), {
+    signal,
     method: 'POST',
     headers: { 'Content-Type': 'application/json', 'X-Odradek-Console': '1' },
     body: stringifyJson(body)

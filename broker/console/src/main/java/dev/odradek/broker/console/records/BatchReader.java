@@ -1,0 +1,130 @@
+package dev.odradek.broker.console.records;
+
+import dev.odradek.wire.compress.CodecUnavailableException;
+import dev.odradek.wire.compress.DecompressionLimitException;
+import dev.odradek.wire.compress.MalformedCompressionException;
+import dev.odradek.wire.record.BatchLayout;
+import dev.odradek.wire.record.LegacyBatches;
+import dev.odradek.wire.record.MalformedBatchException;
+import dev.odradek.wire.record.OversizedRecordException;
+import dev.odradek.wire.record.RecordBatchView;
+import dev.odradek.wire.record.RecordCursor;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the selected records of fetched batches, and counts the work. Serves one console request.
+final class BatchReader implements AutoCloseable {
+    /// The maximum size of a record in a compressed batch.
+    static final int RECORD_BYTES_MAX = 16 * 1024 * 1024;
+
+    private static final long DECOMPRESSED_BYTES_MAX = 64L * 1024 * 1024;
+
+    private final RecordCursor cursor = new RecordCursor(DECOMPRESSED_BYTES_MAX, RECORD_BYTES_MAX);
+    private final RecordSelector selector;
+    private long scannedRecords;
+    private long scannedBytes;
+
+    BatchReader(RecordSelector selector) {
+        this.selector = selector;
+    }
+
+    boolean selectsAll() {
+        return selector.selectsAll();
+    }
+
+    long scannedRecords() {
+        return scannedRecords;
+    }
+
+    /// The size of the batches that were read, as stored.
+    long scannedBytes() {
+        return scannedBytes;
+    }
+
+    /// Passes the selected records of a batch to `found`, in offset order.
+    ///
+    /// @param from the first offset to read
+    /// @param until the offset at which to stop
+    /// @param found returns whether to continue
+    /// @return why the batch cannot be read, or null if it is intact
+    @Nullable String read(
+            int partition,
+            FetchedBatches batches,
+            int index,
+            long from,
+            long until,
+            Predicate<ScannedRecord> found) {
+        scannedBytes += batches.sizeBytes(index);
+        try {
+            RecordBatchView batch = batches.batch(index);
+            if (!batch.isCrcValid()) {
+                return "Its checksum is %08x, but its bytes have the checksum %08x"
+                        .formatted(batch.crc(), batch.computeCrc());
+            }
+            boolean isLegacy = batch.magic() != BatchLayout.MAGIC;
+            // A batch that compaction has emptied may name a codec but have no compressed stream.
+            if (batch.isControl() || (!isLegacy && batch.recordCount() == 0)) {
+                return null;
+            }
+            cursor.open(isLegacy ? upConvert(batch) : batch);
+            while (cursor.next() && cursor.offset() < until) {
+                if (cursor.offset() >= from) {
+                    scannedRecords++;
+                    RecordContent content = selector.select(cursor);
+                    if (content != null
+                            && !found.test(current(partition, batches, index, content))) {
+                        break;
+                    }
+                }
+            }
+            return null;
+        } catch (MalformedBatchException
+                | MalformedCompressionException
+                | DecompressionLimitException
+                | OversizedRecordException
+                | CodecUnavailableException e) {
+            return String.valueOf(e.getMessage());
+        }
+    }
+
+    private static RecordBatchView upConvert(RecordBatchView legacy) {
+        ByteBuf converted = Unpooled.buffer();
+        LegacyBatches.upConvert(legacy, RECORD_BYTES_MAX, converted);
+        return new RecordBatchView().wrap(converted, 0);
+    }
+
+    private ScannedRecord current(
+            int partition, FetchedBatches batches, int index, RecordContent content) {
+        TransactionOutcome outcome = batches.outcome(index);
+        RecordBatchView batch = batches.batch(index);
+        return new ScannedRecord(
+                partition,
+                new OffsetRange(cursor.offset(), cursor.offset() + 1),
+                cursor.timestamp(),
+                new ScannedRecord.Batch(batch.producerId(), outcome, batch.compression()),
+                content,
+                null);
+    }
+
+    /// Returns the entry that stands for a batch that cannot be read.
+    ScannedRecord damaged(int partition, OffsetRange offsets, ByteBuf batch, String reason) {
+        long timestampMs =
+                batch.readableBytes() < BatchLayout.HEADER_BYTES
+                        ? -1
+                        : batch.getLong(BatchLayout.MAX_TIMESTAMP_AT);
+        return new ScannedRecord(
+                partition,
+                offsets,
+                timestampMs,
+                ScannedRecord.Batch.DAMAGED,
+                selector.raw(batch),
+                reason);
+    }
+
+    @Override
+    public void close() {
+        cursor.close();
+    }
+}

@@ -1,0 +1,112 @@
+package dev.odradek.broker.console.records;
+
+import com.google.re2j.Matcher;
+import com.google.re2j.Pattern;
+import com.google.re2j.PatternSyntaxException;
+import dev.odradek.broker.console.json.ConsoleException;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.CodingErrorAction;
+import java.nio.charset.StandardCharsets;
+
+/// Finds an RE2 pattern in data that is read as UTF-8. RE2 takes linear time, but a large pattern
+/// in a large batch can still take minutes, so matching has a deadline.
+final class PatternMatcher implements ByteMatcher {
+    /// The maximum product of a pattern's repetition counts. RE2/J compiles `x{n}` to `n` copies of
+    /// `x` and has no limit of its own, so nested repetitions could exhaust the heap.
+    private static final long REPETITIONS_MAX = 10_000;
+
+    /// Matches a repetition count, and captures the end of a group before it and its upper bound.
+    private static final Pattern COUNT =
+            Pattern.compile("((?:\\)|\\\\E)?)\\{(?:\\d+,)?(\\d+),?\\}");
+
+    private static final int READS_PER_DEADLINE_CHECK = 16 * 1024;
+
+    private final CharsetDecoder decoder =
+            StandardCharsets.UTF_8.newDecoder().onMalformedInput(CodingErrorAction.REPLACE);
+    private final Text text = new Text();
+    private final Matcher matcher;
+    private final Deadline deadline;
+    private CharBuffer chars = CharBuffer.allocate(0);
+    private ByteBuffer source = ByteBuffer.allocate(0);
+
+    /// @throws ConsoleException if the pattern is invalid
+    PatternMatcher(String pattern, boolean matchesCase, Deadline deadline) {
+        if (repetitions(pattern) > REPETITIONS_MAX) {
+            throw ConsoleException.badRequest(
+                    "The pattern has too many nested repetitions; use * or + instead of counts");
+        }
+        try {
+            this.matcher =
+                    Pattern.compile(pattern, matchesCase ? 0 : Pattern.CASE_INSENSITIVE)
+                            .matcher("");
+        } catch (PatternSyntaxException e) {
+            throw ConsoleException.badRequest(
+                    "The pattern is not valid RE2 syntax: " + e.getDescription());
+        }
+        this.deadline = deadline;
+    }
+
+    /// Returns an upper bound for the number of copies of any part of the pattern. Only a repeated
+    /// group can contain other repetitions.
+    private static double repetitions(String pattern) {
+        double ofGroups = 1;
+        double ofAtom = 1;
+        Matcher counts = COUNT.matcher(pattern);
+        while (counts.find()) {
+            double count = Math.max(1, Double.parseDouble(counts.group(2)));
+            if (counts.group(1).isEmpty()) {
+                ofAtom = Math.max(ofAtom, count);
+            } else {
+                ofGroups *= count;
+            }
+        }
+        return ofGroups * ofAtom;
+    }
+
+    /// @throws ConsoleException if the deadline has passed
+    @Override
+    @SuppressWarnings({"ByteBufferBackingArray", "ReferenceEquality"}) // `source` wraps an array
+    public boolean isFoundIn(byte[] bytes, int from, int until) {
+        if (source.array() != bytes) {
+            source = ByteBuffer.wrap(bytes);
+        }
+        if (chars.capacity() < until - from) {
+            chars = CharBuffer.allocate(until - from);
+        }
+        decoder.reset().decode(source.limit(until).position(from), chars.clear(), true);
+        chars.flip();
+        return matcher.reset(text).find();
+    }
+
+    /// The decoded data. The matcher reads every character through it, which is the only way to
+    /// interrupt the matcher.
+    private final class Text implements CharSequence {
+        private int reads;
+
+        @Override
+        public char charAt(int index) {
+            if (++reads % READS_PER_DEADLINE_CHECK == 0 && deadline.hasPassed()) {
+                throw ConsoleException.badRequest(
+                        "The pattern takes too long on these records; simplify it");
+            }
+            return chars.get(index);
+        }
+
+        @Override
+        public int length() {
+            return chars.limit();
+        }
+
+        @Override
+        public CharSequence subSequence(int start, int end) {
+            return chars.subSequence(start, end);
+        }
+
+        @Override
+        public String toString() {
+            return chars.toString();
+        }
+    }
+}

@@ -1,0 +1,151 @@
+package dev.odradek.broker.console.records;
+
+import dev.odradek.broker.console.decode.Decoding;
+import dev.odradek.broker.console.json.ConsoleException;
+import dev.odradek.broker.console.json.Input;
+import dev.odradek.broker.console.json.JsonObject;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// One step of a search. It ends after half a second, 64 MiB or `limit` matches, and returns a
+/// cursor for the next step, so a search that is canceled or abandoned leaves nothing behind.
+///
+/// The search runs forward from `time` or `offset`, and without either backward from the end. It
+/// covers the records that existed when it began. The partitions take turns.
+public final class RecordSearch {
+    private static final long STEP_MS_MAX = 500;
+    private static final long STEP_BYTES_MAX = 64L * 1024 * 1024;
+
+    /// A step can only end between two batches. This limits the time that a pattern takes for one.
+    private static final long PATTERN_MS_MAX = 20_000;
+
+    private final PartitionLeaders leaders;
+    private final Input input;
+    private final int limit;
+    private final boolean isBackward;
+
+    /// The unfinished scans, in the order of their turns.
+    private final Set<PartitionScan> scans = new LinkedHashSet<>();
+
+    /// The partitions that are unavailable, which the user can retry later.
+    private final List<SearchCursor> skipped = new ArrayList<>();
+
+    /// @throws ConsoleException if the input is invalid
+    public RecordSearch(PartitionLeaders leaders, Input input) {
+        this.leaders = leaders;
+        this.input = input;
+        this.limit = input.count("limit", 1, Scans.LIMIT_MAX, Scans.DEFAULT_LIMIT);
+        this.isBackward = !input.has("time") && !input.has("offset");
+        if (input.has("offset") && !input.has("partition")) {
+            throw ConsoleException.badRequest("offset requires a partition");
+        }
+    }
+
+    public JsonObject step(Decoding decoding) {
+        RecordFilter filter =
+                RecordFilter.parse(input, new Deadline(leaders.clock(), PATTERN_MS_MAX));
+        var selector = new RecordSelector(filter, decoding, RecordData.SHOWN_BYTES_MAX);
+        begin(
+                input.has("cursor")
+                        ? SearchCursor.parse(input.text("cursor"))
+                        : leaders.partitions(input).stream().map(SearchCursor::startOf).toList());
+        long offsets = remainingOffsets();
+        var matches = new FoundRecords(limit, Scans.RESPONSE_BYTES_MAX);
+        var deadline = new Deadline(leaders.clock(), STEP_MS_MAX);
+        try (var reader = new BatchReader(selector)) {
+            while (!scans.isEmpty()
+                    && !matches.isFull()
+                    && reader.scannedBytes() < STEP_BYTES_MAX
+                    && !deadline.hasPassed()
+                    && leaders.throttledMs() == 0) {
+                takeTurn(reader, matches, deadline);
+            }
+            List<ScannedRecord> records = TransactionMarkers.resolve(leaders, matches.toList());
+            return new JsonObject()
+                    .with("records", records.stream().map(ScannedRecord::toJson).toList())
+                    .with(
+                            "cursor",
+                            SearchCursor.format(scans.stream().map(SearchCursor::of).toList()))
+                    .with("skippedCursor", SearchCursor.format(skipped))
+                    .with("unavailable", leaders.unavailable())
+                    .with("passedOffsets", offsets - remainingOffsets())
+                    .with("remainingOffsets", remainingOffsets())
+                    .with("scannedRecords", reader.scannedRecords())
+                    .with("scannedBytes", reader.scannedBytes())
+                    .with("undecodedRecords", selector.undecodedRecords())
+                    .with("throttleMs", leaders.throttledMs());
+        }
+    }
+
+    private void begin(List<SearchCursor> cursors) {
+        Map<Integer, OffsetRange> ranges =
+                lookUp(
+                        cursors.stream()
+                                .filter(each -> each.range() == null)
+                                .map(SearchCursor::partition)
+                                .toList());
+        for (SearchCursor cursor : cursors) {
+            OffsetRange known = cursor.range();
+            OffsetRange range = known == null ? ranges.get(cursor.partition()) : known;
+            if (range == null || leaders.hasFailed(cursor.partition())) {
+                skipped.add(cursor);
+            } else if (range.size() > 0) {
+                // Small first fetches let many partitions contribute to the first matches.
+                int fetchBytes =
+                        known == null
+                                ? PartitionScan.FETCH_BYTES_MIN
+                                : PartitionScan.FETCH_BYTES_MAX;
+                scans.add(
+                        new PartitionScan(
+                                cursor.partition(),
+                                range,
+                                isBackward,
+                                Scans.queue(limit, cursors.size()),
+                                cursor.windowOffsets(),
+                                fetchBytes));
+            }
+        }
+    }
+
+    /// Returns the offsets to search in partitions that have not been started.
+    private Map<Integer, OffsetRange> lookUp(List<Integer> partitions) {
+        Map<Integer, OffsetRange> ranges = OffsetRange.ofLogs(leaders, partitions);
+        if (input.has("offset")) {
+            long offset = input.number("offset", 0, Long.MAX_VALUE);
+            ranges.replaceAll((_, log) -> log.startingAt(offset));
+        } else if (input.has("time")) {
+            Map<Integer, Long> offsets =
+                    leaders.offsetsAt(ranges.keySet(), input.number("time", 0, Long.MAX_VALUE));
+            ranges.replaceAll((partition, log) ->
+                    log.startingAt(offsets.getOrDefault(partition, log.until())));
+        }
+        return ranges;
+    }
+
+    /// Fetches for the first scans and moves them to the end of the queue.
+    private void takeTurn(BatchReader reader, FoundRecords matches, Deadline deadline) {
+        List<PartitionScan> round = Scans.nextRound(scans);
+        List<PartitionScan> advanced = Scans.fetch(leaders, round, reader, deadline);
+        Scans.merge(advanced, isBackward, matches, _ -> true);
+        for (PartitionScan scan : round) {
+            // A fetch returns an oversized batch only for its first partition, so a scan that got
+            // nothing keeps its place unless it was first.
+            if (leaders.hasFailed(scan.partition())) {
+                scans.remove(scan);
+                skipped.add(SearchCursor.of(scan));
+            } else if (advanced.contains(scan) || scan.equals(round.getFirst())) {
+                scans.remove(scan);
+                if (scan.remaining().size() > 0) {
+                    scans.add(scan);
+                }
+            }
+        }
+    }
+
+    private long remainingOffsets() {
+        return scans.stream().mapToLong(scan -> scan.remaining().size()).sum();
+    }
+}

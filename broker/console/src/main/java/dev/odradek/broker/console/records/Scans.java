@@ -1,0 +1,114 @@
+package dev.odradek.broker.console.records;
+
+import dev.odradek.log.OffsetForTime;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.message.FetchResponse.PartitionData;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.function.Predicate;
+
+/// Operations on the scans of several partitions.
+final class Scans {
+    /// The maximum size of the records in one response.
+    static final int RESPONSE_BYTES_MAX = 1024 * 1024;
+
+    static final int LIMIT_MAX = 500;
+    static final int DEFAULT_LIMIT = 100;
+
+    /// The number of bytes that are fetched at a time. Each leader may add one batch to it.
+    private static final int ROUND_BYTES_MAX = 4 * 1024 * 1024;
+
+    private Scans() {}
+
+    /// Returns the queue for the scan of one of `partitions` partitions. It holds a record more
+    /// than a response, so that a scan whose last record ends a page also passes the markers after
+    /// it.
+    static FoundRecords queue(int limit, int partitions) {
+        return new FoundRecords(
+                limit + 1, Math.max(RecordData.SHOWN_BYTES_MAX, RESPONSE_BYTES_MAX / partitions));
+    }
+
+    /// Returns as many of the first scans as can be fetched at a time.
+    static List<PartitionScan> nextRound(Collection<PartitionScan> scans) {
+        var round = new ArrayList<PartitionScan>();
+        long bytes = 0;
+        for (PartitionScan scan : scans) {
+            bytes += scan.nextFetch().bytesMax();
+            if (bytes > ROUND_BYTES_MAX) {
+                break;
+            }
+            round.add(scan);
+        }
+        return round;
+    }
+
+    /// Fetches once for each scan, and returns those that have advanced.
+    static List<PartitionScan> fetch(
+            PartitionLeaders leaders,
+            List<PartitionScan> round,
+            BatchReader reader,
+            Deadline deadline) {
+        Map<Integer, PartitionData> results =
+                leaders.fetch(round.stream().map(PartitionScan::nextFetch).toList());
+        var advanced = new ArrayList<PartitionScan>();
+        for (PartitionScan scan : round) {
+            PartitionData data = results.get(scan.partition());
+            if (data != null
+                    && (data.errorCode() == 0
+                            ? scan.accept(data, reader, deadline)
+                            : recover(leaders, scan, data))) {
+                advanced.add(scan);
+            }
+        }
+        return advanced;
+    }
+
+    /// Skips records that were deleted during the scan, and fails the partition on other errors.
+    ///
+    /// @return whether the scan can continue
+    private static boolean recover(
+            PartitionLeaders leaders, PartitionScan scan, PartitionData data) {
+        int partition = scan.partition();
+        ErrorCode error = ErrorCode.of(data.errorCode());
+        if (error == ErrorCode.OFFSET_OUT_OF_RANGE) {
+            long start =
+                    leaders.offsetsAt(List.of(partition), OffsetForTime.EARLIEST)
+                            .getOrDefault(partition, 0L);
+            if (start > scan.nextFetch().offset()) {
+                scan.skipTo(start);
+                return true;
+            }
+        }
+        leaders.fail(partition, error);
+        return false;
+    }
+
+    /// Moves queued records to `target` by timestamp, keeping each partition in offset order.
+    ///
+    /// @param proceeds called with the scan of each moved record; returns whether to go on
+    static void merge(
+            Collection<PartitionScan> scans,
+            boolean isBackward,
+            FoundRecords target,
+            Predicate<PartitionScan> proceeds) {
+        Comparator<PartitionScan> oldestFirst =
+                Comparator.comparingLong((PartitionScan scan) -> scan.found().first().timestampMs())
+                        .thenComparingInt(PartitionScan::partition);
+        var heads = new PriorityQueue<>(isBackward ? oldestFirst.reversed() : oldestFirst);
+        scans.stream().filter(scan -> !scan.found().isEmpty()).forEach(heads::add);
+        while (!target.isFull() && !heads.isEmpty()) {
+            PartitionScan scan = heads.remove();
+            target.add(scan.found().removeFirst());
+            if (!proceeds.test(scan)) {
+                return;
+            }
+            if (!scan.found().isEmpty()) {
+                heads.add(scan);
+            }
+        }
+    }
+}
