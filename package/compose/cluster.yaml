@@ -16,40 +16,37 @@ x-cluster: &cluster
 services:
   kafka-1:
     extends: {file: services.yaml, service: node}
-    hostname: kafka-1
     ports:
       - 127.0.0.1:${ODRADEK_PORT:-9092}:9092
       - 127.0.0.1:${ODRADEK_CONSOLE_PORT:-9404}:9404
     environment:
       <<: *cluster
       KAFKA_NODE_ID: 1
-      KAFKA_ADVERTISED_LISTENERS: DOCKER://kafka-1:19092,HOST://127.0.0.1:${ODRADEK_PORT:-9092}
+      KAFKA_ADVERTISED_LISTENERS: HOST://127.0.0.1:${ODRADEK_PORT:-9092},DOCKER://kafka-1:19092,CONTROLLER://kafka-1:19093
     volumes:
       - data-1:/var/lib/kafka/data
 
   kafka-2:
     extends: {file: services.yaml, service: node}
-    hostname: kafka-2
     ports:
       - 127.0.0.1:${ODRADEK_PORT_2:-9093}:9092
       - 127.0.0.1:${ODRADEK_CONSOLE_PORT_2:-9405}:9404
     environment:
       <<: *cluster
       KAFKA_NODE_ID: 2
-      KAFKA_ADVERTISED_LISTENERS: DOCKER://kafka-2:19092,HOST://127.0.0.1:${ODRADEK_PORT_2:-9093}
+      KAFKA_ADVERTISED_LISTENERS: HOST://127.0.0.1:${ODRADEK_PORT_2:-9093},DOCKER://kafka-2:19092,CONTROLLER://kafka-2:19093
     volumes:
       - data-2:/var/lib/kafka/data
 
   kafka-3:
     extends: {file: services.yaml, service: node}
-    hostname: kafka-3
     ports:
       - 127.0.0.1:${ODRADEK_PORT_3:-9094}:9092
       - 127.0.0.1:${ODRADEK_CONSOLE_PORT_3:-9406}:9404
     environment:
       <<: *cluster
       KAFKA_NODE_ID: 3
-      KAFKA_ADVERTISED_LISTENERS: DOCKER://kafka-3:19092,HOST://127.0.0.1:${ODRADEK_PORT_3:-9094}
+      KAFKA_ADVERTISED_LISTENERS: HOST://127.0.0.1:${ODRADEK_PORT_3:-9094},DOCKER://kafka-3:19092,CONTROLLER://kafka-3:19093
     volumes:
       - data-3:/var/lib/kafka/data
 
