@@ -12,6 +12,9 @@
 # inter-broker and controller ports are 10 and 20 higher. JMX_PORT and JAVA_DEBUG_PORT apply to node 1, and the other nodes
 # use the next two ports. The same applies to the port of a debugger, JMX, the Prometheus exporter or Jolokia in KAFKA_OPTS
 # and similar variables.
+#
+# The nodes serve the console on ports 9404 to 9406, which ODRADEK_CLUSTER_PORT shifts by the same amount. A node whose
+# console port is in use starts without its console.
 
 # Find the installation directory, following symbolic links. CDPATH is unset because it would redirect cd.
 unset CDPATH
@@ -29,6 +32,7 @@ base_dir=$(odradek_home "$script")
 nodes="1 2 3"
 port=${ODRADEK_CLUSTER_PORT:-9091}
 timeout_s=120
+console_timeout_s=10
 # The heap is smaller than usual because three nodes share the machine.
 export ODRADEK_DEFAULT_HEAP="-Xms64m -Xmx384m -XX:NewSize=12m -XX:MaxDirectMemorySize=384m"
 
@@ -52,6 +56,12 @@ quoted_dir=${1:+ $(printf %q "$1")}
 client_address() { echo "127.0.0.1:$((port + $1 - 1))"; }
 broker_address() { echo "127.0.0.1:$((port + $1 + 9))"; }
 controller_address() { echo "127.0.0.1:$((port + $1 + 19))"; }
+
+# Prints the HTTP port of a node, or 0 (any free port) if it would be out of range.
+http_port() {
+  local http=$((9404 + port - 9091 + $1 - 1))
+  echo $((http > 65535 ? 0 : http))
+}
 
 # Calls function $1 for each node and prints the results, separated by commas.
 join_nodes() {
@@ -132,6 +142,7 @@ transaction.state.log.replication.factor=3
 transaction.state.log.min.isr=2
 share.coordinator.state.topic.replication.factor=3
 share.coordinator.state.topic.min.isr=2
+odradek.http.port=$(http_port "$1")
 END
 }
 
@@ -190,7 +201,7 @@ start() {
     ports_are_free "$n" || exit 1
     new="$new $n"
   done
-  [ -n "$new" ] || { echo "All three nodes are already running on $(join_nodes client_address)"; exit 0; }
+  [ -n "$new" ] || { echo "All three nodes are already running on $(join_nodes client_address)"; print_consoles; exit 0; }
   [ -e "$dir/formatted" ] || format || exit 1
   for n in $new; do
     (
@@ -221,6 +232,7 @@ start() {
     sleep 0.1
   done
   echo "Three nodes are running on $(join_nodes client_address)"
+  print_consoles
   echo "To test failover, run kill -9 $(cat "$dir/node-1/pid") while a client produces; '$quoted_script start$quoted_dir' restarts node 1"
   echo "Stop the cluster with: $quoted_script stop$quoted_dir"
 }
@@ -231,6 +243,28 @@ all_started() {
   for n in $1; do
     grep -q "Kafka Server started" "$dir/node-$n/server.out" || return 1
   done
+}
+
+# Prints the console URL of each running node, or why it has none. A node logs either shortly after it has started.
+print_consoles() {
+  local n line file end=$((SECONDS + console_timeout_s))
+  for n in $nodes; do
+    is_running "$n" || continue
+    file=$dir/node-$n/server.properties
+    if ! grep -q '^odradek\.http\.port=[0-9]' "$file"; then
+      echo "Node $n has no console: set odradek.http.port=$(http_port "$n") in $file, and restart the node"
+      continue
+    fi
+    while line=$(last_http_line "$n") && [ -z "$line" ] && [ $SECONDS -le $end ]; do sleep 0.1; done
+    case $line in
+      *"; console: "*) line=${line##*; console: } && echo "Console of node $n: ${line%% *}" ;;
+      *"Failed to bind"*) echo "Node $n has no console because its HTTP port is in use: free it, or change odradek.http.port in $file" ;;
+    esac
+  done
+}
+
+last_http_line() {
+  grep -e "Metrics and health: " -e "Failed to bind the HTTP port" "$dir/node-$1/server.out" | tail -n 1
 }
 
 # Exits with status $1 if the cluster directory does not exist.
@@ -261,6 +295,7 @@ status() {
   for n in $nodes; do
     if is_running "$n"; then echo "Node $n is running on $(client_address "$n"), process $pid"; else echo "Node $n is not running"; missing=3; fi
   done
+  print_consoles
   exit $missing
 }
 

@@ -2,12 +2,18 @@ package dev.odradek.compat.start;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Child;
 import dev.odradek.compat.harness.Folders;
 import dev.odradek.compat.harness.Home;
 import dev.odradek.compat.harness.Ports;
 import dev.odradek.compat.harness.RoundTrip;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,6 +27,7 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class ClusterScriptIT {
     private static final int STATUS_NOT_ALL_RUNNING = 3;
+    private static final int HTTP_PORT_OFFSET = 9404 - 9091;
 
     private final Path directory = Home.work().resolve("cluster script");
     private final Path linked = Home.work().resolve("cluster room/link");
@@ -54,6 +61,41 @@ class ClusterScriptIT {
         RoundTrip.check(clients, "first", List.of("one", "two"));
         assertThat(succeeds("stop")).contains("Stopped nodes: 1 2 3");
         assertThat(run("status", directory).status()).isEqualTo(STATUS_NOT_ALL_RUNNING);
+    }
+
+    @Test
+    void offersConsolesAndStartsANodeWhoseHttpPortIsInUse() throws IOException {
+        Folders.deleteTree(directory);
+        int http = port + HTTP_PORT_OFFSET;
+        String started;
+        try (var _ = new ServerSocket(http + 1, 1, InetAddress.getLoopbackAddress())) {
+            started = succeeds("start");
+        }
+
+        String url = "http://127.0.0.1:" + (http + 2) + "/";
+        assertThat(started)
+                .contains(
+                        "Three nodes are running on " + clients,
+                        "Console of node 1: http://127.0.0.1:" + http + "/\n",
+                        "Node 2 has no console because its HTTP port is in use",
+                        "Console of node 3: " + url + "\n");
+        try (InputStream page = URI.create(url).toURL().openStream()) {
+            assertThat(page).asString(StandardCharsets.UTF_8).contains("<title>Odradek");
+        }
+        RoundTrip.check(clients, "first", List.of("one"));
+        // The node keeps trying to bind the port.
+        Await.until(
+                "the console of node 2",
+                () -> succeeds("status"),
+                status -> status.contains("Console of node 2: http://127.0.0.1:" + (http + 1)));
+
+        // Clusters that an earlier version created have no HTTP port.
+        succeeds("stop");
+        Path properties = directory.resolve("node-1/server.properties");
+        Files.writeString(
+                properties, Files.readString(properties).replaceAll("odradek.http.port=.*", ""));
+        assertThat(succeeds("start"))
+                .contains("Node 1 has no console: set odradek.http.port=" + http);
     }
 
     /// The directory name has a non-ASCII letter and a comma, which `log.dirs` cannot express. Each
