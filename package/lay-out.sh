@@ -17,6 +17,9 @@ for script in bin/*; do
 done
 cp config/* "$home/config"
 cp -R LICENSE NOTICE README.md SECURITY.md CONTRIBUTING.md docs "$home"
+# These keep their paths, so that the manual's commands and links work in an installation too.
+mkdir "$home/package"
+cp -R package/{compose,monitoring} "$home/package"
 cp broker/target/odradek-broker-"$version".jar "$home/libs/broker"
 cp -R broker/target/lib broker/target/native "$home/libs/broker"
 rm -rf "$home/libs/broker/native/unpacked"
@@ -33,7 +36,7 @@ rm -f "$home/libs/build.lock"
 
 mkdir -p "$debian"/{usr/share/doc/odradek,usr/lib,usr/bin,usr/lib/systemd/system,etc/odradek}
 cp -Rp "$home" "$debian/usr/lib/odradek"
-mv "$debian"/usr/lib/odradek/{*.md,docs} "$debian/usr/share/doc/odradek"
+mv "$debian"/usr/lib/odradek/{*.md,docs,package} "$debian/usr/share/doc/odradek"
 mv "$debian"/usr/lib/odradek/config/* "$debian/etc/odradek"
 rmdir "$debian/usr/lib/odradek/config"
 ln -s /etc/odradek "$debian/usr/lib/odradek/config"
