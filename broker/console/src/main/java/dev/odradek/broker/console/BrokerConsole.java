@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// are created on first use, because most brokers never serve the console.
 final class BrokerConsole implements AutoCloseable {
     private static final int WORKERS = 4;
+    private static final int SCHEMA_DOWNLOADS = 2;
     private static final int QUEUE_CAPACITY = 1_000;
     private static final int END_OFFSETS_TIMEOUT_MS = 2_000;
 
@@ -37,7 +38,11 @@ final class BrokerConsole implements AutoCloseable {
 
     /// @param requests the task queue on which the console's calls to request handlers start, so
     ///   that those calls do not delay Kafka clients
-    private record Opened(ConsolePages pages, WorkerPool workers, TaskQueue requests) {}
+    private record Opened(
+            ConsolePages pages,
+            WorkerPool workers,
+            WorkerPool schemaDownloads,
+            TaskQueue requests) {}
 
     BrokerConsole(
             NodeContext node,
@@ -95,14 +100,15 @@ final class BrokerConsole implements AutoCloseable {
 
     private Opened open(Access access, HttpHost host) {
         WorkerPool workers = node.tasks().pool("console", WORKERS);
+        WorkerPool schemaDownloads = node.tasks().pool("schema-registry", SCHEMA_DOWNLOADS);
         TaskQueue requests = node.tasks().queue("console-requests", QUEUE_CAPACITY);
         ConsolePages pages =
                 ConsoleOperations.pages(
                         new ConsoleNode(node, replication, endOffsets(), lags, clientMetrics),
                         access.on(requests),
                         new ConsoleOperations.Dependencies(
-                                workers, host::everySecond, new OwnHosts(node)));
-        return new Opened(pages, workers, requests);
+                                workers, schemaDownloads, host::everySecond, new OwnHosts(node)));
+        return new Opened(pages, workers, schemaDownloads, requests);
     }
 
     private EndOffsets endOffsets() {
@@ -114,6 +120,7 @@ final class BrokerConsole implements AutoCloseable {
         Opened current = opened;
         if (current != null) {
             current.workers().close(WorkerPool.CLOSE_TIMEOUT_MS);
+            current.schemaDownloads().close(WorkerPool.CLOSE_TIMEOUT_MS);
             current.requests().close();
         }
         lags.close();

@@ -39,11 +39,15 @@ public final class ConsoleOperations {
     ///
     /// @param workers the threads that handle console requests, so that no event loop waits for the
     ///   console
+    /// @param schemaDownloads the threads that wait for the schema registry
     /// @param everySecond schedules a short task to run every second
     /// @param isOwnHost tests whether a lower-case host name belongs to this node according to its
     ///   settings
     public record Dependencies(
-            WorkerPool workers, Consumer<Runnable> everySecond, Predicate<String> isOwnHost) {}
+            WorkerPool workers,
+            WorkerPool schemaDownloads,
+            Consumer<Runnable> everySecond,
+            Predicate<String> isOwnHost) {}
 
     public static ConsolePages pages(ConsoleNode node, Access access, Dependencies dependencies) {
         NodeContext context = node.context();
@@ -82,6 +86,9 @@ public final class ConsoleOperations {
                 new ChangeWatcher(() -> activity.hasChanged() || usage.isChanging(), node.clock());
         dependencies.everySecond().accept(changes::tick);
         var offsets = new Offsets(node, requests);
+        var decoders =
+                new RecordDecoders(
+                        context.config(), context.environment(), dependencies.schemaDownloads());
         var configs = new ConfigsApi(node, permissions, topics, requests);
         return Stream.of(
                         new OverviewApi(
@@ -95,13 +102,7 @@ public final class ConsoleOperations {
                                 .operations(),
                         new TopicsApi(node, permissions, topics, usage, offsets, requests)
                                 .operations(),
-                        new RecordsApi(
-                                        node,
-                                        permissions,
-                                        topics,
-                                        requests,
-                                        new RecordDecoders(node, permissions),
-                                        random)
+                        new RecordsApi(node, permissions, topics, requests, decoders, random)
                                 .operations(),
                         new GroupsApi(node, permissions, topics, groups, offsets, requests)
                                 .operations(),

@@ -8,8 +8,11 @@
 /// | `access` | which hosts, proxies and users may use the port |
 /// | `api` | the operations of the console API, in one class per resource |
 /// | `cluster` | the view of the cluster that a user is authorized to see |
+/// | `decode` | keys and values as JSON |
+/// | `format` | the types that the readers of binary formats implement and use |
 /// | `json` | request input, response objects, paging and errors |
 /// | `records` | reading, searching and producing records |
+/// | `registry` | the client of the schema registry, and its cache |
 /// | `usage` | the sizes and traffic of all brokers |
 ///
 /// Threads: metrics scrapes run on the `metrics` thread pool, and console operations on the

@@ -45,8 +45,9 @@ public final class OperationTable {
                         _ -> {});
         var node = new ConsoleNode(context, null, (_, _) -> {}, null, null);
         var access = TestAccess.of(true, clock, queue);
+        var workers = tasks.pool("test", 1);
         var dependencies =
-                new ConsoleOperations.Dependencies(tasks.pool("test", 1), _ -> {}, _ -> false);
+                new ConsoleOperations.Dependencies(workers, workers, _ -> {}, _ -> false);
         return ConsoleOperations.all(node, access, dependencies).stream()
                 .map(each ->
                         new Row(

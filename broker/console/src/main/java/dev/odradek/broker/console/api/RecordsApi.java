@@ -77,13 +77,12 @@ public final class RecordsApi {
 
     private CompletableFuture<JsonObject> browse(ConsoleUser user, Input input) {
         TopicImage topic = find(user, input, READ);
-        return new RecordBrowser(leaders(user, topic), input)
-                .read(decoders.begin(user, topic.name()));
+        return new RecordBrowser(leaders(user, topic), input).read(decoders.begin(topic.name()));
     }
 
     private JsonObject lookUp(ConsoleUser user, Input input) {
         TopicImage topic = find(user, input, READ);
-        return RecordLookup.read(leaders(user, topic), input, decoders.begin(user, topic.name()));
+        return RecordLookup.read(leaders(user, topic), input, decoders.begin(topic.name()));
     }
 
     private JsonObject search(ConsoleUser user, Input input) {
@@ -94,8 +93,7 @@ public final class RecordsApi {
                     "Too many searches are in progress; try again");
         }
         try {
-            return new RecordSearch(leaders(user, topic), input)
-                    .step(decoders.begin(user, topic.name()));
+            return new RecordSearch(leaders(user, topic), input).step(decoders.begin(topic.name()));
         } finally {
             searches.release();
         }

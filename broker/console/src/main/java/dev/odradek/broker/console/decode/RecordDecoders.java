@@ -5,9 +5,6 @@ import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.NodeEnvironment;
 import dev.odradek.broker.config.table.SchemaRegistrySettings;
-import dev.odradek.broker.console.cluster.ConsoleNode;
-import dev.odradek.broker.console.cluster.ConsolePermissions;
-import dev.odradek.broker.console.cluster.ConsoleUser;
 import dev.odradek.broker.console.registry.SchemaRegistry;
 import org.jspecify.annotations.Nullable;
 
@@ -22,13 +19,6 @@ public final class RecordDecoders {
     /// Null if none is configured.
     private final @Nullable SchemaRegistry registry;
 
-    public RecordDecoders(ConsoleNode node, ConsolePermissions permissions) {
-        this(
-                node.context().config(),
-                node.context().environment(),
-                node.context().tasks().pool("schema-registry", 2));
-    }
-
     /// @param downloads the threads that wait for the schema registry
     public RecordDecoders(BrokerConfig config, NodeEnvironment environment, WorkerPool downloads) {
         this.clock = environment.clock();
@@ -41,7 +31,7 @@ public final class RecordDecoders {
 
     /// Begins the decoding for one request. The caller has checked that the user may read the
     /// topic.
-    public Decoding begin(ConsoleUser user, String topic) {
+    public Decoding begin(String topic) {
         Decoding internal = InternalDecoding.of(topic);
         if (internal != null) {
             return internal;
