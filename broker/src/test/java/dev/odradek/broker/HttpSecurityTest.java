@@ -1,186 +1,20 @@
 package dev.odradek.broker;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.broker.config.setting.InvalidSettingException;
-import dev.odradek.broker.fixture.CapturedLog;
-import dev.odradek.broker.net.AuthenticationLog;
-import dev.odradek.broker.security.tls.TestAuthority;
-import dev.odradek.metadata.ConfigResource;
-import dev.odradek.wire.message.Apis;
-import dev.odradek.wire.message.IncrementalAlterConfigsRequest;
-import dev.odradek.wire.message.IncrementalAlterConfigsRequest.AlterConfigsResource;
-import dev.odradek.wire.message.IncrementalAlterConfigsRequest.AlterableConfig;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
-import java.nio.file.Path;
-import java.security.KeyStore;
 import java.security.cert.Certificate;
-import java.util.Base64;
-import java.util.logging.Level;
 import javax.net.SocketFactory;
-import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.TrustManagerFactory;
 import org.example.UserPrincipals;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests the HTTP port of a node whose CLIENTS listener authenticates its clients.
-class HttpSecurityTest {
-    private static final String SECRET = "secret";
-    private static final String TOPICS = "/console/api/topics";
-    private static final String TLS_PROXY = "X-Forwarded-Proto: https";
-    private static final SocketFactory PLAIN = SocketFactory.getDefault();
-
-    private final TestAuthority authority = new TestAuthority("CN=ca");
-    private final CapturedLog log = new CapturedLog(AuthenticationLog.class.getName(), Level.INFO);
-    private Path root;
-    private RunningNode node;
-    private int port;
-
-    private record Response(String text) {
-        int status() {
-            return Integer.parseInt(text.split(" ", 3)[1]);
-        }
-
-        /// Returns the `Cookie` request header that continues the session.
-        String cookie() {
-            assertThat(text).startsWith("HTTP/1.1 200");
-            return "Cookie: " + text.split("Set-Cookie: ", 2)[1].split(";", 2)[0];
-        }
-    }
-
-    @BeforeEach
-    void configure(@TempDir Path directory) throws IOException {
-        root = directory;
-        try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
-        Path trusted = authority.writeTrust(root.resolve("trust.jks"), "JKS", SECRET);
-        String modules = "org.apache.kafka.common.security.";
-        node =
-                new RunningNode(root)
-                        .with(
-                                "listeners",
-                                "PLAINTEXT://127.0.0.1:0,CLIENTS://127.0.0.1:0,"
-                                        + "CONTROLLER://127.0.0.1:0")
-                        .with("odradek.http.port", Integer.toString(port))
-                        .with("ssl.keystore.location", root.resolve("node.jks").toString())
-                        .with("ssl.keystore.password", SECRET)
-                        .with("ssl.truststore.location", trusted.toString())
-                        .with("ssl.truststore.password", SECRET)
-                        .with("sasl.enabled.mechanisms", "PLAIN,SCRAM-SHA-256")
-                        .with(
-                                "listener.name.clients.plain.sasl.jaas.config",
-                                modules + "plain.PlainLoginModule required user_alice=secret;")
-                        .with(
-                                "listener.name.clients.scram-sha-256.sasl.jaas.config",
-                                modules + "scram.ScramLoginModule required;")
-                        .with(
-                                "authorizer.class.name",
-                                "org.apache.kafka.metadata.authorizer.StandardAuthorizer")
-                        .with("super.users", "User:alice;User:bob;User:CN=carol;User:ANONYMOUS")
-                        .with("connection.failed.authentication.delay.ms", "1");
-        newCertificate();
-    }
-
-    @AfterEach
-    void stop() throws IOException {
-        log.close();
-        node.close();
-    }
-
-    private Certificate newCertificate() {
-        var issued = authority.issue("CN=node");
-        issued.write(root.resolve("node.jks"), "JKS", SECRET);
-        return issued.certificate();
-    }
-
-    private void start(String protocol) throws Exception {
-        node.with(
-                "listener.security.protocol.map",
-                "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,WEB:SSL,CLIENTS:" + protocol);
-        node.format().start();
-        RunningCluster.await(
-                "health checks succeed without TLS",
-                () -> {
-                    try {
-                        return get(PLAIN, "/health/ready").status() == 200;
-                    } catch (IOException _) {
-                        return false;
-                    }
-                });
-    }
-
-    /// @param subject the subject of the client certificate, or null for no certificate
-    private SocketFactory https(@Nullable String subject) throws Exception {
-        var store = KeyStore.getInstance("JKS");
-        store.load(null, null);
-        store.setCertificateEntry("ca", authority.certificate());
-        if (subject != null) {
-            var own = authority.issue(subject);
-            store.setKeyEntry(
-                    "own", own.key(), SECRET.toCharArray(), new Certificate[] {own.certificate()});
-        }
-        var keys = KeyManagerFactory.getInstance("SunX509");
-        keys.init(store, SECRET.toCharArray());
-        var trust = TrustManagerFactory.getInstance("PKIX");
-        trust.init(store);
-        var context = SSLContext.getInstance("TLS");
-        context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
-        return context.getSocketFactory();
-    }
-
-    private Response send(SocketFactory sockets, String line, String body, String... headers)
-            throws IOException {
-        var request = new StringBuilder(line).append(" HTTP/1.1\r\n");
-        for (String header : headers) {
-            request.append(header).append("\r\n");
-        }
-        request.append(
-                """
-                Host: localhost\r
-                Connection: close\r
-                Content-Type: application/json\r
-                X-Odradek-Console: 1\r
-                Content-Length: %d\r
-                \r
-                %s\
-                """
-                        .formatted(body.length(), body.replace('\'', '"')));
-        try (Socket socket = sockets.createSocket(InetAddress.getLoopbackAddress(), port)) {
-            socket.setSoTimeout(60_000);
-            socket.getOutputStream().write(request.toString().getBytes(UTF_8));
-            return new Response(new String(socket.getInputStream().readAllBytes(), UTF_8));
-        }
-    }
-
-    private Response get(SocketFactory sockets, String path, String... headers) throws IOException {
-        return send(sockets, "GET " + path, "", headers);
-    }
-
-    private Response logIn(SocketFactory sockets, String user, String password, String... headers)
-            throws IOException {
-        String body = "{'user':'" + user + "','password':'" + password + "'}";
-        return send(sockets, "POST /console/api/login", body, headers);
-    }
-
-    private static String basic(String user, String password) {
-        return "Authorization: Basic "
-                + Base64.getEncoder().encodeToString((user + ":" + password).getBytes(UTF_8));
-    }
-
+class HttpSecurityTest extends SecuredNodeFixture {
     @Test
     void servesHttpsWithItsOwnReloadedCertificate() throws Exception {
         node.with("odradek.http.tls.listener", "web");
@@ -245,15 +79,7 @@ class HttpSecurityTest {
         start("SSL");
         assertThat(get(PLAIN, TOPICS).status()).isEqualTo(200);
 
-        var broker =
-                new AlterConfigsResource()
-                        .resourceType(ConfigResource.Type.BROKER.code())
-                        .resourceName("1");
-        broker.configs().add(new AlterableConfig().name("ssl.client.auth").value("required"));
-        var request = new IncrementalAlterConfigsRequest();
-        request.resources().add(broker);
-        var result = node.call(Apis.INCREMENTAL_ALTER_CONFIGS, 1, request).responses().getFirst();
-        assertThat(result.errorCode()).as("%s", result.errorMessage()).isZero();
+        update("ssl.client.auth", "required");
 
         RunningCluster.await("a login is required", () -> get(PLAIN, TOPICS).status() == 401);
     }
@@ -312,6 +138,34 @@ class HttpSecurityTest {
         assertThat(get(carol, "/metrics").status()).isEqualTo(200);
         assertThat(get(https("CN=eve"), "/metrics").status()).isEqualTo(403);
         assertThat(get(carol, TOPICS, "Via: 1.1 proxy").status()).isEqualTo(401);
+        assertThat(get(carol, ME).text()).contains("\"canLogOut\":false");
+        assertThat(get(carol, ME, "Via: 1.1 proxy").text())
+                .contains("\"loginMethods\":[]", "does not pass through a proxy");
+    }
+
+    @Test
+    void principalRulesApplyToClientCertificate() throws Exception {
+        node.with("ssl.client.auth", "required")
+                .with("ssl.principal.mapping.rules", "RULE:^CN=(.*),OU=ops$/$1/L")
+                .with("odradek.http.tls.listener", "CLIENTS");
+        start("SSL");
+
+        assertThat(get(https("CN=Alice,OU=ops"), ME).text()).contains("\"user\":\"User:alice\"");
+        assertThat(get(https("CN=alice,OU=shop"), ME).text())
+                .contains("\"loginNeeded\":true", "principal rules reject");
+    }
+
+    @Test
+    void loginPageExplainsHowToUseClientCertificates() throws Exception {
+        node.with("ssl.client.auth", "required");
+        start("SSL");
+
+        assertThat(get(PLAIN, ME).text())
+                .contains(
+                        "\"loginMethods\":[]",
+                        "odradek.http.tls.listener",
+                        "odradek.http.console.delegation.tokens=true")
+                .doesNotContain("everyone");
     }
 
     @Test
@@ -384,6 +238,7 @@ class HttpSecurityTest {
         "odradek.http.trusted.proxies, 10.0.0.0/33",
         "odradek.http.trusted.proxies, 10.0.0.0/",
         "odradek.http.console.anonymous, maybe",
+        "odradek.http.console.delegation.tokens, true",
     })
     void refusesToStartWithAnInvalidSetting(String name, String value) {
         node.with(name, value);

@@ -10,6 +10,7 @@ import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.net.NetworkServer;
 import dev.odradek.broker.net.RawClient;
 import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.ConfigResource;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.codec.Message;
@@ -17,6 +18,9 @@ import dev.odradek.wire.compress.Codec;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.FetchRequest;
 import dev.odradek.wire.message.FetchResponse;
+import dev.odradek.wire.message.IncrementalAlterConfigsRequest;
+import dev.odradek.wire.message.IncrementalAlterConfigsRequest.AlterConfigsResource;
+import dev.odradek.wire.message.IncrementalAlterConfigsRequest.AlterableConfig;
 import dev.odradek.wire.message.ProduceRequest;
 import dev.odradek.wire.message.ProduceResponse.PartitionProduceResponse;
 import dev.odradek.wire.record.RecordBatchBuilder;
@@ -174,6 +178,19 @@ final class RunningNode implements AutoCloseable {
         int number = ++correlationId;
         open.send(api, version, number, request);
         return open.receive(api, version, number);
+    }
+
+    /// Sets a dynamic setting of a topic or a broker.
+    void alterConfig(ConfigResource.Type type, String resource, String name, String value)
+            throws IOException {
+        var change = new AlterConfigsResource().resourceType(type.code()).resourceName(resource);
+        change.configs().add(new AlterableConfig().name(name).value(value));
+        var request = new IncrementalAlterConfigsRequest();
+        request.resources().add(change);
+        var result = call(Apis.INCREMENTAL_ALTER_CONFIGS, 1, request).responses().getFirst();
+        if (result.errorCode() != 0) {
+            throw new AssertionError(name + ": " + result.errorMessage());
+        }
     }
 
     /// Produces one record with acks=all.

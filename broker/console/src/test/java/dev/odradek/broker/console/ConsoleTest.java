@@ -9,6 +9,7 @@ import dev.odradek.broker.console.health.StorageHealth;
 import dev.odradek.broker.metrics.text.MetricsText;
 import dev.odradek.broker.net.http.HttpPages;
 import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.Provenance;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import java.io.ByteArrayOutputStream;
@@ -45,7 +46,13 @@ class ConsoleTest {
                         new HealthChecks(
                                 () -> isReady ? null : "the node is starting",
                                 () -> StorageHealth.HEALTHY,
-                                new CatchUp(1, () -> ClusterImage.EMPTY, _ -> false, () -> null),
+                                new CatchUp(
+                                        1,
+                                        () ->
+                                                ClusterImage.EMPTY.withProvenance(
+                                                        new Provenance(0, 1, 0)),
+                                        _ -> false,
+                                        () -> null),
                                 tasks.pool("h", 1)),
                         () -> text,
                         () -> null,

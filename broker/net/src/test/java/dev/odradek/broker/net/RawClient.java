@@ -17,12 +17,13 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.util.HexFormat;
+import javax.net.SocketFactory;
 
 /// A blocking client that sends arbitrary bytes, whether or not they form valid requests.
 public final class RawClient implements AutoCloseable {
     private static final int TIMEOUT_MS = 10_000;
 
-    private final Socket socket = new Socket();
+    private final Socket socket;
     private final DataInputStream in;
 
     public RawClient(int port) throws IOException {
@@ -31,15 +32,22 @@ public final class RawClient implements AutoCloseable {
 
     /// @param address a local address
     public RawClient(String address, int port) throws IOException {
-        this(address, port, 0);
+        this(new Socket(), address, port, 0);
+    }
+
+    /// @param sockets creates the socket, for example with TLS
+    public RawClient(SocketFactory sockets, int port) throws IOException {
+        this(sockets.createSocket(), "127.0.0.1", port, 0);
     }
 
     RawClient(int port, int receiveBufferBytes) throws IOException {
-        this("127.0.0.1", port, receiveBufferBytes);
+        this(new Socket(), "127.0.0.1", port, receiveBufferBytes);
     }
 
     /// @param receiveBufferBytes a small value to simulate a slow reader, or 0 for the default
-    private RawClient(String address, int port, int receiveBufferBytes) throws IOException {
+    private RawClient(Socket socket, String address, int port, int receiveBufferBytes)
+            throws IOException {
+        this.socket = socket;
         if (receiveBufferBytes > 0) {
             socket.setReceiveBufferSize(receiveBufferBytes);
         }

@@ -77,6 +77,10 @@ public final class CatchUp {
             counted = count(image);
         }
         var reasons = new ArrayList<String>();
+        if (fencedOffset >= counted.offset()) {
+            // The broker was fenced while this check was queued or running.
+            reasons.add("the broker is fenced");
+        }
         String quorum = quorumObstacle.get();
         if (quorum != null) {
             reasons.add(quorum);
