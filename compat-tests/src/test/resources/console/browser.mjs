@@ -24,14 +24,19 @@ const FLAGS = [
   '--disable-sync'
 ]
 
-/** Opens the console in a new browser, runs `test` and closes the browser. */
-export async function withConsole({ base, screenshotDir }, test) {
+/**
+ * Opens the console in a new browser, runs `test` and closes the browser.
+ *
+ * @param options additional options of the Playwright context
+ */
+export async function withConsole({ base, screenshotDir, ...options }, test) {
   const profile = mkdtempSync(join(tmpdir(), 'odradek-browser-'))
   const context = await chromium.launchPersistentContext(profile, {
     executablePath: process.env.CHROMIUM,
     args: FLAGS,
     chromiumSandbox: process.getuid() !== 0,
-    viewport: WIDE
+    viewport: WIDE,
+    ...options
   })
   try {
     context.setDefaultTimeout(30_000)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,17 +31,24 @@ public final class Browser {
     /// @param address the URL of the console
     /// @return the standard output of the script
     public static String run(String test, String address) {
+        return run("pages.mjs", test, address, Map.of());
+    }
+
+    /// Like [#run(String, String)], for a test in another script of that directory.
+    ///
+    /// @param variables additional environment variables for the script
+    public static String run(
+            String script, String test, String address, Map<String, String> variables) {
         var command =
                 List.of(
                         NodeJs.binary().toString(),
-                        Home.checkout().resolve(SCRIPTS).resolve("pages.mjs").toString(),
+                        Home.checkout().resolve(SCRIPTS).resolve(script).toString(),
                         test,
                         address,
                         Path.of("target/console", test).toAbsolutePath().toString());
-        var environment =
-                Map.of(
-                        "CLIENTS", NodeJs.folder().toString(),
-                        "CHROMIUM", binary().orElseThrow().toString());
+        var environment = new HashMap<>(variables);
+        environment.put("CLIENTS", NodeJs.folder().toString());
+        environment.put("CHROMIUM", binary().orElseThrow().toString());
         Path folder = Home.work().resolve("console");
         try (Child browser = Child.start(folder, test, environment, command)) {
             assertThat(browser.awaitExit(TIMEOUT)).as(browser.printed()).isZero();

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 /// Runs the commands of `docs/operating/console.md`.
 @Tag("long")
 class ConsolePageIT {
+    private static final String TOKENS = "Log in without a password";
     private static final String VIEWER = "Add a read-only user";
     private static final String STATUS = "curl -s -o /dev/null -w '%{http_code}' ";
 
@@ -37,14 +38,16 @@ class ConsolePageIT {
     @Test
     void servesReadOnlyUserOverHttps() throws IOException {
         Page page = Page.read("operating/console.md");
-        assertThat(page.headings()).containsExactly(VIEWER);
+        assertThat(page.headings()).containsExactly(TOKENS, VIEWER);
         try (var cluster = new SecurityCluster()) {
             MonitoringHost host = cluster.secure("console-page");
             host.configure(page.blocks("Open the console locally", "properties").getFirst());
             host.configure(page.blocks("Open it to other machines", "properties").getFirst());
+            host.configure(page.blocks(TOKENS, "properties").getFirst());
             host.start();
             host.awaitHttp();
 
+            host.follow(page.blocks(TOKENS));
             host.follow(page.blocks(VIEWER));
 
             String https = STATUS + "--cacert /etc/odradek/ca.pem https://kafka-1:9404";

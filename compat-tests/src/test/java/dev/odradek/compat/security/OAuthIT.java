@@ -38,27 +38,12 @@ class OAuthIT {
     private final Node node = Node.create("oauth", settings());
 
     private Map<String, String> settings() {
-        var settings = new HashMap<>(validatorSettings("listener.name.tokens.oauthbearer.sasl."));
+        var settings =
+                new HashMap<>(provider.validatorSettings("listener.name.tokens.oauthbearer.sasl."));
         settings.put(
                 "listener.security.protocol.map",
                 "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT," + TOKENS + ":SASL_PLAINTEXT");
         return settings;
-    }
-
-    private Map<String, String> validatorSettings(String prefix) {
-        return Map.of(
-                "sasl.enabled.mechanisms",
-                "OAUTHBEARER",
-                prefix + "jaas.config",
-                KAFKA_OAUTH_PACKAGE + "OAuthBearerLoginModule required;",
-                prefix + "server.callback.handler.class",
-                KAFKA_OAUTH_PACKAGE + "OAuthBearerValidatorCallbackHandler",
-                prefix + "oauthbearer.jwks.endpoint.url",
-                provider.keysUrl(),
-                prefix + "oauthbearer.expected.audience",
-                OidcProvider.AUDIENCE,
-                prefix + "oauthbearer.expected.issuer",
-                provider.issuer());
     }
 
     @BeforeAll
@@ -119,7 +104,7 @@ class OAuthIT {
     void nodesGetTokensForAssertions() {
         String prefix = "listener.name.brokers.oauthbearer.sasl.";
         String assertion = prefix + "oauthbearer.assertion.";
-        var settings = new HashMap<>(validatorSettings(prefix));
+        var settings = new HashMap<>(provider.validatorSettings(prefix));
         settings.put(
                 "listener.security.protocol.map",
                 "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,BROKERS:SASL_PLAINTEXT");
