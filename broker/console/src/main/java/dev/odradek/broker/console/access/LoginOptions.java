@@ -68,6 +68,6 @@ public record LoginOptions(List<LoginMethod> methods, List<String> hints) {
         return authenticator.proxies().isForwarded(request)
                 ? "A client certificate does not pass through a proxy that terminates TLS: connect"
                         + " directly, or through a TCP proxy"
-                : "The browser's client certificate has expired";
+                : "The browser sent no client certificate, or an expired one";
     }
 }
