@@ -16,7 +16,8 @@ clusterDomain: cluster.local
 # An ID from `kafka-storage.sh random-uuid`. The default is derived from the namespace and the prefix. Fixed.
 clusterId: ""
 
-# The defaults of new topics, and the values of internal topics.
+# The defaults of new topics, and the values of internal topics. The controller stores minInsyncReplicas at the first start;
+# change it with kafka-configs.sh afterward.
 replicationFactor: 3
 minInsyncReplicas: 2
 
@@ -54,7 +55,7 @@ controllers:
   separate: false
   settings: {}
   resources:
-    requests: {cpu: 100m, memory: 768Mi}
+    requests: {cpu: 500m, memory: 768Mi}
     limits: {memory: 768Mi}
   heapOptions: ""
   storage:

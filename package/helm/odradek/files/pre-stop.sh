@@ -22,9 +22,14 @@ find_unsynced_peer() {
   done
 }
 
-# A node that is not in sync itself stops at once, because its restart may be the repair.
+# A node that is not in sync itself stops at once, because its restart may be the repair. Without the Service, the release is
+# being uninstalled.
+is_needed() {
+  is_synced localhost && getent hosts "$POD_DOMAIN." >/dev/null
+}
+
 reported=
-while [ $SECONDS -lt $deadline ] && is_synced localhost && find_unsynced_peer; do
+while [ $SECONDS -lt $deadline ] && is_needed && find_unsynced_peer; do
   # Kubernetes discards the output of a hook, so this goes to the node's log.
   [ "$peer" = "$reported" ] || echo "Postponing the shutdown for up to $((deadline - SECONDS)) s, until $peer is in sync" >/proc/1/fd/1
   reported=$peer

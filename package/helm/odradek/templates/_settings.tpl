@@ -74,6 +74,10 @@ super.users: {{ print "User:" (concat $auth.nodeUsers $auth.superUsers | join ";
 {{- range list "min.insync.replicas" "transaction.state.log.min.isr" "share.coordinator.state.topic.min.isr" }}
 {{ . }}: {{ $.Values.minInsyncReplicas }}
 {{- end }}
+{{- if .Values.tls.secretName }}
+{{- /* Removing a broker removes its external name from the certificate, which nodes would otherwise not reload. */}}
+ssl.allow.san.changes: true
+{{- end }}
 {{- if .Values.auth.secretName }}
 sasl.enabled.mechanisms: SCRAM-SHA-512
 {{- if .Values.auth.acls }}

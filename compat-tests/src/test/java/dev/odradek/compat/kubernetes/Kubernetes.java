@@ -27,7 +27,9 @@ final class Kubernetes implements AutoCloseable {
     }
 
     /// Starts the cluster, with the image of this checkout on every node.
-    static Kubernetes start() {
+    ///
+    /// @param name names the directory that keeps the logs of the shell and of all servers and pods
+    static Kubernetes start(String name) {
         if (!System.getProperty("user.name").equals("root")) {
             Requirement.skip("a kubelet needs root");
         }
@@ -35,13 +37,13 @@ final class Kubernetes implements AutoCloseable {
                 new HashMap<>(
                         Tools.require("helm", "kubelet", "kube-apiserver", "etcd", "coredns"));
         Requirement.program("containerd", "containerd");
-        Requirement.program("kcat", "kcat");
+        Requirement.program("iptables", "iptables");
         if (!Files.exists(Path.of("/usr/lib/cni/bridge"))) {
             Requirement.missing("CNI plug-ins", "apt-get install containernetworking-plugins");
         }
         environment.put("archive", Image.archive().toString());
         environment.put("checkout", Home.checkout().toString());
-        Path directory = Home.work().resolve("kubernetes");
+        Path directory = Home.work().resolve("kubernetes-" + name);
         Folders.deleteTree(directory);
         var kubernetes = new Kubernetes(Machine.start(directory, environment, COMMAND_TIMEOUT));
         kubernetes.run(

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 
 /// Runs the commands of `docs/operating/kubernetes.md` in a cluster with real kubelets, and causes
 /// the faults that the chart must survive. The namespace enforces the restricted profile.
@@ -29,11 +30,11 @@ class KubernetesPageIT {
     private Kubernetes kubernetes;
 
     @BeforeEach
-    void startCluster() throws IOException {
+    void startCluster(TestInfo test) throws IOException {
         page = Page.read("operating/kubernetes.md");
         assertThat(page.headings())
                 .containsExactly(PREPARE, INSTALL, SECURE, UPDATE, SCALE, REPLACE);
-        kubernetes = Kubernetes.start();
+        kubernetes = Kubernetes.start(test.getTestMethod().orElseThrow().getName());
         follow(PREPARE);
         kubernetes.startClient();
     }
@@ -81,7 +82,7 @@ class KubernetesPageIT {
                 """
                 password=$(kubectl get secret odradek-passwords -o jsonpath={.data.admin} | base64 -d)
                 client tee ca.crt <ca.crt
-                client tee client.properties <<END
+                tee client.properties <<END | client tee client.properties
                 security.protocol=SASL_SSL
                 ssl.truststore.type=PEM
                 ssl.truststore.location=ca.crt
@@ -90,9 +91,15 @@ class KubernetesPageIT {
                 END
                 """);
 
+        kubernetes.run(
+                """
+                kubectl patch secret odradek-passwords -p '{"stringData": {"node-2": "$2 x; y=]"}}'
+                """);
+
         Load load = Load.start(kubernetes);
         kubernetes.run(
-                UPGRADE + "--set rack.source=podLabel,external.type=NodePort,jvmOptions=-Dx=1");
+                UPGRADE
+                        + "--set 'rack.source=podLabel,external.type=NodePort,auth.nodeUsers={node,node-2}'");
         awaitRollout("controller");
         awaitRollout("broker");
         load.verify("Rolling update of brokers and controllers at once");
@@ -206,21 +213,26 @@ class KubernetesPageIT {
         assertFails("helm install odradek $chart --set controllers.count=1", "cannot change");
     }
 
+    /// The cluster's DNS names do not resolve outside, so this needs the advertised node ports.
     private void servesClientsOutsideKubernetes() {
         kubernetes.run(
                 """
-                kcat() {
-                  outside timeout 60 kcat -b 10.200.0.11:31090 -X security.protocol=SASL_SSL -X ssl.ca.location=ca.crt \\
-                    -X sasl.mechanism=SCRAM-SHA-512 -X sasl.username=admin -X sasl.password="$password" "$@"
-                }
+                outside "$checkout/bin/kafka-console-consumer.sh" --bootstrap-server 10.200.0.11:31090 --command-config client.properties \\
+                  --topic load --from-beginning --max-messages $(wc -l <consumer.out) --timeout-ms 120000 >outside.out
                 """);
 
-        assertThat(kubernetes.output("kcat -L")).contains(":31091", ":31092", ":31093");
-        assertThat(kubernetes.output("kcat -C -t load -e -q | sort -n | cksum"))
+        assertThat(kubernetes.output("sort -n outside.out | cksum"))
                 .isEqualTo(kubernetes.output("sort -n consumer.out | cksum"));
     }
 
     private void protectsControllersAndPasswords() {
+        kubernetes.run(
+                """
+                { grep -v ^sasl client.properties; cat; } <<'END' | client tee node.properties
+                sasl.mechanism=PLAIN
+                sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="node-2" password="$2 x; y=]";
+                END
+                """);
         String quorum =
                 "client kafka-metadata-quorum --bootstrap-controller"
                         + " odradek-controller-0.odradek-nodes.kafka.svc.cluster.local:9093"
@@ -228,7 +240,7 @@ class KubernetesPageIT {
         kubernetes.run(
                 "client bash -c \"sed s/$password/wrong/ client.properties >wrong.properties\"");
         assertFails(quorum.formatted("wrong.properties"), "Authentication failed");
-        assertThat(kubernetes.output(quorum.formatted("client.properties"))).contains("9002");
+        assertThat(kubernetes.output(quorum.formatted("node.properties"))).contains("9002");
 
         for (String pod : new String[] {"broker-0", "controller-0"}) {
             String scrape =
@@ -277,7 +289,7 @@ class KubernetesPageIT {
                 """
                 openssl rsa -traditional -in tls.key -out old.key
                 kubectl create secret generic old --from-file=tls.crt --from-file=tls.key=old.key --from-file=ca.crt
-                kubectl create secret generic line-break --from-literal=admin=a --from-literal=node=$'b\\n'
+                kubectl create secret generic line-break --from-literal={admin,node-2}=a --from-literal=node=$'b\\n'
                 """);
         assertFails(UPGRADE + "--set tls.secretName=old", "not in PKCS #8 format");
 
