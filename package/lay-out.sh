@@ -19,7 +19,7 @@ cp config/* "$home/config"
 cp -R LICENSE NOTICE README.md SECURITY.md CONTRIBUTING.md docs "$home"
 # These keep their paths, so that the manual's commands and links work in an installation too.
 mkdir "$home/package"
-cp -R package/{compose,helm,monitoring} "$home/package"
+cp -RL package/{compose,helm,monitoring} "$home/package"
 cp broker/target/odradek-broker-"$version".jar "$home/libs/broker"
 cp -R broker/target/lib broker/target/native "$home/libs/broker"
 rm -rf "$home/libs/broker/native/unpacked"
