@@ -46,6 +46,7 @@ public final class TopicUsage {
     @SuppressWarnings("ReferenceEquality") // an unchanged topic is the same object
     public Usage of(TopicImage topic) {
         if (brokers.values().isEmpty()) {
+            // UNKNOWN is never replaced, so it must not accumulate topics.
             return sum(topic);
         }
         Total known = totals.get(topic.name());

@@ -116,7 +116,7 @@ function About({ me, reload }) {
     'div',
     { class: 'about' },
     h('span', null, `Node ${me.nodeId}, Odradek ${me.version}`),
-    h('span', { class: 'cluster' }, 'Cluster ', h(UntrustedText, { text: me.clusterId })),
+    h('span', { class: 'cluster' }, 'Cluster ', h('code', null, h(UntrustedText, { text: me.clusterId }))),
     me.user != null && h('span', null, h(UntrustedText, { text: me.user })),
     h(Theme),
     me.canLogOut && h('button', { type: 'button', onClick: logout }, 'Log out')

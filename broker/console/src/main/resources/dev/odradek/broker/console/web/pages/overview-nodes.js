@@ -66,15 +66,13 @@ export const Load = ({ nodes }) =>
     ]
   })
 
-/** Returns the log directories of all brokers. Only this node's come with the reason for a failure. */
-export const disksOf = (data, ownId) =>
-  data.nodes.flatMap(({ id, usage }) =>
-    (usage?.disks ?? []).map(disk => ({
-      ...disk,
-      broker: id,
-      failure: id === ownId ? data.disks.find(each => each.path === disk.path)?.failure : null
-    }))
+/** Returns the log directories of all brokers. Those of this node are known even while it is fenced. */
+export function disksOf(data, ownId) {
+  const own = data.disks.map(disk => ({ ...disk, offline: disk.failure != null, stalled: disk.stalledMs > 0 }))
+  return data.nodes.flatMap(({ id, usage }) =>
+    (id === ownId ? own : (usage?.disks ?? [])).map(disk => ({ ...disk, broker: id }))
   )
+}
 
 const usedFraction = disk => (disk.total > 0 ? 1 - disk.free / disk.total : null)
 

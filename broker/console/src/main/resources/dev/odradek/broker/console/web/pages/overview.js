@@ -124,6 +124,7 @@ function Addresses({ listeners }) {
     h(Table, {
       key: 'table',
       caption: 'Addresses for clients',
+      isStacked: true,
       rows: listeners,
       keyOf: listener => listener.name,
       columns: [

@@ -4,8 +4,10 @@ import { duration } from './numbers.js'
 const WIDTH = 600
 const HEIGHT = 120
 
-/** The spans of the time axis. A cluster that has just started gets a short one. */
-const SPANS_MS = [5, 15, 30, 60].map(minutes => minutes * 60_000)
+const MINUTE_MS = 60_000
+
+/** The time axis grows with the values, so that a cluster that has just started still gets a readable chart. */
+const SPAN_MINUTES_MIN = 2
 
 /**
  * A chart of a rate over time. The caption shows the latest value, or the one under the pointer.
@@ -19,7 +21,7 @@ const SPANS_MS = [5, 15, 30, 60].map(minutes => minutes * 60_000)
 export function Chart({ name, values, stepMs, completeFrom, format, prefix = '', base = 1000 }) {
   const [pointedAgo, setPointedAgo] = useState(0)
   const last = values.length - 1
-  const spanMs = SPANS_MS.find(each => each >= last * stepMs) ?? SPANS_MS.at(-1)
+  const spanMs = MINUTE_MS * Math.max(SPAN_MINUTES_MIN, Math.ceil((last * stepMs) / MINUTE_MS))
   const peak = Math.max(0, ...values)
   const axisMax = roundUp(peak, base)
   const x = i => (WIDTH * (1 - ((last - i) * stepMs) / spanMs)).toFixed(1)

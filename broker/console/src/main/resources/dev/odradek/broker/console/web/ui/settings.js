@@ -63,6 +63,7 @@ function SettingsTable({ items, ...resource }) {
           key: 'table',
           caption: 'Settings',
           noun: 'setting',
+          isStacked: true,
           rows: matches,
           keyOf: setting => setting.name,
           columns: [

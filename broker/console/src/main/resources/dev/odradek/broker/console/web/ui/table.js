@@ -15,13 +15,14 @@ const PAGE_SIZE = 50
  * @param columns `{ name, cell, isNumber, sortBy }` objects, where `cell` renders a row's cell, and `sortBy` returns its
  *     string or number if the column is sortable; the first column is the row header
  * @param initialSort `{ key, isDescending }`, where `key` is the name of a column
+ * @param isStacked whether a narrow screen shows the other cells below the row header, instead of scrolling sideways
  * @param keyOf returns the unique key of a row
  * @param renderDetails returns the content to show below a row, if any
  */
 export const Table = table => h(SortedTable, { ...table, ...useSortedRows(table) })
 
 /** Renders rows that are already in the order `sort`. */
-export function SortedTable({ caption, columns, rows, keyOf, sort, onSort, renderDetails = () => null }) {
+export function SortedTable({ caption, columns, rows, keyOf, sort, onSort, isStacked, renderDetails = () => null }) {
   const cellAttributes = columns.map((each, i) => ({
     ...(i === 0 && { scope: 'row' }),
     ...(each.isNumber && { class: 'number' })
@@ -42,7 +43,7 @@ export function SortedTable({ caption, columns, rows, keyOf, sort, onSort, rende
     { class: 'scroll', role: 'region', 'aria-label': caption, tabIndex: 0 },
     h(
       'table',
-      null,
+      { class: isStacked ? 'stacked' : undefined },
       h('caption', { class: 'visually-hidden' }, caption),
       h('thead', null, h('tr', null, headings)),
       h('tbody', null, rows.flatMap(tableRows))
