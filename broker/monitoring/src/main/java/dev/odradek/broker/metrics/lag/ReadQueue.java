@@ -32,11 +32,6 @@ final class ReadQueue {
     /// @param members for each read, the searches that its offsets belong to
     private record Request(List<RecordRead> reads, List<List<Member>> members, long sentMs) {}
 
-    /// A leader epoch of a partition. Only searches in the same one can share a read.
-    private static boolean isSameLog(PartitionRoute one, PartitionRoute other) {
-        return one.topicId().equals(other.topicId()) && one.leaderEpoch() == other.leaderEpoch();
-    }
-
     ReadQueue(ReadSource source, ReadBudget budget) {
         this.source = source;
         this.budget = budget;
@@ -107,6 +102,11 @@ final class ReadQueue {
             }
         }
         return byPartition.values();
+    }
+
+    /// Whether two routes to a partition have the same records, which a shared read requires.
+    private static boolean isSameLog(PartitionRoute one, PartitionRoute other) {
+        return one.topicId().equals(other.topicId()) && one.leaderEpoch() == other.leaderEpoch();
     }
 
     /// Applies the response to the request in flight.
