@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// Thread-safe.
 public final class ConsumerLags implements AutoCloseable {
-    /// How long a lookup waits for leaders and disks. Lookups skip a source while it has a request in
-    /// flight that is older than this.
+    /// How long a lookup waits for leaders and disks. Lookups skip a source while it has a request
+    /// in flight that is older than this.
     static final long WAIT_MS = 1_000;
 
     /// Applies only if the queue is overloaded or closed.

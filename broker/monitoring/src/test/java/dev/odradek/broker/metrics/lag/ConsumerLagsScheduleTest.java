@@ -113,7 +113,8 @@ class ConsumerLagsScheduleTest {
             }
             checkRecovery();
             for (CompletableFuture<?> check : checks) {
-                ViolationException.check(check.isDone(), ModelCluster.LOOKUP_ENDS_IN_TIME, "a lookup has no result");
+                ViolationException.check(
+                        check.isDone(), ModelCluster.LOOKUP_ENDS_IN_TIME, "a lookup has no result");
                 check.join();
             }
         }
