@@ -1,0 +1,278 @@
+package dev.odradek.compat.monitoring;
+
+import dev.odradek.compat.disk.Ext4Image;
+import dev.odradek.compat.harness.Await;
+import dev.odradek.compat.harness.Child;
+import dev.odradek.compat.harness.Cluster;
+import dev.odradek.compat.harness.DiskFaults;
+import dev.odradek.compat.harness.Folders;
+import dev.odradek.compat.harness.Home;
+import dev.odradek.compat.harness.Member;
+import dev.odradek.compat.harness.Node;
+import dev.odradek.compat.harness.NumberedTopic;
+import dev.odradek.compat.harness.Ports;
+import dev.odradek.compat.harness.SaslLogin;
+import dev.odradek.compat.harness.Shape;
+import dev.odradek.compat.harness.Shape.Role;
+import dev.odradek.compat.traffic.Topics;
+import java.io.IOException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+
+/// A cluster with the means to cause the fault of each alert. Nodes 1 to 3 are brokers and
+/// controllers. Node 4 is a broker that has the faulty disks and hosts only the topic `disks`, so
+/// that their faults do not disturb the others.
+final class AlertsCluster implements AutoCloseable {
+    static final int NODES = 4;
+
+    private static final String NAME = "alerts";
+    private static final String TIERED = "tiered";
+    private static final String DISKS = "disks";
+    private static final int DISK_COUNT = 3;
+    private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+    private static final TopicPartition FRAGILE = new TopicPartition("fragile", 0);
+    private static final SaslLogin USER = new SaslLogin("PLAIN", "shop", "shop-secret");
+    private static final long SMALL_DISK_BYTES = 64 << 20;
+    private static final int HALF_A_SEGMENT = 600_000;
+
+    private final Ext4Image smallDisk = Ext4Image.create(NAME + "-disk", SMALL_DISK_BYTES);
+    private final Path files = Home.work().resolve(NAME + "-files");
+    private final Path store = files.resolve("store");
+    private final Path failingDisk = files.resolve("failing");
+    private final DiskFaults.Directory stallingDisk;
+    private final List<Integer> httpPorts = Stream.generate(Ports::free).limit(NODES).toList();
+    private final Cluster cluster;
+    private final Topics topics;
+    private final Admin admin;
+    private final KafkaProducer<byte[], byte[]> producer;
+
+    AlertsCluster() throws IOException {
+        DiskFaults faults = DiskFaults.compile(files);
+        stallingDisk = faults.directory(files.resolve("stalling"));
+        Files.createDirectory(store);
+        var roles = List.of(Role.COMBINED, Role.COMBINED, Role.COMBINED, Role.BROKER);
+        cluster =
+                Cluster.create(
+                                NAME,
+                                new Shape(roles, Shape.Voters.STATIC),
+                                this::settings,
+                                port -> port)
+                        .of(Node.Kind.ODRADEK);
+        faults.applyTo(node(4).node());
+        topics = new Topics(cluster.bootstrap());
+        Map<String, Object> client = Map.of("bootstrap.servers", cluster.bootstrap());
+        admin = Admin.create(client);
+        producer =
+                new KafkaProducer<>(client, new ByteArraySerializer(), new ByteArraySerializer());
+    }
+
+    private Map<String, String> settings(int id) {
+        var settings = new HashMap<String, String>();
+        settings.put("odradek.http.port", httpPorts.get(id - 1).toString());
+        settings.put(
+                "listener.security.protocol.map",
+                "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,BROKERS:PLAINTEXT,SASL:SASL_PLAINTEXT");
+        settings.put("sasl.enabled.mechanisms", USER.mechanism());
+        settings.put(USER.setting("SASL"), USER.jaas(Map.of("user_shop", USER.password())));
+        // A few connections can then saturate all event loops, also on a large machine.
+        settings.put("num.network.threads", "1");
+        settings.put("num.io.threads", "1");
+        settings.put("log.segment.bytes", "1048576");
+        settings.put("remote.log.storage.system.enable", "true");
+        settings.put("rsm.config.storage.root", store.toString());
+        settings.put("rlmm.config.remote.log.metadata.topic.num.partitions", "1");
+        settings.put("remote.log.manager.task.retry.backoff.max.ms", "500");
+        if (id == 4) {
+            settings.put("metadata.log.dir", files.resolve("metadata").toString());
+            settings.put(
+                    "log.dirs",
+                    "%s,%s,%s"
+                            .formatted(
+                                    failingDisk, stallingDisk, smallDisk.path().resolve("data")));
+        }
+        return settings;
+    }
+
+    /// Starts the nodes, creates the topics, and produces and consumes some records.
+    void start() throws Exception {
+        cluster.format();
+        List<Member> combined = cluster.members().subList(0, 3);
+        combined.forEach(Member::launch);
+        combined.forEach(member -> member.node().awaitStarted());
+        create(ORDERS.topic(), 1, List.of(2, 3), Map.of("min.insync.replicas", "2"));
+        create(FRAGILE.topic(), 1, List.of(2, 3), Map.of("min.insync.replicas", "1"));
+        create(TIERED, 1, List.of(1), Map.of("remote.storage.enable", "true"));
+        var orders = new NumberedTopic(cluster.bootstrap(), ORDERS.topic(), 1, 100);
+        orders.write();
+        orders.checkCommitted();
+        catchUpGroup();
+        closeTieredSegment();
+        var _ =
+                Await.until(
+                        "a remote segment", () -> topics.lastTiered(TIERED, 0), last -> last >= 0);
+        // The internal topics exist by now, so node 4 gets none of their replicas.
+        node(4).start();
+        create(DISKS, DISK_COUNT, List.of(4), Map.of());
+    }
+
+    private void create(
+            String name, int partitions, List<Integer> replicas, Map<String, String> configs)
+            throws Exception {
+        var assignment = new HashMap<Integer, List<Integer>>();
+        IntStream.range(0, partitions).forEach(partition -> assignment.put(partition, replicas));
+        admin.createTopics(List.of(new NewTopic(name, assignment).configs(configs))).all().get();
+    }
+
+    Member node(int id) {
+        return cluster.member(id);
+    }
+
+    String httpAddress(int id) {
+        return "127.0.0.1:" + httpPorts.get(id - 1);
+    }
+
+    void awaitInSync() {
+        topics.awaitInSync(topics.names(), Duration.ofMinutes(2));
+    }
+
+    /// Deletes the topics that a restart of one node would make unavailable.
+    void deleteTopicsWithoutSpareReplica() {
+        List.of(ORDERS.topic(), TIERED, DISKS).forEach(topics::delete);
+    }
+
+    /// Produces a record that the group `billing` does not consume.
+    void leaveGroupBehind() throws Exception {
+        send(ORDERS.topic(), ORDERS.partition()).get();
+    }
+
+    void catchUpGroup() throws Exception {
+        var end = new OffsetAndMetadata(topics.end(ORDERS.topic(), ORDERS.partition()));
+        admin.alterConsumerGroupOffsets("billing", Map.of(ORDERS, end)).all().get();
+    }
+
+    /// Puts a file in the place of the store's directory, and closes a segment that must be copied.
+    void breakStore() throws Exception {
+        Files.move(store, files.resolve("store-aside"));
+        Files.createFile(store);
+        closeTieredSegment();
+    }
+
+    void repairStore() throws IOException {
+        Files.delete(store);
+        Files.move(files.resolve("store-aside"), store);
+    }
+
+    /// Fails a log directory of node 4, with a directory at the path of a partition's next segment.
+    void failDisk() throws Exception {
+        int partition = partitionIn(failingDisk);
+        send(DISKS, partition).get();
+        Files.createDirectories(obstacle().resolve("in the way"));
+        var _ = send(DISKS, partition);
+    }
+
+    void repairDisk() {
+        node(4).stop();
+        Folders.deleteTree(obstacle());
+        node(4).start();
+    }
+
+    private Path obstacle() {
+        return failingDisk
+                .resolve(DISKS + "-" + partitionIn(failingDisk))
+                .resolve("%020d.log".formatted(1));
+    }
+
+    /// Blocks a write in a log directory of node 4.
+    void stallDisk() {
+        stallingDisk.stall();
+        var _ = send(DISKS, partitionIn(stallingDisk.path()));
+    }
+
+    void resumeDisk() {
+        stallingDisk.resume();
+    }
+
+    private static int partitionIn(Path directory) {
+        return IntStream.range(0, DISK_COUNT)
+                .filter(partition -> Files.isDirectory(directory.resolve(DISKS + "-" + partition)))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /// Adds a file to a disk of node 4 that leaves `freeShare` of it usable.
+    void fillDisk(double freeShare) throws IOException {
+        FileStore disk = Files.getFileStore(smallDisk.path());
+        long bytes = disk.getUsableSpace() - (long) (freeShare * disk.getTotalSpace());
+        Path ballast = Files.createDirectories(smallDisk.path().resolve("ballast"));
+        Files.write(Files.createTempFile(ballast, "", ""), new byte[Math.toIntExact(bytes)]);
+    }
+
+    void freeDisk() {
+        Folders.deleteTree(smallDisk.path().resolve("ballast"));
+    }
+
+    /// Returns a client that keeps authenticating to a node with a wrong password.
+    Admin clientWithWrongPassword(int id) {
+        var settings = new HashMap<String, Object>(USER.wrong().settings());
+        settings.put("bootstrap.servers", node(id).node().bootstrap("SASL"));
+        Stream.of("reconnect.backoff.max.ms", "retry.backoff.max.ms")
+                .forEach(name -> settings.put(name, 100));
+        return Admin.create(settings);
+    }
+
+    /// Lowers a node's limit of open files, and opens connections for most of it.
+    Connections useUpDescriptors(int id) throws IOException {
+        int limit = 2_000;
+        var command = List.of("prlimit", "--pid=" + node(id).pid(), "--nofile=" + limit);
+        Child.Ended ended = Child.run(files, Map.of(), command);
+        if (ended.status() != 0) {
+            throw new AssertionError(command + " failed: " + ended.lines());
+        }
+        return new Connections(node(id).node().port(), limit * 8 / 10);
+    }
+
+    Connections saturate(int id) throws IOException {
+        return new Connections(node(id).node().port(), 16).busy();
+    }
+
+    /// Elects an out-of-sync replica of a partition that has its replicas on the nodes 2 and 3.
+    void electUncleanLeader() throws Exception {
+        admin.electLeaders(ElectionType.UNCLEAN, Set.of(FRAGILE)).all().get();
+    }
+
+    private void closeTieredSegment() throws Exception {
+        send(TIERED, 0).get();
+        send(TIERED, 0).get();
+    }
+
+    private Future<RecordMetadata> send(String topic, int partition) {
+        return producer.send(
+                new ProducerRecord<>(topic, partition, null, new byte[HALF_A_SEGMENT]));
+    }
+
+    @Override
+    public void close() {
+        producer.close(Duration.ZERO);
+        admin.close(Duration.ZERO);
+        cluster.close();
+        smallDisk.close();
+    }
+}

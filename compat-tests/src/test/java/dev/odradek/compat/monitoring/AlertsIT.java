@@ -1,0 +1,204 @@
+package dev.odradek.compat.monitoring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.odradek.compat.harness.Await;
+import dev.odradek.compat.harness.DiskFaults;
+import dev.odradek.compat.harness.Node;
+import dev.odradek.compat.harness.Ports;
+import dev.odradek.compat.harness.Requirement;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// A real Prometheus fires each shipped alert when its fault is caused, clears it when the fault
+/// ends, and has data for every query of the dashboard. The rules differ from the shipped ones only
+/// in their durations.
+@Tag("long")
+class AlertsIT {
+    private static final int SECONDS_PER_MINUTE = 3;
+
+    @Test
+    void alertsFollowFaultsAndDashboardHasData() throws Exception {
+        Requirement.program("prometheus", "prometheus");
+        Requirement.program("prlimit", "util-linux");
+        Requirement.program(DiskFaults.COMPILER, "gcc libc6-dev");
+        AlertRules rules = AlertRules.read();
+        try (var cluster = new AlertsCluster();
+                var prometheus =
+                        new Prometheus(
+                                "alerts-prometheus",
+                                rules.withMinuteOf(SECONDS_PER_MINUTE),
+                                jobs(cluster))) {
+            cluster.start();
+            var scenario = new Scenario(cluster, prometheus);
+
+            scenario.crashLoop();
+            scenario.simultaneousFaults();
+            scenario.lostQuorum();
+            scenario.awaitNoAlerts();
+            scenario.rollingRestart();
+
+            assertThat(scenario.fired)
+                    .containsExactlyInAnyOrderElementsOf(
+                            rules.alerts().stream().map(AlertRules.Alert::name).toList());
+            assertThat(prometheus.querySince(scenario.start, "ALERTS{job='other'}")).isEmpty();
+            assertThat(prometheus.log()).doesNotContain("Evaluating rule failed");
+            assertDashboardHasData(prometheus, scenario.start);
+        }
+    }
+
+    /// The cluster is split into two jobs, and a third has a target that is always down.
+    private static Map<String, List<String>> jobs(AlertsCluster cluster) {
+        return Map.of(
+                "combined",
+                List.of(cluster.httpAddress(1), cluster.httpAddress(2), cluster.httpAddress(3)),
+                "brokers",
+                List.of(cluster.httpAddress(4)),
+                "other",
+                List.of("127.0.0.1:" + Ports.free()));
+    }
+
+    private static void assertDashboardHasData(Prometheus prometheus, Instant start)
+            throws IOException {
+        List<Dashboard.Query> queries = Dashboard.read().queries(Node.CLUSTER_ID, "10s");
+        assertThat(queries)
+                .isNotEmpty()
+                .allSatisfy(query -> {
+                    List<JsonNode> series =
+                            query.isInstant()
+                                    ? prometheus.query(query.expression())
+                                    : prometheus.querySince(start, query.expression());
+                    // Sample values are quoted, and may be NaN or infinite.
+                    assertThat(series).anyMatch(each -> each.toString().matches(".*\\d,\"\\d.*"));
+                });
+        System.out.println("All " + queries.size() + " queries of the dashboard returned data");
+    }
+
+    private static final class Scenario {
+        private final AlertsCluster cluster;
+        private final Prometheus prometheus;
+        private final Instant start = Instant.now();
+        private final Set<String> fired = new TreeSet<>();
+
+        Scenario(AlertsCluster cluster, Prometheus prometheus) {
+            this.cluster = cluster;
+            this.prometheus = prometheus;
+        }
+
+        /// Runs first, so that its alert expires during the other faults.
+        void crashLoop() {
+            awaitScrapes();
+            awaitNoAlerts();
+            for (int i = 0; i < 4; i++) {
+                cluster.node(4).stop().start();
+                awaitScrapes();
+            }
+            awaitFiring("OdradekNodeRestarting", "node_id='4'");
+        }
+
+        void simultaneousFaults() throws Exception {
+            cluster.leaveGroupBehind();
+            cluster.breakStore();
+            cluster.fillDisk(0.3);
+            cluster.failDisk();
+            awaitFiring("OdradekLogDirectoryOffline", "node_id='4', logDirectory=~'.*/failing'");
+            cluster.stallDisk();
+            cluster.node(3).stop();
+            try (var _ = cluster.useUpDescriptors(1);
+                    var _ = cluster.clientWithWrongPassword(1);
+                    var _ = cluster.saturate(2)) {
+                awaitFiring("OdradekPartitionsOffline", "");
+                awaitFiring("OdradekPartitionsUnderMinIsr", "");
+                awaitFiring(
+                        "OdradekLogDirectoryStalled", "node_id='4', logDirectory=~'.*/stalling'");
+                awaitFiring("OdradekNodeDown", "node_id='3'");
+                awaitFiring("OdradekBrokerFenced", "broker='3'");
+                awaitFiring("OdradekFileDescriptorsLow", "node_id='1'");
+                awaitFiring("OdradekAuthenticationFailures", "listener='SASL'");
+                awaitFiring("OdradekConsumerGroupLagging", "consumergroup='billing'");
+                awaitFiring("OdradekRemoteStorageFailing", "node_id='1'");
+                awaitFiring("OdradekPartitionsUnderReplicated", "");
+                awaitFiring("OdradekDiskFillingUp", "node_id='4', logDirectory=~'.*/data'");
+                cluster.fillDisk(0.05);
+                awaitFiring("OdradekDiskAlmostFull", "node_id='4', logDirectory=~'.*/data'");
+                awaitFiring("OdradekNodeSaturated", "node_id='2'");
+            }
+            cluster.catchUpGroup();
+            cluster.repairStore();
+            cluster.freeDisk();
+            cluster.resumeDisk();
+            // The restart that the failed disk needs would also reset these.
+            awaitCleared(
+                    "Odradek(LogDirectoryStalled|Disk.*|RemoteStorageFailing|NodeSaturated|NodeRestarting)");
+            cluster.repairDisk();
+        }
+
+        /// Node 3 is still stopped, so node 2 has the only in-sync replica of a partition.
+        void lostQuorum() throws Exception {
+            cluster.node(2).kill();
+            awaitFiring("OdradekNoActiveController", "");
+            cluster.node(3).start();
+            awaitFiring("OdradekBrokerFenced", "broker='2'");
+            cluster.electUncleanLeader();
+            awaitFiring("OdradekUncleanLeaderElection", "");
+            cluster.node(2).start();
+            cluster.awaitInSync();
+        }
+
+        /// The controllers read the unclean election again, which must not count as a new one.
+        void rollingRestart() {
+            cluster.deleteTopicsWithoutSpareReplica();
+            Instant begin = Instant.now();
+            for (int id = 1; id <= AlertsCluster.NODES; id++) {
+                cluster.node(id).stop().start();
+                cluster.awaitInSync();
+                awaitScrapes();
+            }
+            assertThat(prometheus.querySince(begin, "ALERTS{alertstate='firing'}")).isEmpty();
+            report("Restarted all nodes without an alert");
+        }
+
+        void awaitNoAlerts() {
+            awaitCleared(".+");
+        }
+
+        private void awaitCleared(String namePattern) {
+            String query = "ALERTS{alertname=~'%s'}".formatted(namePattern);
+            var _ = Await.until(query + " to clear", () -> prometheus.query(query), List::isEmpty);
+            report("Cleared " + namePattern);
+        }
+
+        private void awaitFiring(String name, String labels) {
+            String query =
+                    "ALERTS{alertstate='firing', alertname='%s', cluster_id='%s', %s}"
+                            .formatted(name, Node.CLUSTER_ID, labels);
+            var _ = Await.until(query, () -> prometheus.query(query), alerts -> alerts.size() == 1);
+            fired.add(name);
+            report("Fired " + name);
+        }
+
+        /// Waits until each node has been scraped again.
+        private void awaitScrapes() {
+            String query =
+                    "timestamp(odradek_build_info) > " + System.currentTimeMillis() + " / 1000";
+            var _ =
+                    Await.until(
+                            "a scrape of each node",
+                            () -> prometheus.query(query),
+                            nodes -> nodes.size() == AlertsCluster.NODES);
+        }
+
+        private void report(String event) {
+            System.out.println(
+                    event + " after " + Duration.between(start, Instant.now()).toSeconds() + " s");
+        }
+    }
+}
