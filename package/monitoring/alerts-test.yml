@@ -121,9 +121,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, cluster_id: a, node_id: "1", job: kafka, instance: a1}
             exp_annotations:
-              summary: Node 1 has restarted 4 times in 15 minutes.
+              summary: Node 1 has restarted 4 times in 30 minutes.
               runbook_url: docs/operating/runbook-alerts.md#a-node-keeps-restarting
-      - {eval_time: 20m, alertname: OdradekNodeRestarting, exp_alerts: []}
+      - {eval_time: 33m, alertname: OdradekNodeRestarting, exp_alerts: []}
 
   - name: a node is saturated
     interval: 1m

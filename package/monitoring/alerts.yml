@@ -42,15 +42,16 @@ groups:
           summary: Broker {{ $labels.broker }} is fenced and serves no partitions.
           runbook_url: docs/operating/runbook-alerts.md#a-broker-is-fenced
 
+      # Kubernetes waits up to five minutes between restarts, so a shorter range would miss a crash loop.
       - alert: OdradekNodeRestarting
         expr: |
-          changes(process_start_time_seconds[15m])
+          changes(process_start_time_seconds[30m])
           * on (job, instance) group_left (cluster_id, node_id) odradek_node_info
           > 3
         labels:
           severity: warning
         annotations:
-          summary: Node {{ $labels.node_id }} has restarted {{ $value }} times in 15 minutes.
+          summary: Node {{ $labels.node_id }} has restarted {{ $value }} times in 30 minutes.
           runbook_url: docs/operating/runbook-alerts.md#a-node-keeps-restarting
 
       - alert: OdradekNodeSaturated

@@ -25,6 +25,7 @@ class ManualTest {
     private static final Path DOCS = ROOT.resolve("docs");
     private static final int MAX_OPERATING_WORDS = 800;
     private static final Pattern LINK = Pattern.compile("]\\((?!https?:)([^)#]*)(?:#([^)]+))?\\)");
+    private static final Pattern RUNBOOK = Pattern.compile("runbook_url: (.+)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
     private static final Pattern QUOTED_MESSAGE = Pattern.compile("(?m)^\\| `([^`]+)`");
 
@@ -74,6 +75,15 @@ class ManualTest {
         }
 
         assertThat(broken).isEmpty();
+    }
+
+    @Test
+    void alertsLinkToSectionsThatExist() {
+        String rules = read(ROOT.resolve("package/monitoring/alerts.yml"));
+
+        assertThat(RUNBOOK.matcher(rules).results().map(link -> link.group(1).split("#")))
+                .isNotEmpty()
+                .allSatisfy(link -> assertThat(anchors(ROOT.resolve(link[0]))).contains(link[1]));
     }
 
     @Test
