@@ -43,6 +43,7 @@ class AlertsIT {
             scenario.crashLoop();
             scenario.simultaneousFaults();
             scenario.lostQuorum();
+            scenario.overload();
             scenario.awaitNoAlerts();
             scenario.rollingRestart();
 
@@ -113,8 +114,7 @@ class AlertsIT {
             cluster.stallDisk();
             cluster.node(3).stop();
             try (var _ = cluster.useUpDescriptors(1);
-                    var _ = cluster.clientWithWrongPassword(1);
-                    var _ = cluster.saturate(2)) {
+                    var _ = cluster.clientWithWrongPassword(1)) {
                 awaitFiring("OdradekPartitionsOffline", "");
                 awaitFiring("OdradekPartitionsUnderMinIsr", "");
                 awaitFiring(
@@ -129,7 +129,6 @@ class AlertsIT {
                 awaitFiring("OdradekDiskFillingUp", "node_id='4', logDirectory=~'.*/data'");
                 cluster.fillDisk(0.05);
                 awaitFiring("OdradekDiskAlmostFull", "node_id='4', logDirectory=~'.*/data'");
-                awaitFiring("OdradekNodeSaturated", "node_id='2'");
             }
             cluster.catchUpGroup();
             cluster.repairStore();
@@ -137,7 +136,7 @@ class AlertsIT {
             cluster.resumeDisk();
             // The restart that the failed disk needs would also reset these.
             awaitCleared(
-                    "Odradek(LogDirectoryStalled|Disk.*|RemoteStorageFailing|NodeSaturated|NodeRestarting)");
+                    "Odradek(LogDirectoryStalled|Disk.*|RemoteStorageFailing|NodeRestarting)");
             cluster.repairDisk();
         }
 
@@ -151,6 +150,13 @@ class AlertsIT {
             awaitFiring("OdradekUncleanLeaderElection", "");
             cluster.node(2).start();
             cluster.awaitInSync();
+        }
+
+        /// Runs alone, because on a small machine the load delays the scrapes of all nodes.
+        void overload() throws IOException {
+            try (var _ = cluster.saturate(4)) {
+                awaitFiring("OdradekNodeSaturated", "node_id='4'");
+            }
         }
 
         /// The controllers read the unclean election again, which must not count as a new one.
