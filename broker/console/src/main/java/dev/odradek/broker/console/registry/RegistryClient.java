@@ -77,6 +77,11 @@ final class RegistryClient {
                 return get(url, path);
             } catch (RegistryException e) {
                 String cause = e.getCause() == null ? "" : " (" + e.getCause() + ")";
+                boolean isLast = attempt == urls.size();
+                String next =
+                        isLast
+                                ? "The console shows raw bytes until a lookup succeeds"
+                                : "Trying the next URL";
                 failures.warn(
                         url,
                         () ->
@@ -85,9 +90,10 @@ final class RegistryClient {
                                         + " failed: "
                                         + e.reason()
                                         + cause
-                                        + ". The console shows raw bytes until a lookup succeeds");
+                                        + ". "
+                                        + next);
                 preferred = (first + attempt) % urls.size();
-                if (attempt == urls.size()) {
+                if (isLast) {
                     tls.reload();
                     throw e;
                 }
