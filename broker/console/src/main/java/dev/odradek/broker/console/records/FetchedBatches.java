@@ -105,7 +105,9 @@ final class FetchedBatches {
 
     /// The offset in the header of a batch, which its checksum does not cover.
     long baseOffset(int index) {
-        return isUnframed ? unframedOffsets().from() : bytes.getLong(starts[index] + BatchLayout.BASE_OFFSET_AT);
+        return isUnframed
+                ? unframedOffsets().from()
+                : bytes.getLong(starts[index] + BatchLayout.BASE_OFFSET_AT);
     }
 
     /// The offset after a batch. It is greater than the fetch offset even if the batch is damaged,

@@ -124,10 +124,7 @@ public final class PartitionLeaders {
         // Records without a timestamp would be skipped by a lookup of the time 0.
         long target = timestampMs == 0 ? OffsetForTime.EARLIEST : timestampMs;
         List<Call<ListOffsetsResponse>> calls =
-                send(
-                        partitions,
-                        Apis.LIST_OFFSETS,
-                        led -> Offsets.request(topic, led, target));
+                send(partitions, Apis.LIST_OFFSETS, led -> Offsets.request(topic, led, target));
         // A lookup by timestamp may have to download indexes from remote storage.
         long timeoutMs = target >= 0 ? LONG_TIMEOUT_MS : timeoutMs(calls);
         var offsets = new HashMap<Integer, Long>();
