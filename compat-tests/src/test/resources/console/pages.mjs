@@ -6,6 +6,7 @@ import { withConsole } from './browser.mjs'
 import { reassignPartitions, runningClients, stoppedClients } from './cluster.mjs'
 import { useWithoutLogin } from './compose.mjs'
 import { CHANGES, Keyboard, VIEWS } from './keyboard.mjs'
+import { browseRecords, unavailablePartition } from './records.mjs'
 import { measure } from './speed.mjs'
 import { frozenBroker, kafkaBroker, tablesAndCharts } from './usage.mjs'
 
@@ -369,6 +370,10 @@ const tests = {
       }
     })
   },
+
+  records: () => withConsole({ base, screenshotDir }, browseRecords),
+
+  unavailable: () => withConsole({ base, screenshotDir }, unavailablePartition),
 
   speed: () => withConsole({ base, screenshotDir }, measure),
 

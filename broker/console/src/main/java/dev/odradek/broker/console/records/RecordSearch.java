@@ -45,13 +45,13 @@ public final class RecordSearch {
     }
 
     public JsonObject step(Decoding decoding) {
-        RecordFilter filter =
-                RecordFilter.parse(input, new Deadline(leaders.clock(), PATTERN_MS_MAX));
-        var selector = new RecordSelector(filter, decoding, RecordData.SHOWN_BYTES_MAX);
         begin(
                 input.has("cursor")
                         ? SearchCursor.parse(input.text("cursor"))
                         : leaders.partitions(input).stream().map(SearchCursor::startOf).toList());
+        RecordFilter filter =
+                RecordFilter.parse(input, new Deadline(leaders.clock(), PATTERN_MS_MAX));
+        var selector = new RecordSelector(filter, decoding, RecordData.SHOWN_BYTES_MAX);
         long offsets = remainingOffsets();
         var matches = new FoundRecords(limit, Scans.RESPONSE_BYTES_MAX);
         var deadline = new Deadline(leaders.clock(), STEP_MS_MAX);

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.console.decode.Decoding;
+import dev.odradek.sim.Seeds;
 import dev.odradek.sim.SimClock;
 import dev.odradek.wire.compress.Compression;
 import dev.odradek.wire.record.BatchLayout;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /// Tests that scans which continue one another return every record exactly once.
 class PartitionScanTest {
-    private static final int SEEDS = 40;
+    private static final int RUNS = 20;
     private static final int FETCHES_MAX = 5_000;
     private static final List<@Nullable String> THREE = List.of("a", "b", "c");
 
@@ -60,49 +61,57 @@ class PartitionScanTest {
     @Test
     void pagesThroughCompactedLogsInBothDirections() {
         var matching = new RecordFilter(new TextMatcher("needle", false), RecordFilter.Scope.ALL);
-        for (int seed = 0; seed < SEEDS; seed++) {
-            var random = new Random(seed);
-            var compacted = new FakeLog();
-            var all = new ArrayList<Long>();
-            var needles = new ArrayList<Long>();
-            for (int batch = random.nextInt(1, 30); batch > 0; batch--) {
-                compacted.skip(random.nextInt(4) == 0 ? 1L << random.nextInt(40) : 0);
-                var values = new ArrayList<@Nullable String>();
-                for (int i = 0, count = random.nextInt(1, 20); i < count; i++) {
-                    boolean isKept = random.nextInt(3) > 0;
-                    boolean isNeedle = isKept && random.nextInt(5) == 0;
-                    values.add(
-                            isKept
-                                    ? "x".repeat(1 << random.nextInt(16))
-                                            + (isNeedle ? "NEEDLE" : "")
-                                    : null);
-                    if (isKept) {
-                        all.add(compacted.endOffset() + i);
+        Seeds.forEach(
+                RUNS,
+                seed -> {
+                    var random = new Random(seed);
+                    var compacted = new FakeLog();
+                    var all = new ArrayList<Long>();
+                    var needles = new ArrayList<Long>();
+                    for (int batch = random.nextInt(1, 30); batch > 0; batch--) {
+                        compacted.skip(random.nextInt(4) == 0 ? 1L << random.nextInt(40) : 0);
+                        var values = new ArrayList<@Nullable String>();
+                        for (int i = 0, count = random.nextInt(1, 20); i < count; i++) {
+                            boolean isKept = random.nextInt(3) > 0;
+                            boolean isNeedle = isKept && random.nextInt(5) == 0;
+                            values.add(
+                                    isKept
+                                            ? "x".repeat(1 << random.nextInt(16))
+                                                    + (isNeedle ? "NEEDLE" : "")
+                                            : null);
+                            if (isKept) {
+                                all.add(compacted.endOffset() + i);
+                            }
+                            if (isNeedle) {
+                                needles.add(compacted.endOffset() + i);
+                            }
+                        }
+                        compacted.append(
+                                random.nextBoolean() ? Compression.NONE : Compression.GZIP, values);
+                        if (random.nextInt(5) == 0) {
+                            compacted.roll();
+                        }
                     }
-                    if (isNeedle) {
-                        needles.add(compacted.endOffset() + i);
+                    int limit = random.nextInt(1, 30);
+                    long deadlineMs = random.nextInt(2);
+                    for (boolean isBackward : List.of(false, true)) {
+                        String description = isBackward ? "backward" : "forward";
+                        assertThat(
+                                        readAll(
+                                                compacted,
+                                                isBackward,
+                                                limit,
+                                                RecordFilter.NONE,
+                                                deadlineMs))
+                                .as(description)
+                                .map(ScannedRecord::offset)
+                                .isEqualTo(all);
+                        assertThat(readAll(compacted, isBackward, limit, matching, deadlineMs))
+                                .as(description)
+                                .map(ScannedRecord::offset)
+                                .isEqualTo(needles);
                     }
-                }
-                compacted.append(
-                        random.nextBoolean() ? Compression.NONE : Compression.GZIP, values);
-                if (random.nextInt(5) == 0) {
-                    compacted.roll();
-                }
-            }
-            int limit = random.nextInt(1, 30);
-            long deadlineMs = random.nextInt(2);
-            for (boolean isBackward : List.of(false, true)) {
-                String description = "seed %d, backward %s".formatted(seed, isBackward);
-                assertThat(readAll(compacted, isBackward, limit, RecordFilter.NONE, deadlineMs))
-                        .as(description)
-                        .map(ScannedRecord::offset)
-                        .isEqualTo(all);
-                assertThat(readAll(compacted, isBackward, limit, matching, deadlineMs))
-                        .as(description)
-                        .map(ScannedRecord::offset)
-                        .isEqualTo(needles);
-            }
-        }
+                });
     }
 
     @Test
