@@ -102,9 +102,9 @@ const STEPS = {
 
   async 'copy and download'(page, driver, { button, expand, download, expectText }) {
     await page.context().grantPermissions(['clipboard-read', 'clipboard-write'])
+    await driver.goto('#/topics/odd/records?text=the+end&in=value')
     const clipboard = await page.evaluateHandle(() => navigator.clipboard)
     const copied = () => clipboard.evaluate(each => each.readText())
-    await driver.goto('#/topics/odd/records?text=the+end&in=value')
     await expand('large')
     await expectText('Truncated.')
     assert.equal(await download('Download value'), LARGE)

@@ -5,7 +5,7 @@ import { bytesOf, hex, isDecoded, isJson } from './data.js'
 
 const LENGTH = 120
 const STRING_LENGTH = 32
-const CONTEXT_LENGTH = 20
+const CONTEXT_LENGTH = 14
 
 /**
  * A one-line preview for a table cell.
@@ -38,11 +38,12 @@ function find(text, highlight) {
 
 function aroundMatch(text, { 0: found, index }) {
   const start = Math.max(0, index - CONTEXT_LENGTH)
+  const unindent = part => part.replace(/\r?\n[ \t]*/g, ' ')
   return [
     start > 0 && '…',
-    h(UntrustedText, { text: text.slice(start, index).toWellFormed() }),
+    h(UntrustedText, { text: unindent(text.slice(start, index)).toWellFormed() }),
     h('mark', null, h(UntrustedText, { text: found })),
-    shorten(text.slice(index + found.length))
+    shorten(unindent(text.slice(index + found.length)))
   ]
 }
 
