@@ -83,6 +83,10 @@ class ConsoleSearchSpeedIT {
                                         "pattern",
                                         producers,
                                         "\"text\":\"refund-[0-9]+\",\"regex\":true"),
+                                measure(
+                                        "pattern without leading text",
+                                        producers,
+                                        "\"text\":\"[a-z]+-4711\",\"regex\":true"),
                                 measure("no search", producers, null));
                 producers.stop();
                 System.out.printf(
@@ -194,6 +198,6 @@ class ConsoleSearchSpeedIT {
                                 sorted.get(sorted.size() / 2),
                                 sorted.size());
         System.out.printf(
-                Locale.ROOT, "%-10s %-38s producers: %s%n", phase.name(), search, latencies);
+                Locale.ROOT, "%-29s %-38s producers: %s%n", phase.name(), search, latencies);
     }
 }

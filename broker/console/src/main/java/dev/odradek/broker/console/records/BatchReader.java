@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the selected records of fetched batches, and counts the work. Serves one console request.
-final class BatchReader implements AutoCloseable {
+final class BatchReader {
     /// The maximum size of a record in a compressed batch.
     static final int RECORD_BYTES_MAX = 16 * 1024 * 1024;
 
@@ -86,6 +86,10 @@ final class BatchReader implements AutoCloseable {
                 | OversizedRecordException
                 | CodecUnavailableException e) {
             return String.valueOf(e.getMessage());
+        } finally {
+            // An open cursor would keep the whole fetch alive, and a garbage collection that has to
+            // copy it pauses the broker's clients.
+            cursor.close();
         }
     }
 
@@ -121,10 +125,5 @@ final class BatchReader implements AutoCloseable {
                 ScannedRecord.Batch.DAMAGED,
                 selector.raw(batch),
                 reason);
-    }
-
-    @Override
-    public void close() {
-        cursor.close();
     }
 }

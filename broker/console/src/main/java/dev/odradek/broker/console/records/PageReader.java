@@ -41,13 +41,12 @@ final class PageReader {
     /// @throws ConsoleException if a quota prevents reading any record
     List<ScannedRecord> read(RecordSelector selector) {
         var deadline = new Deadline(leaders.clock(), PAGE_MS_MAX);
-        try (var reader = new BatchReader(selector)) {
-            boolean isComplete = true;
-            while (isComplete && !page.isFull() && !active.isEmpty()) {
-                isComplete = refill(reader, deadline);
-                Scans.merge(List.copyOf(active), isBackward, page, this::onTaken);
-                active.removeIf(scan -> scan.remaining().size() == 0);
-            }
+        var reader = new BatchReader(selector);
+        boolean isComplete = true;
+        while (isComplete && !page.isFull() && !active.isEmpty()) {
+            isComplete = refill(reader, deadline);
+            Scans.merge(List.copyOf(active), isBackward, page, this::onTaken);
+            active.removeIf(scan -> scan.remaining().size() == 0);
         }
         long throttledMs = leaders.throttledMs();
         if (page.isEmpty() && !active.isEmpty() && throttledMs > 0) {

@@ -55,29 +55,26 @@ public final class RecordSearch {
         long offsets = remainingOffsets();
         var matches = new FoundRecords(limit, Scans.RESPONSE_BYTES_MAX);
         var deadline = new Deadline(leaders.clock(), STEP_MS_MAX);
-        try (var reader = new BatchReader(selector)) {
-            while (!scans.isEmpty()
-                    && !matches.isFull()
-                    && reader.scannedBytes() < STEP_BYTES_MAX
-                    && !deadline.hasPassed()
-                    && leaders.throttledMs() == 0) {
-                takeTurn(reader, matches, deadline);
-            }
-            List<ScannedRecord> records = TransactionMarkers.resolve(leaders, matches.toList());
-            return new JsonObject()
-                    .with("records", records.stream().map(ScannedRecord::toJson).toList())
-                    .with(
-                            "cursor",
-                            SearchCursor.format(scans.stream().map(SearchCursor::of).toList()))
-                    .with("skippedCursor", SearchCursor.format(skipped))
-                    .with("unavailable", leaders.unavailable())
-                    .with("passedOffsets", offsets - remainingOffsets())
-                    .with("remainingOffsets", remainingOffsets())
-                    .with("scannedRecords", reader.scannedRecords())
-                    .with("scannedBytes", reader.scannedBytes())
-                    .with("undecodedRecords", selector.undecodedRecords())
-                    .with("throttleMs", leaders.throttledMs());
+        var reader = new BatchReader(selector);
+        while (!scans.isEmpty()
+                && !matches.isFull()
+                && reader.scannedBytes() < STEP_BYTES_MAX
+                && !deadline.hasPassed()
+                && leaders.throttledMs() == 0) {
+            takeTurn(reader, matches, deadline);
         }
+        List<ScannedRecord> records = TransactionMarkers.resolve(leaders, matches.toList());
+        return new JsonObject()
+                .with("records", records.stream().map(ScannedRecord::toJson).toList())
+                .with("cursor", SearchCursor.format(scans.stream().map(SearchCursor::of).toList()))
+                .with("skippedCursor", SearchCursor.format(skipped))
+                .with("unavailable", leaders.unavailable())
+                .with("passedOffsets", offsets - remainingOffsets())
+                .with("remainingOffsets", remainingOffsets())
+                .with("scannedRecords", reader.scannedRecords())
+                .with("scannedBytes", reader.scannedBytes())
+                .with("undecodedRecords", selector.undecodedRecords())
+                .with("throttleMs", leaders.throttledMs());
     }
 
     private void begin(List<SearchCursor> cursors) {

@@ -35,25 +35,23 @@ class PartitionScanTest {
         var range = new OffsetRange(0, source.endOffset());
         var deadline = new Deadline(clock, deadlineMs);
         int fetches = 0;
-        try (var reader =
+        var reader =
                 new BatchReader(
-                        new RecordSelector(filter, Decoding.NONE, RecordData.SHOWN_BYTES_MAX))) {
-            while (range.size() > 0) {
-                var scan =
-                        new PartitionScan(
-                                0, range, isBackward, Scans.queue(limit, 100), limit, 1024);
-                for (int taken = 0; taken < limit && scan.remaining().size() > 0; ) {
-                    if (scan.needsFetch()) {
-                        assertThat(++fetches).isLessThan(FETCHES_MAX);
-                        assertThat(scan.accept(source.fetch(scan.nextFetch()), reader, deadline))
-                                .isTrue();
-                    } else {
-                        records.add(scan.found().removeFirst());
-                        taken++;
-                    }
+                        new RecordSelector(filter, Decoding.NONE, RecordData.SHOWN_BYTES_MAX));
+        while (range.size() > 0) {
+            var scan =
+                    new PartitionScan(0, range, isBackward, Scans.queue(limit, 100), limit, 1024);
+            for (int taken = 0; taken < limit && scan.remaining().size() > 0; ) {
+                if (scan.needsFetch()) {
+                    assertThat(++fetches).isLessThan(FETCHES_MAX);
+                    assertThat(scan.accept(source.fetch(scan.nextFetch()), reader, deadline))
+                            .isTrue();
+                } else {
+                    records.add(scan.found().removeFirst());
+                    taken++;
                 }
-                range = scan.remaining();
             }
+            range = scan.remaining();
         }
         return isBackward ? records.reversed() : records;
     }

@@ -23,9 +23,10 @@ public final class InMemoryResponse {
     /// @return the header and body, in a heap buffer
     /// @throws IOException if the records cannot be read
     public static ByteBuf read(OutgoingResponse response) throws IOException {
-        ByteBuf frame = Unpooled.buffer();
         List<FramePart> parts = response.encode(UnpooledByteBufAllocator.DEFAULT);
         try {
+            ByteBuf frame =
+                    Unpooled.buffer(parts.stream().mapToInt(InMemoryResponse::sizeBytes).sum());
             for (FramePart part : parts) {
                 switch (part) {
                     case FramePart.Bytes(ByteBuf bytes) ->
@@ -33,10 +34,17 @@ public final class InMemoryResponse {
                     case FramePart.Records(RecordBytes records) -> copy(records, frame);
                 }
             }
+            return frame.skipBytes(Integer.BYTES);
         } finally {
             OutgoingResponse.release(parts);
         }
-        return frame.skipBytes(Integer.BYTES);
+    }
+
+    private static int sizeBytes(FramePart part) {
+        return switch (part) {
+            case FramePart.Bytes(ByteBuf bytes) -> bytes.readableBytes();
+            case FramePart.Records(RecordBytes records) -> records.sizeBytes();
+        };
     }
 
     private static void copy(RecordBytes records, ByteBuf frame) throws IOException {
