@@ -15,7 +15,7 @@ const METHODS = {
   },
   oauthToken: {
     name: 'OAuth token',
-    prompt: 'Paste an access token that your Kafka clients could use. You stay logged in until it expires.',
+    prompt: 'Paste an access token that your Kafka clients could use. The session ends when it expires.',
     fields: [{ label: 'Access token', name: 'token', type: 'password' }]
   },
   delegationToken: {
