@@ -40,10 +40,10 @@ class ConsolePageIT {
         Page page = Page.read("operating/console.md");
         assertThat(page.headings()).containsExactly(TOKENS, VIEWER);
         try (var cluster = new SecurityCluster()) {
-            MonitoringHost host = cluster.secure("console-page");
+            String tokens = page.blocks(TOKENS, "properties").getFirst();
+            MonitoringHost host = cluster.secure("console-page", tokens);
             host.configure(page.blocks("Open the console locally", "properties").getFirst());
             host.configure(page.blocks("Open it to other machines", "properties").getFirst());
-            host.configure(page.blocks(TOKENS, "properties").getFirst());
             host.start();
             host.awaitHttp();
 

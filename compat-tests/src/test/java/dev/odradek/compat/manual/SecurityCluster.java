@@ -35,8 +35,9 @@ final class SecurityCluster implements AutoCloseable {
     /// Follows the whole page.
     ///
     /// @param name the name of the cluster's directory
+    /// @param additions `properties` blocks of another page that all nodes need
     /// @return the first machine, on which the client commands ran
-    MonitoringHost secure(String name) throws IOException {
+    MonitoringHost secure(String name, String... additions) throws IOException {
         Requirement.program("openssl", "openssl");
         Page page = Page.read("operating/security.md");
         createMachines(Home.work().resolve(name));
@@ -47,6 +48,9 @@ final class SecurityCluster implements AutoCloseable {
             String own = "kafka-" + id;
             host.run(page.blocks(CONFIGURE).getFirst().replace("kafka-1", own));
             host.configure(page.blocks(CONFIGURE, "properties").getFirst().replace("kafka-1", own));
+            for (String addition : additions) {
+                host.configure(addition);
+            }
             host.follow(page.blocks(FORMAT));
         }
         hosts.forEach(MonitoringHost::awaitStarted);
