@@ -135,8 +135,7 @@ class AlertsIT {
             cluster.freeDisk();
             cluster.resumeDisk();
             // The restart that the failed disk needs would also reset these.
-            awaitCleared(
-                    "Odradek(LogDirectoryStalled|Disk.*|RemoteStorageFailing|NodeRestarting)");
+            awaitCleared("Odradek(LogDirectoryStalled|Disk.*|RemoteStorageFailing|NodeRestarting)");
             cluster.repairDisk();
         }
 
