@@ -154,7 +154,7 @@ export async function reassignPartitions(page, driver) {
   await confirm('Add')
   await expectText(`Set ${RATE}.`)
   await page.getByLabel('Search settings').fill(RATE)
-  await expectRow({ Name: RATE, Value: '40000' })
+  await expectRow({ Name: RATE, Value: '40000 \\(39.1 KiB/s\\)' })
 
   await reassign('9')
   await expectError('INVALID_REPLICA_ASSIGNMENT')
