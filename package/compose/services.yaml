@@ -18,7 +18,8 @@ services:
       KAFKA_CONTROLLER_LISTENER_NAMES: CONTROLLER
       KAFKA_LOG_DIRS: /var/lib/kafka/data
       KAFKA_GROUP_INITIAL_REBALANCE_DELAY_MS: 0
-      KAFKA_ODRADEK_HTTP_HOST: 0.0.0.0
+      # Empty means all interfaces.
+      KAFKA_ODRADEK_HTTP_HOST: ""
       KAFKA_ODRADEK_HTTP_PORT: 9404
       KAFKA_ODRADEK_HTTP_CONSOLE_ANONYMOUS: everyone
     # Unlike the image's own check, this one waits until the node serves clients.

@@ -89,7 +89,7 @@ class ImageHealthIT {
                 node.id=1
                 process.roles=broker,controller
                 controller.quorum.voters=1@localhost:9093
-                controller.listener.names=controller
+                controller.listener.names=CONTROLLER
                   listeners : SSL\\://:9092, \\
                       CONTROLLER\\://localhost:9093
                 #listeners=SSL://:1
