@@ -101,7 +101,7 @@ class ImageHealthIT {
                 listener.name.controller.plain.sasl.jaas.config=\\
                   org.apache.kafka.common.security.plain.PlainLoginModule required \\
                   username="node" password="secret" user_node="secret";
-                ssl.client.auth=required
+                listener.name.controller.ssl.client.auth=required
                 odradek.http.port=%d
                 odradek.http.tls.listener=SSL
                 """
