@@ -13,6 +13,7 @@ import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
+import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,7 +80,9 @@ class ClusterScriptIT {
                         "Console of node 1: http://127.0.0.1:" + http + "/\n",
                         "Node 2 has no console because its HTTP port is in use",
                         "Console of node 3: " + url + "\n");
-        try (InputStream page = URI.create(url).toURL().openStream()) {
+        URLConnection browser = URI.create(url).toURL().openConnection();
+        browser.setRequestProperty("Accept", "text/html");
+        try (InputStream page = browser.getInputStream()) {
             assertThat(page).asString(StandardCharsets.UTF_8).contains("<title>Odradek");
         }
         RoundTrip.check(clients, "first", List.of("one"));
