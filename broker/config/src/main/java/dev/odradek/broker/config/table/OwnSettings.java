@@ -131,13 +131,11 @@ public final class OwnSettings {
                     .oneOf("auto", "true", "false", "everyone")
                     .internal()
                     .doc(
-                            "Whether a browser on this machine may use the console without"
-                                    + " logging in, if there is no authorizer. The value true"
-                                    + " requires at least one broker listener without"
-                                    + " authentication; auto requires that no broker listener"
-                                    + " authenticates and that no proxy is trusted. The value everyone, for"
-                                    + " development, extends this to all addresses if no broker"
-                                    + " listener authenticates.");
+                            "Who may use the console without logging in, if there is no"
+                                    + " authorizer: auto, local browsers if no listener"
+                                    + " authenticates and no proxy is trusted; true, local"
+                                    + " browsers if any listener is unauthenticated; everyone (for"
+                                    + " development), all addresses if no listener authenticates.");
 
     public static final Setting<Boolean> HTTP_CONSOLE_DELEGATION_TOKENS =
             TABLE.booleanOf("odradek.http.console.delegation.tokens", false)
