@@ -35,6 +35,10 @@ public record TrafficHistory(List<Sample> samples) {
     /// Returns this history with a newer sample. Only the last sample may be less than
     /// [#INTERVAL_MS] after its predecessor, which bounds the size however often this is called.
     public TrafficHistory with(Sample next) {
+        if (!samples.isEmpty() && next.atMs() - samples.getLast().atMs() > SPAN_MS) {
+            // An average over a longer gap says nothing about the last hour.
+            return EMPTY.with(next);
+        }
         int to = samples.size();
         if (to >= 2 && samples.get(to - 1).atMs() - samples.get(to - 2).atMs() < INTERVAL_MS) {
             to--;

@@ -3,6 +3,7 @@ package dev.odradek.broker.replica.usage;
 import dev.odradek.broker.replica.usage.TrafficHistory.Sample;
 import dev.odradek.broker.replica.usage.UsageReport.Remote;
 import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.codec.MalformedMessageException;
 import dev.odradek.wire.codec.MessageReader;
 import dev.odradek.wire.codec.MessageWriter;
 import dev.odradek.wire.codec.RawTaggedField;
@@ -24,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 public final class UsageTag {
     /// The letters "OD". Kafka numbers its tags from 0.
     static final int TAG = 0x4F44;
+
+    /// Bounds the work for a chart. An hour has about 360 samples.
+    static final int SAMPLES_MAX = 1_000;
 
     private static final int SAMPLE_BYTES = 5 * Long.BYTES;
     private static final int RATES_BYTES_MIN = 1 + 3 * Double.BYTES;
@@ -117,7 +121,7 @@ public final class UsageTag {
     /// Returns the report in the tagged fields of a response, or null if there is none.
     ///
     /// @param nowMs the receiver's monotonic time
-    /// @throws dev.odradek.wire.codec.MalformedMessageException if the report is damaged
+    /// @throws MalformedMessageException if the report is damaged
     public static @Nullable UsageReport read(List<RawTaggedField> fields, long nowMs) {
         RawTaggedField field = find(fields);
         if (field == null) {
@@ -135,11 +139,23 @@ public final class UsageTag {
     }
 
     private static TrafficHistory readHistory(MessageReader reader, long nowMs) {
-        var samples = new ArrayList<Sample>();
-        for (int left = reader.readListLength(true, SAMPLE_BYTES, OBJECT_BYTES); left > 0; left--) {
+        int count = reader.readListLength(true, SAMPLE_BYTES, OBJECT_BYTES);
+        if (count > SAMPLES_MAX) {
+            throw new MalformedMessageException(
+                    reader.position(), "more than " + SAMPLES_MAX + " traffic samples");
+        }
+        var samples = new ArrayList<Sample>(count);
+        long previousAgeMs = Long.MAX_VALUE;
+        for (int i = 0; i < count; i++) {
+            long ageMs = reader.readLong();
+            if (ageMs < 0 || ageMs > previousAgeMs) {
+                throw new MalformedMessageException(
+                        reader.position(), "a traffic sample that is out of order");
+            }
+            previousAgeMs = ageMs;
             samples.add(
                     new Sample(
-                            nowMs - reader.readLong(),
+                            nowMs - ageMs,
                             reader.readLong(),
                             reader.readLong(),
                             reader.readLong(),

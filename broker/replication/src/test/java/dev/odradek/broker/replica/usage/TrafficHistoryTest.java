@@ -29,6 +29,14 @@ class TrafficHistoryTest {
     }
 
     @Test
+    void startsAgainAfterGapOfMoreThanAnHour() {
+        Sample late = bytesIn(TrafficHistory.SPAN_MS + 1, 5000);
+
+        assertThat(TrafficHistory.EMPTY.with(bytesIn(0, 0)).with(late).samples())
+                .containsExactly(late);
+    }
+
+    @Test
     void averagesOverTheCoveredPartOfAnInterval() {
         var history =
                 new TrafficHistory(

@@ -10,6 +10,7 @@ import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.MalformedMessageException;
 import dev.odradek.wire.codec.RawTaggedField;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -69,6 +70,24 @@ class UsageTagTest {
             List<RawTaggedField> truncated = field(Arrays.copyOf(data, length));
             assertThatThrownBy(() -> UsageTag.read(truncated, 0))
                     .isInstanceOf(MalformedMessageException.class);
+        }
+    }
+
+    @Test
+    void rejectsHistoryThatIsTooLongOrOutOfOrder() {
+        var earlier = new Sample(1, 0, 0, 0, 0);
+        var later = new Sample(2, 0, 0, 0, 0);
+        var future = new Sample(4, 0, 0, 0, 0);
+
+        for (List<Sample> samples :
+                List.of(
+                        Collections.nCopies(UsageTag.SAMPLES_MAX + 1, earlier),
+                        List.of(later, earlier),
+                        List.of(future))) {
+            var report = new UsageReport(0, 0, 0, 0, List.of(), new TrafficHistory(samples), null);
+            assertThatThrownBy(() -> UsageTag.read(UsageTag.write(report, 3), 0))
+                    .isInstanceOf(MalformedMessageException.class)
+                    .hasMessageContaining("traffic sample");
         }
     }
 
