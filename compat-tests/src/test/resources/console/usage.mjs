@@ -59,6 +59,16 @@ export async function tablesAndCharts(page, driver) {
   await driver.goto('#/topics/orders/settings')
   await expectRow({ Name: 'retention.ms', Value: '604800000 \\(7 d\\)' })
   await expectRow({ Name: 'max.message.bytes', Value: '1048588 \\(1 MiB\\)' })
+
+  const brokers = Array.from({ length: 100 }, (_, i) => ({ id: i + 1, roles: ['broker'] }))
+  await page.route('**/overview?brief=true', route => route.fulfill({ json: { nodes: brokers } }))
+  await driver.goto('#/settings')
+  await page.getByLabel('Broker', { exact: true }).selectOption('2')
+  await clickButton('Show settings')
+  await page.getByRole('link', { name: 'Broker 2' }).waitFor()
+  const tabs = page.getByRole('navigation', { name: 'Tabs' }).getByRole('link')
+  assert.deepEqual(await tabs.allInnerTexts(), ['All brokers', 'Broker 2'])
+  await driver.checkAll('settings of many brokers')
 }
 
 /** Topic `orders` is empty. Its partition 0 is on Odradek (broker 1), and its partition 1 on Kafka (broker 2). */
