@@ -74,6 +74,15 @@ final class RunningNode implements AutoCloseable {
         properties.put("group.initial.rebalance.delay.ms", "0");
     }
 
+    /// Configures broker 2, whose only controller is this running node.
+    RunningNode secondBroker(Path directory) {
+        return new RunningNode(directory)
+                .with("node.id", "2")
+                .with("process.roles", "broker")
+                .with("listeners", "PLAINTEXT://127.0.0.1:0")
+                .with("controller.quorum.voters", "1@127.0.0.1:" + port("CONTROLLER"));
+    }
+
     RunningNode with(String name, String value) {
         properties.put(name, value);
         return this;

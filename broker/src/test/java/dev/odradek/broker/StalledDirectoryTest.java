@@ -28,6 +28,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -113,8 +114,10 @@ final class StalledDirectoryTest {
         Path healthy = root.resolve("second/data");
         Path stalled = root.resolve("second/stalled");
         var disk = new StallingDisk(stalled);
-        try (var first = new RunningNode(root.resolve("first")).format().start();
-                var second = secondBroker(first).disk(disk.disk());
+        var first = new RunningNode(root.resolve("first"));
+        ConsoleBrowser console = ConsoleBrowser.of(first);
+        try (first;
+                var second = secondBroker(first.format().start()).disk(disk.disk());
                 disk) {
             second.with("log.dirs", healthy + "," + stalled).format().start();
             create(second, "a", 2, 1);
@@ -134,6 +137,7 @@ final class StalledDirectoryTest {
             assertThat(produce(first, moving)).isEqualTo(ErrorCode.NONE);
             assertThat(produce(second, staying)).isEqualTo(ErrorCode.NONE);
             assertThat(partition(first, staying).leaderEpoch()).isZero();
+            awaitDiskOfSecondBroker(console, "offline", stalled);
 
             second.stop();
             assertThat(healthy.resolve(".kafka_cleanshutdown")).exists();
@@ -142,6 +146,52 @@ final class StalledDirectoryTest {
             // The abandoned threads must finish before the directory is deleted.
             await("the release of the directory", () -> isUnlocked(stalled));
         }
+    }
+
+    @Test
+    void consoleShowsStalledDirectoryOfAnotherBroker() throws Exception {
+        Path stalled = root.resolve("second/stalled");
+        var disk = new StallingDisk(stalled);
+        var first = new RunningNode(root.resolve("first"));
+        ConsoleBrowser console = ConsoleBrowser.of(first);
+        try (first;
+                var second = secondBroker(first.format().start()).disk(disk.disk());
+                disk) {
+            second.with("log.dirs", root.resolve("second/data") + "," + stalled)
+                    .with(TIMEOUT, "120000")
+                    .format()
+                    .start();
+            create(second, "a", 2);
+            create(second, "b", 2);
+            String waiting = Files.exists(stalled.resolve("a-0")) ? "a" : "b";
+
+            disk.stall();
+            try (RawClient producer = beginProduce(second, waiting)) {
+                awaitDiskOfSecondBroker(console, "stalled", stalled);
+
+                assertThat(console.get("overview").at("usage", "partial")).isEqualTo(false);
+                disk.resume();
+                assertThat(endProduce(producer)).isEqualTo(ErrorCode.NONE);
+            }
+        }
+    }
+
+    /// Waits until the overview shows `directory`, and no other, in the given state.
+    private static void awaitDiskOfSecondBroker(
+            ConsoleBrowser console, String state, Path directory) throws Exception {
+        console.awaitOpen();
+        await(
+                directory + " is shown as " + state,
+                () ->
+                        console.get("overview").list("nodes").getLast() instanceof Map<?, ?> node
+                                && node.get("usage") instanceof Map<?, ?> usage
+                                && usage.get("disks") instanceof List<?> disks
+                                && disks.stream()
+                                        .map(each -> (Map<?, ?>) each)
+                                        .filter(each -> Boolean.TRUE.equals(each.get(state)))
+                                        .map(each -> String.valueOf(each.get("path")))
+                                        .toList()
+                                        .equals(List.of(directory.toString())));
     }
 
     @Test
@@ -169,12 +219,7 @@ final class StalledDirectoryTest {
     }
 
     private RunningNode secondBroker(RunningNode controller) {
-        return new RunningNode(root.resolve("second"))
-                .with("node.id", "2")
-                .with("process.roles", "broker")
-                .with("listeners", "PLAINTEXT://127.0.0.1:0")
-                .with("controller.quorum.voters", "1@127.0.0.1:" + controller.port("CONTROLLER"))
-                .with(TIMEOUT, "3000");
+        return controller.secondBroker(root.resolve("second")).with(TIMEOUT, "3000");
     }
 
     /// Creates a topic of one partition, and waits until `leader` appends to it.

@@ -9,6 +9,9 @@ import dev.odradek.wire.message.DescribeLogDirsRequest;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -51,6 +54,8 @@ class UsageConsoleTest {
             Response large = browser.get("topic?name=large&sort=records&descending=true");
             assertThat(partitions(large, "id")).containsExactly("2", "1", "0");
             assertThat(partitions(large, "start")).containsOnly("0");
+            assertThat(partitions(browser.get("topic?name=large&brief=true"), "end"))
+                    .containsOnly(Json.NULL.toString());
             assertThat(browser.get("topics?sort=color").error()).isEqualTo("400 BAD_REQUEST");
 
             cluster.node(3).stop();
@@ -59,6 +64,70 @@ class UsageConsoleTest {
                     () -> browser.get("topic?name=large").at("usage", "partial").equals(true));
 
             assertThat(browser.get("topics").at("gaps", "missing").toString()).contains("broker=3");
+            cluster.createTopic("whole", 1, 1);
+            assertThat(browser.get("topics?sort=state&descending=true").items("name"))
+                    .startsWith("whole");
+        }
+    }
+
+    @Tag("long")
+    @Test
+    void idleOverviewNoticesTrafficOnAnotherBroker() throws Exception {
+        try (var cluster = new RunningCluster(root, 2).with("min.insync.replicas", "1")) {
+            ConsoleBrowser browser = ConsoleBrowser.of(cluster.node(1));
+            cluster.start().createTopic("orders", 2, 1);
+            int remote = cluster.leader("orders", 0) == 2 ? 0 : 1;
+            browser.awaitOpen();
+            RunningCluster.await(
+                    "the overview is idle",
+                    () -> changes(browser, "overview").equals(changes(browser, "overview")));
+            Object seen = changes(browser, "overview");
+            var next = new FutureTask<>(() -> changes(browser, "overview?after=" + seen));
+            Thread.startVirtualThread(next);
+
+            // The cluster's own helper would also connect to node 1, which counts as activity.
+            assertThat(cluster.node(2).produce("orders", remote, 0, null, new byte[1]).errorCode())
+                    .isZero();
+
+            // The limit is shorter than the timeout of the long poll.
+            assertThat(next.get(30, TimeUnit.SECONDS)).isNotEqualTo(seen);
+        }
+    }
+
+    private static Object changes(ConsoleBrowser browser, String path) throws Exception {
+        return browser.get(path).at("changes");
+    }
+
+    @Test
+    void namesThePermissionThatAnotherBrokerRequires() throws Exception {
+        RunningNode first = NodeConsoleTest.secured(new RunningNode(root.resolve("first")));
+        ConsoleBrowser alice = ConsoleBrowser.of(first);
+        try (first;
+                var second = first.format().start().secondBroker(root.resolve("second"))) {
+            // The brokers' principal is a super user only on the first node.
+            second.with(
+                            "authorizer.class.name",
+                            "org.apache.kafka.metadata.authorizer.StandardAuthorizer")
+                    .format()
+                    .start();
+            alice.awaitOpen().logIn("alice", "alice-secret");
+
+            RunningCluster.await(
+                    "the reason is shown",
+                    () ->
+                            alice.get("overview")
+                                    .at("gaps", "missing")
+                                    .toString()
+                                    .contains("grant the brokers' principal Describe"));
+            alice.post(
+                    "acls/create",
+                    "{'principal':'User:ANONYMOUS','host':'*','operation':'DESCRIBE',"
+                            + "'permission':'ALLOW','resourceType':'CLUSTER','pattern':'LITERAL',"
+                            + "'name':'kafka-cluster'}");
+
+            RunningCluster.await(
+                    "no broker is missing",
+                    () -> alice.get("overview").at("gaps", "missing").equals(List.of()));
         }
     }
 

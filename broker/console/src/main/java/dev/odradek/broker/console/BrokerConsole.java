@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class BrokerConsole implements AutoCloseable {
     private static final int WORKERS = 4;
     private static final int SCHEMA_DOWNLOADS = 2;
+    private static final int USAGE_WORKERS = 2;
     private static final int QUEUE_CAPACITY = 1_000;
     private static final int END_OFFSETS_TIMEOUT_MS = 2_000;
 
@@ -42,6 +43,7 @@ final class BrokerConsole implements AutoCloseable {
             ConsolePages pages,
             WorkerPool workers,
             WorkerPool schemaDownloads,
+            WorkerPool usageWorkers,
             TaskQueue requests) {}
 
     BrokerConsole(
@@ -101,14 +103,19 @@ final class BrokerConsole implements AutoCloseable {
     private Opened open(Access access, HttpHost host) {
         WorkerPool workers = node.tasks().pool("console", WORKERS);
         WorkerPool schemaDownloads = node.tasks().pool("schema-registry", SCHEMA_DOWNLOADS);
+        WorkerPool usageWorkers = node.tasks().pool("console-usage", USAGE_WORKERS);
         TaskQueue requests = node.tasks().queue("console-requests", QUEUE_CAPACITY);
         ConsolePages pages =
                 ConsoleOperations.pages(
                         new ConsoleNode(node, replication, endOffsets(), lags, clientMetrics),
                         access.on(requests),
                         new ConsoleOperations.Dependencies(
-                                workers, schemaDownloads, host::everySecond, new OwnHosts(node)));
-        return new Opened(pages, workers, schemaDownloads, requests);
+                                workers,
+                                schemaDownloads,
+                                usageWorkers,
+                                host::everySecond,
+                                new OwnHosts(node)));
+        return new Opened(pages, workers, schemaDownloads, usageWorkers, requests);
     }
 
     private EndOffsets endOffsets() {
@@ -121,6 +128,7 @@ final class BrokerConsole implements AutoCloseable {
         if (current != null) {
             current.workers().close(WorkerPool.CLOSE_TIMEOUT_MS);
             current.schemaDownloads().close(WorkerPool.CLOSE_TIMEOUT_MS);
+            current.usageWorkers().close(WorkerPool.CLOSE_TIMEOUT_MS);
             current.requests().close();
         }
         lags.close();

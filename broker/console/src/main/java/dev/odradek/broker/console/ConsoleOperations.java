@@ -40,12 +40,14 @@ public final class ConsoleOperations {
     /// @param workers the threads that handle console requests, so that no event loop waits for the
     ///   console
     /// @param schemaDownloads the threads that wait for the schema registry
+    /// @param usageWorkers the threads that process the sizes and the traffic of brokers
     /// @param everySecond schedules a short task to run every second
     /// @param isOwnHost tests whether a lower-case host name belongs to this node according to its
     ///   settings
     public record Dependencies(
             WorkerPool workers,
             WorkerPool schemaDownloads,
+            WorkerPool usageWorkers,
             Consumer<Runnable> everySecond,
             Predicate<String> isOwnHost) {}
 
@@ -79,12 +81,12 @@ public final class ConsoleOperations {
                         node.clock());
         var topics = new Topics(node, permissions);
         var groups = new Groups(node, requests);
-        var usage = new ClusterUsage(node, dependencies.workers());
-        dependencies.everySecond().accept(usage::tick);
+        var usage = new ClusterUsage(node, dependencies.usageWorkers());
         var activity = new NodeActivity(node);
         var changes =
-                new ChangeWatcher(() -> activity.hasChanged() || usage.isChanging(), node.clock());
+                new ChangeWatcher(() -> activity.hasChanged() || usage.hasChanged(), node.clock());
         dependencies.everySecond().accept(changes::tick);
+        dependencies.everySecond().accept(() -> usage.tick(changes.isWatched()));
         var offsets = new Offsets(node, requests);
         var decoders =
                 new RecordDecoders(

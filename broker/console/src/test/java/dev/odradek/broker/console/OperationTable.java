@@ -47,7 +47,7 @@ public final class OperationTable {
         var access = TestAccess.of(true, clock, queue);
         var workers = tasks.pool("test", 1);
         var dependencies =
-                new ConsoleOperations.Dependencies(workers, workers, _ -> {}, _ -> false);
+                new ConsoleOperations.Dependencies(workers, workers, workers, _ -> {}, _ -> false);
         return ConsoleOperations.all(node, access, dependencies).stream()
                 .map(each ->
                         new Row(

@@ -131,8 +131,7 @@ public final class OverviewApi {
         boolean seesAll = permissions.allowsOnCluster(user, DESCRIBE);
         Counts counts = topics.counts(user, image, seesAll);
         int controllerId = node.context().controllerId();
-        TopicUsage topicUsage = isBrief ? null : usage.topics();
-        NodeUsage nodeUsage = topicUsage != null && seesAll ? usage.nodes(topicUsage) : null;
+        NodeUsage nodeUsage = seesAll && !isBrief ? usage.nodes() : null;
         JsonObject overview =
                 new JsonObject()
                         .with("changes", version)
@@ -157,7 +156,8 @@ public final class OverviewApi {
                                                 seesAll
                                                         || name.equals(
                                                                 user.connection().listener())));
-        if (topicUsage != null) {
+        if (!isBrief) {
+            TopicUsage topicUsage = nodeUsage == null ? usage.topics() : nodeUsage.topics();
             // The totals cover the same topics as the counts.
             var counted =
                     seesAll ? image.topics().byName().values() : topics.all(user, image, _ -> true);

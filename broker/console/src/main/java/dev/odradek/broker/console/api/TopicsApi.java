@@ -64,6 +64,9 @@ import org.jspecify.annotations.Nullable;
 public final class TopicsApi {
     private static final int TIMEOUT_MS = 10_000;
 
+    /// The sort key of a partition that has a leader and a full ISR.
+    private static final int HEALTHY = 2;
+
     private final ConsoleNode node;
     private final ConsolePermissions permissions;
     private final Topics topics;
@@ -114,7 +117,10 @@ public final class TopicsApi {
         boolean showsInternal = input.flag("internal");
         boolean onlyUnhealthy = input.flag("troubled");
         ClusterImage image = node.image();
-        Set<String> wanted = onlyUnhealthy ? unhealthyTopics.of(image.topics()) : Set.of();
+        Set<String> unhealthy =
+                onlyUnhealthy || "state".equals(listing.sort())
+                        ? unhealthyTopics.of(image.topics())
+                        : Set.of();
         List<TopicImage> found =
                 topics.all(
                         user,
@@ -122,28 +128,31 @@ public final class TopicsApi {
                         topic ->
                                 (showsInternal || !InternalTopics.isInternal(topic.name()))
                                         && listing.matches(topic.name())
-                                        && (!onlyUnhealthy || wanted.contains(topic.name())));
+                                        && (!onlyUnhealthy || unhealthy.contains(topic.name())));
         TopicUsage usage = clusterUsage.topics();
         return listing.page(
-                        listing.sorted(found, topicOrders(image, usage)),
+                        listing.sorted(found, topicOrders(image, usage, unhealthy)),
                         TopicImage::name,
                         topic -> summary(image, topic).with("usage", usage.of(topic).toJson()))
                 .with("gaps", usage.gaps());
     }
 
-    private SortKeys<TopicImage> topicOrders(ClusterImage image, TopicUsage usage) {
+    private SortKeys<TopicImage> topicOrders(
+            ClusterImage image, TopicUsage usage, Set<String> unhealthy) {
         return Usage.addSortKeys(new SortKeys<TopicImage>(), usage::of)
                 .with("name", TopicImage::name)
-                .with(
-                        "state",
-                        topic ->
-                                topic.partitions().values().stream()
-                                        .mapToInt(TopicsApi::health)
-                                        .min()
-                                        .orElse(0))
+                .with("state", topic -> unhealthy.contains(topic.name()) ? health(topic) : HEALTHY)
                 .with("partitions", topic -> topic.partitions().size())
                 .with("replicationFactor", TopicsApi::replicationFactor)
                 .with("cleanupPolicy", topic -> cleanupPolicy(image, topic.name()));
+    }
+
+    /// Ranks a topic by its least healthy partition.
+    private static int health(TopicImage topic) {
+        return topic.partitions().values().stream()
+                .mapToInt(TopicsApi::health)
+                .min()
+                .orElse(HEALTHY);
     }
 
     /// Ranks offline partitions first, and then under-replicated ones.
@@ -151,7 +160,7 @@ public final class TopicsApi {
         if (!partition.hasLeader()) {
             return 0;
         }
-        return ClusterCounts.isUnderReplicated(partition) ? 1 : 2;
+        return ClusterCounts.isUnderReplicated(partition) ? 1 : HEALTHY;
     }
 
     private static Set<String> unhealthyTopics(TopicsImage topics) {
@@ -232,7 +241,7 @@ public final class TopicsApi {
                         .with("lag", usages.stream().mapToLong(RemoteStatus.Usage::lagBytes).sum());
     }
 
-    /// With `brief`, no broker is queried for its usage.
+    /// With `brief`, no other broker is queried, so the usage and the offsets are omitted.
     private JsonObject show(ConsoleUser user, Input input) {
         TopicImage topic = topics.find(user, input.text("name"));
         String name = topic.name();
@@ -270,9 +279,15 @@ public final class TopicsApi {
                         all.add(new Row(new TopicPartition(topic.name(), index), state)));
         List<Row> rows = listing.sorted(all, partitionOrders(usage));
         Predicate<Row> isAfter = row -> row.index() > after;
+        List<Integer> queried =
+                listing.shownAfter(rows, isAfter).stream()
+                        .filter(row ->
+                                node.partitions().get(row.id()) != null
+                                        || !usage.isUnreachable(row.state().leader()))
+                        .map(Row::index)
+                        .toList();
         Map<Integer, Offsets.Range> ranges =
-                offsets.ranges(
-                        topic, listing.shownAfter(rows, isAfter).stream().map(Row::index).toList());
+                input.flag("brief") ? Map.of() : offsets.ranges(topic, queried);
         return listing.page(
                 rows,
                 row -> String.valueOf(row.index()),

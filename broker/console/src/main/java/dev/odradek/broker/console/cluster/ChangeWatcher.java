@@ -60,6 +60,11 @@ public final class ChangeWatcher {
         return wait.end();
     }
 
+    /// Whether a request is waiting for a change.
+    public synchronized boolean isWatched() {
+        return !waiting.isEmpty();
+    }
+
     /// Completes the waits that are due. Call about once a second.
     public void tick() {
         if (!isCheckDue()) {
@@ -71,7 +76,7 @@ public final class ChangeWatcher {
     }
 
     private synchronized boolean isCheckDue() {
-        return !waiting.isEmpty() && ++ticks % TICKS_PER_CHECK == 0;
+        return isWatched() && ++ticks % TICKS_PER_CHECK == 0;
     }
 
     /// Removes and returns the oldest wait if it is due, or returns null. Later waits need no

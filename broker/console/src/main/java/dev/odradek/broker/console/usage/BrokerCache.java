@@ -16,13 +16,14 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /// The latest result of one query to each broker, shared by all users. A query is sent only when a
-/// page needs its result, and at most one is in flight for each broker. A broker that is slow or
-/// has failed delays pages only briefly.
+/// page needs its result, and at most one is in flight for each broker. A slow broker delays pages
+/// only briefly, and one whose last query failed does not delay them.
 ///
 /// Thread-safe: the entries are guarded by this object's monitor.
 final class BrokerCache<T> {
@@ -42,9 +43,11 @@ final class BrokerCache<T> {
     private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(BrokerCache.class));
 
     private final Query<T> query;
+    private final BiPredicate<T, T> differs;
     private final Clock clock;
     private final Map<Integer, Entry<T>> entries = new HashMap<>();
     private long readMs;
+    private boolean hasChanged;
 
     interface Query<T> {
         /// Starts a query without blocking. The future must complete eventually; the message of a
@@ -57,24 +60,35 @@ final class BrokerCache<T> {
     record Results<T>(Map<Integer, T> values, Map<Integer, String> missing) {}
 
     private static final class Entry<T> {
+        final long brokerEpoch;
         @Nullable T value;
         @Nullable String failure;
         long startedMs;
         long completedMs;
         @Nullable CompletableFuture<?> last;
+
+        Entry(long brokerEpoch) {
+            this.brokerEpoch = brokerEpoch;
+        }
+
+        boolean isFirst() {
+            return value == null && failure == null;
+        }
     }
 
     private record Wait(CompletableFuture<?> query, long deadlineMs) {}
 
-    BrokerCache(Query<T> query, Clock clock) {
+    /// @param differs tests whether a page should show the second result instead of the first
+    BrokerCache(Query<T> query, BiPredicate<T, T> differs, Clock clock) {
         this.query = query;
+        this.differs = differs;
         this.clock = clock;
     }
 
     /// Returns the results, after refreshing those older than `maxAgeMs`. Must not be called on an
     /// event loop.
     Results<T> get(Collection<BrokerRegistration> brokers, long maxAgeMs) {
-        for (Wait wait : refresh(brokers, maxAgeMs)) {
+        for (Wait wait : beginRead(brokers, maxAgeMs)) {
             long leftMs = wait.deadlineMs() - clock.monotonicMs();
             try {
                 if (leftMs > 0) {
@@ -90,34 +104,67 @@ final class BrokerCache<T> {
         return results(brokers);
     }
 
-    private synchronized List<Wait> refresh(Collection<BrokerRegistration> brokers, long maxAgeMs) {
+    private synchronized List<Wait> beginRead(
+            Collection<BrokerRegistration> brokers, long maxAgeMs) {
         readMs = clock.monotonicMs();
-        List<BrokerRegistration> live = brokers.stream().filter(each -> !each.fenced()).toList();
-        entries.keySet()
-                .retainAll(live.stream().map(BrokerRegistration::id).collect(Collectors.toSet()));
+        refresh(brokers, maxAgeMs);
         var waits = new ArrayList<Wait>();
-        for (BrokerRegistration broker : live) {
-            Entry<T> entry = entries.computeIfAbsent(broker.id(), _ -> new Entry<>());
-            CompletableFuture<?> last = entry.last;
-            if (last == null || (last.isDone() && readMs - entry.completedMs >= maxAgeMs)) {
-                entry.startedMs = readMs;
-                last =
-                        query.start(broker, entry.value)
-                                .whenComplete((value, failure) -> complete(entry, value, failure));
-                entry.last = last;
+        for (Entry<T> entry : entries.values()) {
+            if (entry.last != null && entry.failure == null) {
+                long waitMs = entry.isFirst() ? FIRST_WAIT_MS : REFRESH_WAIT_MS;
+                waits.add(new Wait(entry.last, entry.startedMs + waitMs));
             }
-            boolean isFirst = entry.value == null && entry.failure == null;
-            waits.add(
-                    new Wait(last, entry.startedMs + (isFirst ? FIRST_WAIT_MS : REFRESH_WAIT_MS)));
         }
         return waits;
     }
 
+    /// Starts the queries for the results older than `maxAgeMs`, without waiting for them. This
+    /// does not count as a read for [#expire].
+    synchronized void refresh(Collection<BrokerRegistration> brokers, long maxAgeMs) {
+        long nowMs = clock.monotonicMs();
+        List<BrokerRegistration> live = brokers.stream().filter(each -> !each.fenced()).toList();
+        entries.keySet()
+                .retainAll(live.stream().map(BrokerRegistration::id).collect(Collectors.toSet()));
+        for (BrokerRegistration broker : live) {
+            Entry<T> entry = entryOf(broker);
+            if (entry.last == null
+                    || (entry.last.isDone() && nowMs - entry.completedMs >= maxAgeMs)) {
+                entry.startedMs = nowMs;
+                entry.last =
+                        query.start(broker, entry.value)
+                                .whenComplete((value, failure) -> complete(entry, value, failure));
+            }
+        }
+    }
+
+    /// A broker that has restarted gets a new entry, because its earlier failure no longer applies.
+    private Entry<T> entryOf(BrokerRegistration broker) {
+        Entry<T> entry = entries.get(broker.id());
+        if (entry == null || entry.brokerEpoch != broker.epoch()) {
+            entry = new Entry<>(broker.epoch());
+            entries.put(broker.id(), entry);
+        }
+        return entry;
+    }
+
     private synchronized void complete(
             Entry<T> entry, @Nullable T value, @Nullable Throwable failure) {
+        String reason = failure == null ? null : reason(failure);
+        if (entry.value != null && value != null) {
+            hasChanged |= differs.test(entry.value, value);
+        } else if (!entry.isFirst()) {
+            hasChanged |= !Objects.equals(entry.failure, reason);
+        }
         entry.value = value;
-        entry.failure = failure == null ? null : reason(failure);
+        entry.failure = reason;
         entry.completedMs = clock.monotonicMs();
+    }
+
+    /// Returns whether a query since the last call had a different outcome than its predecessor.
+    synchronized boolean hasChanged() {
+        boolean result = hasChanged;
+        hasChanged = false;
+        return result;
     }
 
     private static @Nullable String reason(Throwable failure) {

@@ -3,9 +3,9 @@ package dev.odradek.broker.console.usage;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.console.cluster.ConsoleNode;
 import dev.odradek.metadata.BrokerRegistration;
+import dev.odradek.metadata.ClusterImage;
 import java.util.Collection;
 import java.util.concurrent.Executor;
-import org.jspecify.annotations.Nullable;
 
 /// The sizes and the traffic of the whole cluster. Brokers are queried only while a page shows
 /// these figures, and less often in a larger cluster.
@@ -20,16 +20,26 @@ public final class ClusterUsage {
 
     private static final int BROKERS_PER_SECOND = 20;
 
+    /// The interval at which an idle overview looks for activity on other brokers.
+    private static final int TICKS_PER_PROBE = 10;
+
     private final ConsoleNode node;
+    private final Executor workers;
     private final BrokerCache<NodeState> states;
     private final BrokerCache<BrokerReplicas> replicas;
-    private volatile @Nullable TopicUsage topics;
+    private final LatestTopicUsage topics;
     private volatile boolean isChanging;
+    private volatile boolean areSumsOutdated;
 
+    /// Used only by [#tick].
+    private long ticks;
+
+    /// @param pool must not be the pool that handles requests, because requests wait for its tasks
     public ClusterUsage(ConsoleNode node, WorkerPool pool) {
         this.node = node;
         // After the pool has closed, no page waits for a result.
-        Executor workers = pool::tryExecute;
+        this.workers = pool::tryExecute;
+        this.topics = new LatestTopicUsage(workers);
         var local = new LocalUsage(node, workers);
         var peers = new PeerUsage(node, workers);
         this.states =
@@ -38,6 +48,7 @@ public final class ClusterUsage {
                                 broker.id() == node.nodeId()
                                         ? local.state(previous)
                                         : peers.state(broker, previous),
+                        NodeState::differsFrom,
                         node.clock());
         this.replicas =
                 new BrokerCache<>(
@@ -45,54 +56,66 @@ public final class ClusterUsage {
                                 broker.id() == node.nodeId()
                                         ? local.replicas(previous)
                                         : peers.replicas(broker, previous),
+                        (before, after) -> before.sizeBytes() != after.sizeBytes(),
                         node.clock());
     }
 
     /// Returns the usage of all topics, including those that the caller must hide from its user.
     /// Waits for up to a second; must not be called on an event loop.
     public TopicUsage topics() {
-        TopicUsage known = topics;
-        long count =
-                known == null
-                        ? 0
-                        : known.brokers().values().values().stream()
-                                .mapToLong(BrokerReplicas::replicaCount)
-                                .sum();
+        ClusterImage image = node.image();
         var results =
-                replicas.get(node.image().brokers().values(), maxAgeMs(count, REPLICAS_PER_SECOND));
-        if (known == null || !known.brokers().equals(results)) {
-            known = new TopicUsage(results);
-            topics = known;
-        }
-        return known;
+                replicas.get(
+                        image.brokers().values(),
+                        maxAgeMs(topics.replicaCount(), REPLICAS_PER_SECOND));
+        TopicUsage usage = topics.of(results, image.topics().byName().values());
+        areSumsOutdated = !usage.brokers().equals(results);
+        return usage;
     }
 
-    /// Returns the usage of all brokers. Waits like [#topics()].
-    public NodeUsage nodes(TopicUsage topics) {
+    /// Returns the usage of all brokers and topics. Waits like [#topics()].
+    public NodeUsage nodes() {
+        // Both queries are in flight together, so that a slow broker delays the page only once.
+        refreshStates();
+        TopicUsage topicUsage = topics();
         Collection<BrokerRegistration> brokers = node.image().brokers().values();
-        var usage =
-                new NodeUsage(
-                        states.get(brokers, maxAgeMs(brokers.size(), BROKERS_PER_SECOND)), topics);
+        var usage = new NodeUsage(states.get(brokers, stateMaxAgeMs(brokers)), topicUsage);
         isChanging = usage.isChanging();
         return usage;
+    }
+
+    private void refreshStates() {
+        Collection<BrokerRegistration> brokers = node.image().brokers().values();
+        states.refresh(brokers, stateMaxAgeMs(brokers));
+    }
+
+    private static long stateMaxAgeMs(Collection<BrokerRegistration> brokers) {
+        return maxAgeMs(brokers.size(), BROKERS_PER_SECOND);
     }
 
     private static long maxAgeMs(long count, int perSecond) {
         return Math.clamp(count * 1000 / perSecond, MAX_AGE_MS_MIN, MAX_AGE_MS_MAX);
     }
 
-    /// Whether any broker had traffic, or figures still to come, when [#nodes] was last called.
-    public boolean isChanging() {
-        return isChanging;
+    /// Returns whether a broker has reported a change since the last call, or the last page had
+    /// traffic or figures still to come. Does not block.
+    public boolean hasChanged() {
+        return states.hasChanged() || replicas.hasChanged() || isChanging || areSumsOutdated;
     }
 
-    /// Frees the results that no page reads any more. Call about once a second; does not block.
-    public void tick() {
+    /// Frees the results that no page reads any more, and looks for activity on behalf of an idle
+    /// overview. Call about once a second, from one thread; does not block.
+    ///
+    /// @param isWatched whether an overview is waiting for a change
+    public void tick(boolean isWatched) {
         if (states.expire()) {
             isChanging = false;
+        } else if (isWatched && ++ticks % TICKS_PER_PROBE == 0) {
+            workers.execute(this::refreshStates);
         }
         if (replicas.expire()) {
-            topics = null;
+            topics.clear();
+            areSumsOutdated = false;
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.odradek.broker.console.usage;
 
+import dev.odradek.broker.replica.usage.TrafficHistory.Sample;
 import dev.odradek.broker.replica.usage.UsageReport;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -37,5 +38,30 @@ record NodeState(
                             / Math.max(1, nowMs - previous.atMs());
         }
         return new NodeState(directories, report, cpuShare, nowMs);
+    }
+
+    /// Whether records have flowed, or a disk has failed, stalled or recovered. The other figures
+    /// also change on an idle broker.
+    boolean differsFrom(NodeState other) {
+        return trafficBytes() != other.trafficBytes()
+                || !offline().equals(other.offline())
+                || !stalled().equals(other.stalled());
+    }
+
+    private long trafficBytes() {
+        if (report == null || report.history().samples().isEmpty()) {
+            return 0;
+        }
+        Sample last = report.history().samples().getLast();
+        return last.bytesIn() + last.bytesOut();
+    }
+
+    private List<String> offline() {
+        return directories.stream().filter(Directory::isOffline).map(Directory::path).toList();
+    }
+
+    /// The paths of the directories whose disks do not respond.
+    List<String> stalled() {
+        return report == null ? List.of() : report.stalledDirectories();
     }
 }

@@ -16,6 +16,10 @@ public final class NodeUsage {
         this.topics = topics;
     }
 
+    public TopicUsage topics() {
+        return topics;
+    }
+
     /// Returns the last hour of the cluster's traffic; see [TrafficChart#of].
     public JsonObject history(long nowMs) {
         return TrafficChart.of(
@@ -63,7 +67,7 @@ public final class NodeUsage {
                         .with(
                                 "disks",
                                 state.directories().stream()
-                                        .map(each -> disk(each, report, replicas))
+                                        .map(each -> disk(each, state, replicas))
                                         .toList());
         return report == null
                 ? usage
@@ -74,9 +78,7 @@ public final class NodeUsage {
     }
 
     private static JsonObject disk(
-            NodeState.Directory directory,
-            @Nullable UsageReport report,
-            @Nullable BrokerReplicas replicas) {
+            NodeState.Directory directory, NodeState state, @Nullable BrokerReplicas replicas) {
         String path = directory.path();
         return new JsonObject()
                 .with("path", path)
@@ -88,7 +90,7 @@ public final class NodeUsage {
                 .with("free", known(directory.usableBytes()))
                 .with("total", known(directory.totalBytes()))
                 .with("offline", directory.isOffline())
-                .with("stalled", report != null && report.stalledDirectories().contains(path));
+                .with("stalled", state.stalled().contains(path));
     }
 
     private static @Nullable Long known(long value) {

@@ -43,6 +43,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param workers process the responses, which can be large
 record PeerUsage(ConsoleNode node, Executor workers) {
+    /// The reason why a broker is missing after its connection failed or timed out.
+    static final String NO_RESPONSE = "did not respond";
+
     private static final int TIMEOUT_MS = 10_000;
     private static final int CONSUMER = -1;
     private static final int ANY_EPOCH = -1;
@@ -217,7 +220,7 @@ record PeerUsage(ConsoleNode node, Executor workers) {
                             case PeerOutcome.Responded<R>(R response, _) -> response;
                             case PeerOutcome.Unsupported<R> _ ->
                                     throw unavailable("does not support " + api);
-                            case PeerOutcome.Failed<R> _ -> throw unavailable("did not respond");
+                            case PeerOutcome.Failed<R> _ -> throw unavailable(NO_RESPONSE);
                         },
                 workers);
     }

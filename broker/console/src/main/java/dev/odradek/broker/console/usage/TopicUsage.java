@@ -143,6 +143,11 @@ public final class TopicUsage {
         return replicas == null ? null : replicas.reported();
     }
 
+    /// Whether the last query to a broker got no response, so that a page should not wait for it.
+    public boolean isUnreachable(int broker) {
+        return PeerUsage.NO_RESPONSE.equals(brokers.missing().get(broker));
+    }
+
     /// Lists the brokers whose figures are missing, with the reasons, and those whose traffic is
     /// estimated.
     public JsonObject gaps() {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 class BrokerCacheTest {
     private static final long MAX_AGE_MS = 2_000;
-    private static final List<BrokerRegistration> ONE = List.of(broker(1, false));
+    private static final List<BrokerRegistration> ONE = List.of(broker(1, 1, false));
 
     private final SimClock clock = new SimClock();
     private final SimTasks time = new SimTasks(clock, new Random(1));
@@ -31,11 +31,12 @@ class BrokerCacheTest {
                         queries.add(next.get());
                         return queries.getLast();
                     },
+                    (before, after) -> !before.equals(after),
                     clock);
 
-    private static BrokerRegistration broker(int id, boolean isFenced) {
+    private static BrokerRegistration broker(int id, long epoch, boolean isFenced) {
         return new BrokerRegistration(
-                id, 1, Uuid.ZERO, Map.of(), Map.of(), null, isFenced, false, false, List.of(),
+                id, epoch, Uuid.ZERO, Map.of(), Map.of(), null, isFenced, false, false, List.of(),
                 null);
     }
 
@@ -68,8 +69,36 @@ class BrokerCacheTest {
     }
 
     @Test
+    void reportsEachChangeOnce() {
+        CompletableFuture<String> failed =
+                CompletableFuture.failedFuture(
+                        ConsoleException.of(ErrorCode.BROKER_NOT_AVAILABLE, "did not respond"));
+        var idle = CompletableFuture.completedFuture("idle");
+        var busy = CompletableFuture.completedFuture("busy");
+        var changes = new ArrayList<Boolean>();
+
+        for (var outcome : List.of(idle, idle, busy, failed, failed, busy)) {
+            next = () -> outcome;
+            time.runForMs(MAX_AGE_MS);
+            cache.refresh(ONE, MAX_AGE_MS);
+            changes.add(cache.hasChanged());
+        }
+
+        assertThat(changes).containsExactly(false, false, true, true, false, true);
+        assertThat(cache.hasChanged()).isFalse();
+    }
+
+    @Test
+    void queriesRestartedBrokerAtOnce() {
+        cache.get(ONE, MAX_AGE_MS);
+
+        assertThat(cache.get(List.of(broker(1, 2, false)), MAX_AGE_MS).values())
+                .containsEntry(1, "result 1");
+    }
+
+    @Test
     void doesNotQueryFencedBroker() {
-        assertThat(cache.get(List.of(broker(2, true)), MAX_AGE_MS).missing())
+        assertThat(cache.get(List.of(broker(2, 1, true)), MAX_AGE_MS).missing())
                 .containsEntry(2, "is down");
         assertThat(queries).isEmpty();
     }
@@ -78,6 +107,7 @@ class BrokerCacheTest {
     void dropsResultsThatAreNoLongerRead() {
         cache.get(ONE, MAX_AGE_MS);
         time.runForMs(BrokerCache.IDLE_MS - 1);
+        cache.refresh(ONE, MAX_AGE_MS);
         assertThat(cache.expire()).isFalse();
         time.runForMs(1);
         assertThat(cache.expire()).isTrue();

@@ -10,8 +10,10 @@ import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.pcollections.TreePMap;
 
@@ -85,6 +87,40 @@ class TopicUsageTest {
         BrokerReplicas kafka = kafka(2000, 50, 3).since(kafka(0, 120, 22).since(null));
 
         assertThat(kafka.estimate().current()).isEqualTo(Rates.ZERO);
+    }
+
+    @Test
+    void addsUpOnlyLargeClusterInTheBackground() {
+        var tasks = new ArrayList<Runnable>();
+        var latest = new LatestTopicUsage(tasks::add);
+        Function<BrokerReplicas, Usage> shown =
+                replicas ->
+                        latest.of(
+                                        new BrokerCache.Results<>(
+                                                Map.of(KAFKA, replicas), Map.of()),
+                                        List.of(ORDERS))
+                                .of(ORDERS);
+        BrokerReplicas large = kafka(0, 3, 0);
+        for (int i = 0; i < LatestTopicUsage.INLINE_REPLICAS_MAX; i++) {
+            large.addReplica("/data", new TopicPartition("other", i), 0);
+        }
+
+        assertThat(shown.apply(kafka(0, 1, 0)).sizeBytes()).isEqualTo(101);
+        assertThat(shown.apply(kafka(0, 2, 0)).sizeBytes()).isEqualTo(102);
+        assertThat(shown.apply(large).sizeBytes()).isEqualTo(102);
+        assertThat(shown.apply(large).sizeBytes()).isEqualTo(102);
+        tasks.removeFirst().run();
+        assertThat(shown.apply(large).sizeBytes()).isEqualTo(103);
+        assertThat(tasks).isEmpty();
+    }
+
+    @Test
+    void brokerThatRejectsQueriesIsStillReachable() {
+        var missing = Map.of(KAFKA, PeerUsage.NO_RESPONSE, ODRADEK, "denied the request");
+        var usage = new TopicUsage(new BrokerCache.Results<>(Map.of(), missing));
+
+        assertThat(usage.isUnreachable(KAFKA)).isTrue();
+        assertThat(usage.isUnreachable(ODRADEK)).isFalse();
     }
 
     @Test
