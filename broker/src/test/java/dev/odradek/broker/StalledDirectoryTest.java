@@ -110,6 +110,40 @@ final class StalledDirectoryTest {
     }
 
     @Test
+    void scrapeReportsOtherGroupsWhileACoordinatorIsBlocked() throws Exception {
+        Path stalled = root.resolve("stalled");
+        var disk = new StallingDisk(stalled);
+        var node =
+                new RunningNode(root)
+                        .with("log.dirs", root.resolve("data") + "," + stalled)
+                        .disk(disk.disk());
+        ConsoleBrowser http = ConsoleBrowser.of(node);
+        try (node;
+                disk) {
+            node.format().start();
+            http.awaitOpen();
+            create(node, "a", 1);
+            create(node, "b", 1);
+            for (String group : List.of("0", "1")) {
+                await("a coordinator", () -> commit(node, group, "a") == ErrorCode.NONE);
+            }
+            boolean isFirstStalled = Files.exists(stalled.resolve("__consumer_offsets-0"));
+            String healthyLag = "_lag{consumergroup=\"" + (isFirstStalled ? "1" : "0");
+
+            disk.stall();
+            try (var committer = new RawClient(node.port("PLAINTEXT"))) {
+                committer.send(Apis.OFFSET_COMMIT, 8, 1, commit(isFirstStalled ? "0" : "1", "a"));
+                await("a blocked write", disk::hasBlockedCall);
+
+                // This scrape begins before the stall is detected.
+                assertThat(get(http, "/metrics?names=kafka_exporter").body()).contains(healthyLag);
+                assertThat(get(http, "/metrics").body())
+                        .contains(healthyLag, "usablebytes{logDirectory=\"" + stalled);
+            }
+        }
+    }
+
+    @Test
     void replicaTakesOverAndShutdownSkipsFailedDirectory() throws Exception {
         Path healthy = root.resolve("second/data");
         Path stalled = root.resolve("second/stalled");

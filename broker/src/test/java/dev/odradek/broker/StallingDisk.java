@@ -30,6 +30,10 @@ final class StallingDisk implements AutoCloseable {
         resumed = new CompletableFuture<>();
     }
 
+    boolean hasBlockedCall() {
+        return resumed.getNumberOfDependents() > 0;
+    }
+
     void resume() {
         resumed.complete(true);
     }

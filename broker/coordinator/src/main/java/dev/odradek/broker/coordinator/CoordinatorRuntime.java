@@ -255,27 +255,31 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
     /// Runs a read-only query on all local shards. Shards that are loading are omitted. The future
     /// may complete on any thread.
     public <T> CompletableFuture<List<T>> queryAll(Function<S, T> query) {
-        var results = new CompletableFuture<List<T>>();
-        List<ShardDriver<S>> all = List.copyOf(shards.values());
-        var collector =
-                new ResultCollector<Optional<T>>(
-                        all.size(),
-                        each -> results.complete(each.stream().flatMap(Optional::stream).toList()));
-        for (int i = 0; i < all.size(); i++) {
-            int index = i;
+        List<CompletableFuture<Optional<T>>> results = queryEach(query);
+        return CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new))
+                .thenApply(_ -> results.stream().flatMap(each -> each.join().stream()).toList());
+    }
+
+    /// Like [#queryAll], for callers that do not wait for a blocked shard. Returns one future per
+    /// shard, whose result is empty if the shard is unavailable.
+    public <T> List<CompletableFuture<Optional<T>>> queryEach(Function<S, T> query) {
+        var results = new ArrayList<CompletableFuture<Optional<T>>>();
+        for (ShardDriver<S> driver : shards.values()) {
+            var result = new CompletableFuture<Optional<T>>();
             var response =
                     new ResponseFuture<T>() {
                         @Override
                         public void complete(T known) {
-                            collector.set(index, Optional.of(known));
+                            result.complete(Optional.of(known));
                         }
 
                         @Override
                         public void fail(ErrorCode error) {
-                            collector.set(index, Optional.empty());
+                            result.complete(Optional.empty());
                         }
                     };
-            all.get(i).submit(response, (shard, _) -> response.complete(query.apply(shard)));
+            driver.submit(response, (shard, _) -> response.complete(query.apply(shard)));
+            results.add(result);
         }
         return results;
     }

@@ -1,5 +1,6 @@
 package dev.odradek.broker.metrics.text;
 
+import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.broker.coordinator.CoordinatorRuntime;
 import dev.odradek.broker.metrics.lag.ConsumerLags;
 import dev.odradek.broker.partition.Partitions;
@@ -7,19 +8,20 @@ import dev.odradek.groups.GroupCoordinatorShard;
 import dev.odradek.groups.GroupProgress;
 import dev.odradek.metadata.ClusterImage;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Writes the metrics of topics and of the consumer groups that this broker coordinates.
 ///
 /// Thread-safe.
 public final class ClusterText {
-    private static final Logger log = LoggerFactory.getLogger(ClusterText.class);
-    private static final long GROUPS_TIMEOUT_MS = 5_000;
+    private static final RateLimitedLog timeouts =
+            RateLimitedLog.forFailures(LoggerFactory.getLogger(ClusterText.class));
+    private static final long GROUPS_TIMEOUT_MS = 2_000;
 
     private final int brokerId;
     private final Supplier<ClusterImage> image;
@@ -46,24 +48,25 @@ public final class ClusterText {
         GroupText.write(progress(), lags::of, out);
     }
 
+    /// Returns the groups of the shards that respond in time. A shard blocks if its disk has
+    /// stalled and that has not been detected yet.
     private List<GroupProgress> progress() {
+        var shards = groups.queryEach(GroupCoordinatorShard::progress);
         try {
-            return groups
-                    .queryAll(GroupCoordinatorShard::progress)
-                    .get(GROUPS_TIMEOUT_MS, TimeUnit.MILLISECONDS)
-                    .stream()
-                    .flatMap(List::stream)
-                    .toList();
+            CompletableFuture.allOf(shards.toArray(CompletableFuture<?>[]::new))
+                    .get(GROUPS_TIMEOUT_MS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } catch (TimeoutException _) {
-            log.warn(
-                    "Timed out after {} ms waiting for the group coordinator; this scrape omits"
-                            + " consumer lag",
-                    GROUPS_TIMEOUT_MS);
+            timeouts.warn(
+                    "Timed out after %d ms waiting for a partition of the group coordinator. This scrape omits the lag of its groups"
+                            .formatted(GROUPS_TIMEOUT_MS));
         } catch (ExecutionException e) {
             throw new IllegalStateException(e);
         }
-        return List.of();
+        return shards.stream()
+                .filter(CompletableFuture::isDone)
+                .flatMap(shard -> shard.join().orElse(List.of()).stream())
+                .toList();
     }
 }
