@@ -32,12 +32,14 @@ final class ClusterSources implements LagSources {
     private final Partitions partitions;
     private final LocalReads localReads;
     private final LeaderReads leaderReads;
+    private final DeniedTopics deniedRanges;
 
     ClusterSources(NodeContext node, Partitions partitions) {
         this.node = node;
         this.partitions = partitions;
         this.localReads = new LocalReads(partitions, node.coldReads());
         this.leaderReads = new LeaderReads(node.peers(), node.clock());
+        this.deniedRanges = new DeniedTopics(node.clock(), "Describe", "lag");
     }
 
     @Override
@@ -110,7 +112,7 @@ final class ClusterSources implements LagSources {
             then.accept(Map.of());
         } else {
             PeerChannel channel = node.peers().channel(ChannelNames.CONSUMER_LAG, address);
-            LeaderRanges.request(channel, routes, then);
+            LeaderRanges.request(channel, routes, deniedRanges, then);
         }
     }
 

@@ -49,17 +49,26 @@ final class LeaderRanges {
     }
 
     private final List<PartitionRoute> routes;
+    private final DeniedTopics denied;
     private final Map<Bound, Map<TopicPartition, Long>> offsets = new EnumMap<>(Bound.class);
 
-    private LeaderRanges(List<PartitionRoute> routes) {
-        this.routes = routes;
+    private LeaderRanges(List<PartitionRoute> routes, DeniedTopics denied) {
+        this.routes =
+                routes.stream().filter(route -> !denied.contains(route.id().topic())).toList();
+        this.denied = denied;
     }
 
+    /// @param denied the topics to omit, to which those that the leader denies are added
     static void request(
             PeerChannel channel,
             List<PartitionRoute> routes,
+            DeniedTopics denied,
             Consumer<Map<TopicPartition, ReadableRange>> then) {
-        var ranges = new LeaderRanges(routes);
+        var ranges = new LeaderRanges(routes, denied);
+        if (ranges.routes.isEmpty()) {
+            then.accept(Map.of());
+            return;
+        }
         var requests = new EnumMap<Bound, ListOffsetsRequest>(Bound.class);
         for (Bound bound : Bound.values()) {
             ListOffsetsRequest request = ranges.request(bound);
@@ -73,7 +82,7 @@ final class LeaderRanges {
                         _ -> request,
                         TIMEOUT_MS,
                         outcome -> {
-                            ranges.offsets.put(bound, offsets(outcome));
+                            ranges.offsets.put(bound, ranges.offsets(outcome));
                             if (ranges.offsets.size() == requests.size()) {
                                 then.accept(ranges.combine());
                             }
@@ -100,7 +109,7 @@ final class LeaderRanges {
                 .topics(new ArrayList<>(topics.values()));
     }
 
-    private static Map<TopicPartition, Long> offsets(PeerOutcome<ListOffsetsResponse> outcome) {
+    private Map<TopicPartition, Long> offsets(PeerOutcome<ListOffsetsResponse> outcome) {
         var found = new HashMap<TopicPartition, Long>();
         if (outcome instanceof PeerOutcome.Responded<ListOffsetsResponse>(var response, _)) {
             for (var topic : response.topics()) {
@@ -109,6 +118,9 @@ final class LeaderRanges {
                         found.put(
                                 new TopicPartition(topic.name(), partition.partitionIndex()),
                                 partition.offset());
+                    } else if (partition.errorCode()
+                            == ErrorCode.TOPIC_AUTHORIZATION_FAILED.code()) {
+                        denied.add(routes.getFirst().leader(), topic.name());
                     }
                 }
             }

@@ -1,7 +1,6 @@
 package dev.odradek.broker.metrics.lag;
 
 import dev.odradek.base.check.OwnedBy;
-import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.metrics.lag.LagSources.Response;
@@ -29,7 +28,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.slf4j.LoggerFactory;
 
 /// Reads records from leaders with a consumer's Fetch request, which Kafka brokers serve too. The
 /// request does not wait and has no session, so it cannot evict a follower's session.
@@ -38,25 +36,18 @@ final class LeaderReads {
     /// The last version that a replica selector cannot redirect (KIP-392).
     private static final short FETCH_VERSION = 10;
 
-    /// How long a topic is left alone after a denial, because the leader logs each one.
-    private static final long DENIED_MS = 60_000;
-
-    private final RateLimitedLog failures =
-            RateLimitedLog.forFailures(LoggerFactory.getLogger(LeaderReads.class));
     private final PeerChannels peers;
-    private final Clock clock;
+    private final DeniedTopics denied;
 
     /// Each source has its own connection, because a broker serves a connection's requests in
     /// order.
     private final Map<ReadSource, Connection> connections = new HashMap<>();
 
-    private final Map<String, Long> deniedUntilMs = new HashMap<>();
-
     private record Connection(PeerAddress address, PeerChannel channel) {}
 
     LeaderReads(PeerChannels peers, Clock clock) {
         this.peers = peers;
-        this.clock = clock;
+        this.denied = new DeniedTopics(clock, "Read", "lag in time");
     }
 
     void read(
@@ -64,8 +55,6 @@ final class LeaderReads {
             PeerAddress address,
             List<RecordRead> reads,
             Consumer<Supplier<Response>> then) {
-        long nowMs = clock.monotonicMs();
-        deniedUntilMs.values().removeIf(untilMs -> untilMs <= nowMs);
         FetchRequest request = request(source, reads);
         if (request.topics().isEmpty()) {
             then.accept(() -> Response.failed(reads, 0));
@@ -110,7 +99,7 @@ final class LeaderReads {
         var topics = new LinkedHashMap<String, FetchTopic>();
         for (RecordRead read : reads) {
             TopicPartition id = read.route().id();
-            if (!deniedUntilMs.containsKey(id.topic())) {
+            if (!denied.contains(id.topic())) {
                 topics.computeIfAbsent(id.topic(), name -> new FetchTopic().topic(name))
                         .partitions()
                         .add(
@@ -156,7 +145,7 @@ final class LeaderReads {
             if (data == null || data.errorCode() != ErrorCode.NONE.code()) {
                 if (data != null
                         && data.errorCode() == ErrorCode.TOPIC_AUTHORIZATION_FAILED.code()) {
-                    onDenied(source, read.route().id().topic());
+                    denied.add(source.leader(), read.route().id().topic());
                 }
                 results.add(RecordScan.all(read, ScanResult.FAILED));
                 continue;
@@ -171,12 +160,5 @@ final class LeaderReads {
             results.add(RecordScan.of(read, batches, source.isStable() ? aborted : null));
         }
         return new Response(results, sizeBytes, throttleMs);
-    }
-
-    private void onDenied(ReadSource source, String topic) {
-        deniedUntilMs.put(topic, clock.monotonicMs() + DENIED_MS);
-        failures.warn(() ->
-                "Broker %d denied this broker a fetch from topic %s, so the lag in time of its groups is unknown. Grant the brokers' principal Read on the topic"
-                        .formatted(source.leader(), topic));
     }
 }
