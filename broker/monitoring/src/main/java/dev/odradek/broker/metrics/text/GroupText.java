@@ -44,6 +44,10 @@ final class GroupText {
             for (GroupProgress.Position position : group.positions()) {
                 PartitionLag partitionLag = partitionLag(group.groupId(), position, lags.next());
                 partitionLags.add(partitionLag);
+                if (position.offset() < 0) {
+                    // The group has no position here, which must not hide the sums of the others.
+                    continue;
+                }
                 byTopic.merge(
                         partitionLag.topic(),
                         new TopicLag(

@@ -172,6 +172,20 @@ class MetricsTextTest {
     }
 
     @Test
+    void sumsLagWithoutPartitionsThatHaveNoPosition() {
+        var positions =
+                List.of(
+                        new GroupProgress.Position(new TopicPartition("t", 0), 10),
+                        new GroupProgress.Position(new TopicPartition("t", 1), -1));
+        var groups = List.of(new GroupProgress("g", 0, positions));
+        var lags = List.of(new Lag(15L, 5L, 0L), new Lag(6L, null, null));
+
+        assertThat(text(out -> GroupText.write(groups, _ -> lags, out)))
+                .contains("_lag_sum{consumergroup=\"g\",topic=\"t\"} 5\n")
+                .contains("_current_offset_sum{consumergroup=\"g\",topic=\"t\"} 10\n");
+    }
+
+    @Test
     void writesKnownConsumerGroupLag() {
         var here = new TopicPartition("t", 0);
         var there = new TopicPartition("t", 1);
