@@ -363,7 +363,15 @@ final class KnownFaults {
                                     54,
                                     "KAFKA-17428, AutoMQ #806: objects remain after a failed copy,"
                                             + " a failed deletion or the deletion of their topic",
-                                    "TierSimulationTest.everySeedKeepsInvariantsAndCatchesUp")));
+                                    "TierSimulationTest.everySeedKeepsInvariantsAndCatchesUp")),
+                    section(
+                            "Monitoring",
+                            tested(
+                                    55,
+                                    "earlier releases of Odradek: lag in time counts records that"
+                                            + " no consumer receives; one unresponsive broker delays every"
+                                            + " scrape",
+                                    "ConsumerLagsScheduleTest.reportsOnlyTrueLag")));
 
     private KnownFaults() {}
 

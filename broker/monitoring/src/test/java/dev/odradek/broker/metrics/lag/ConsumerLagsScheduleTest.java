@@ -21,16 +21,20 @@ import org.junit.jupiter.api.Test;
 
 /// Runs overlapping lookups while logs change and leaders freeze, fail and throttle.
 class ConsumerLagsScheduleTest {
-    private static final String LAG_IS_TRUE = "LagIsTrue";
-    private static final String OTHERS_UNAFFECTED = "OthersUnaffected";
-    private static final String NO_REPEATED_READ = "NoRepeatedRead";
-    private static final String IDLE_WITHOUT_LOOKUPS = "IdleWithoutLookups";
+    static final String LAG_IS_TRUE = "LagIsTrue";
+    static final String OTHERS_UNAFFECTED = "OthersUnaffected";
+    static final String NO_REPEATED_READ = "NoRepeatedRead";
+    static final String IDLE_WITHOUT_LOOKUPS = "IdleWithoutLookups";
 
     private static final int LEADERS = 3;
 
     @Test
     void reportsOnlyTrueLag() {
-        Seeds.forEach(100, seed -> new Run(new Random(seed)).run());
+        Seeds.forEach(100, ConsumerLagsScheduleTest::run);
+    }
+
+    static void run(long seed) {
+        new Run(new Random(seed)).run();
     }
 
     /// The values that were true for a position at some time during a lookup.
@@ -232,6 +236,10 @@ class ConsumerLagsScheduleTest {
             long startMs = cluster.clock.monotonicMs();
             List<Lag> lags = cluster.lookUp(positions);
             long elapsedMs = cluster.clock.monotonicMs() - startMs;
+            ViolationException.check(
+                    cluster.uncompactedReads == reads,
+                    NO_REPEATED_READ,
+                    "unchanged logs were read");
             for (int i = 0; i < positions.size(); i++) {
                 ViolationException.check(
                         elapsedMs < 10
@@ -243,10 +251,6 @@ class ConsumerLagsScheduleTest {
                         lags.get(i),
                         elapsedMs);
             }
-            ViolationException.check(
-                    cluster.uncompactedReads == reads,
-                    NO_REPEATED_READ,
-                    "unchanged logs were read");
 
             cluster.thaw(0);
             cluster.tasks.runForMs(2 * RecordSearches.IDLE_MS_MAX);
