@@ -80,6 +80,7 @@ rack:
 
 tls:
   # A Secret with tls.crt, tls.key (PKCS #8) and ca.crt. Enables TLS on all listeners and on the HTTP port.
+  # A cert-manager Certificate of your own needs privateKey.encoding: PKCS8, which is not its default.
   secretName: ""
   # A cert-manager issuer, such as {name: ca, kind: Issuer}. If set, the chart creates the Certificate for that Secret.
   issuerRef: {}
@@ -88,6 +89,7 @@ tls:
 
 auth:
   # A Secret with one password for each name in users and nodeUsers. Enables SASL on all listeners. Requires TLS.
+  # A password must not contain a line break, comma, double quote or backslash.
   secretName: ""
   # SCRAM-SHA-512 users, created when the cluster is first formatted. Manage them with kafka-configs.sh afterward.
   users: [admin]
@@ -95,6 +97,7 @@ auth:
   nodeUsers: [node]
   # Whether ACLs are enforced.
   acls: true
+  # Names, without "User:".
   superUsers: [admin]
 
 external:

@@ -21,6 +21,9 @@
 {{- if and .Values.tls.issuerRef (not .Values.tls.secretName) -}}
 {{- fail "tls.issuerRef requires tls.secretName, the Secret that cert-manager is to create" -}}
 {{- end -}}
+{{- if and .Values.tls.issuerRef (not .Values.tls.issuerRef.name) -}}
+{{- fail "tls.issuerRef lacks the name of the issuer" -}}
+{{- end -}}
 {{- with .Values.auth -}}
 {{- if and .secretName (not $.Values.tls.secretName) -}}
 {{- fail "auth.secretName requires tls.secretName, because nodes send their password to each other" -}}
@@ -28,6 +31,11 @@
 {{- range .nodeUsers -}}
 {{- if has . $.Values.auth.users -}}
 {{- fail (printf "%s is in both auth.users and auth.nodeUsers: give nodes a name of their own" .) -}}
+{{- end -}}
+{{- end -}}
+{{- range .superUsers -}}
+{{- if hasPrefix "User:" . -}}
+{{- fail (printf "auth.superUsers takes names, not principals: replace %s with %s" . (trimPrefix "User:" .)) -}}
 {{- end -}}
 {{- end -}}
 {{- if and .secretName $.Values.monitoring.podMonitor.enabled (not (has $.Values.monitoring.podMonitor.user .users)) -}}
@@ -59,12 +67,33 @@
 {{- if and (hasSuffix ".replication.factor" $name) (gt (int $value) (int $values.brokers.count)) -}}
 {{- fail (printf "The setting %s is %d, but brokers.count is only %d: add brokers, or lower it" $name (int $value) (int $values.brokers.count)) -}}
 {{- end -}}
+{{- /* Helm has already rounded an integer of more than 53 bits. */ -}}
+{{- if and (kindIs "float64" $value) (ge (maxf $value (mulf $value -1)) 9007199254740992.0) -}}
+{{- fail (printf "Helm cannot represent the number in the setting %s exactly: put it in quotes, or use --set-string" $name) -}}
+{{- end -}}
 {{- $isSecret := or (regexMatch `\.(password|secret|secret\.key|secret\.access\.key|keystore\.key)$` $name) (regexMatch `(?i)(password|secret|user_\S+)="` (toString $value)) -}}
 {{- if and $isSecret (not (contains "${" (toString $value))) -}}
-{{- fail (printf "The setting %s would put a secret into a ConfigMap: set KAFKA_%s from a Secret in extraEnv" $name ($name | replace "_" "__" | replace "-" "___" | replace "." "_" | upper)) -}}
+{{- fail (printf "The setting %s would put a secret into a ConfigMap: set %s from a Secret in extraEnv" $name (include "odradek.variable" $name)) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}
+
+{{- /* Variables override server.properties. KAFKA_LOG_DIRS, for example, would move the data off the volumes. */ -}}
+{{- $variables := list -}}
+{{- range $managed }}{{ $variables = append $variables (include "odradek.variable" .) }}{{ end -}}
+{{- range include "odradek.env" . | fromYamlArray }}{{ $variables = append $variables .name }}{{ end -}}
+{{- $alternatives := dict "KAFKA_OPTS" "jvmOptions" "KAFKA_HEAP_OPTS" "heapOptions" "CLUSTER_ID" "clusterId" -}}
+{{- range $values.extraEnv -}}
+{{- if has .name $variables -}}
+{{- $advice := hasKey $alternatives .name | ternary (print ", and set " (get $alternatives .name)) "" -}}
+{{- fail (printf "The chart manages the variable %s: remove it from extraEnv%s" .name $advice) -}}
+{{- end -}}
+{{- end -}}
+{{- end }}
+
+{{/* Takes the name of a setting. Returns the variable from which the image reads it. */}}
+{{- define "odradek.variable" -}}
+KAFKA_{{ . | replace "_" "__" | replace "-" "___" | replace "." "_" | upper }}
 {{- end }}
 
 {{/* A Secret that does not exist yet is accepted, because an operator may still create it. Pods wait for it. */}}
@@ -127,6 +156,6 @@ controllers.count={{ .Values.controllers.count }} controllers.separate={{ .Value
 {{- $storage := toJson (get $root.Values (print .role "s")).storage -}}
 {{- $installed = dig "metadata" "annotations" "odradek.dev/storage" $storage $set -}}
 {{- if ne $installed $storage -}}
-{{- fail (printf "Kubernetes cannot change %ss.storage from %s in place: resize the existing claims, run `kubectl delete statefulset %s --cascade=orphan`, and upgrade again" .role $installed $name) -}}
+{{- fail (printf "Kubernetes cannot change %ss.storage from %s in place: resize the existing claims or move the replicas off the volumes to be removed, run `kubectl delete statefulset %s --cascade=orphan`, and upgrade again" .role $installed $name) -}}
 {{- end -}}
 {{- end }}

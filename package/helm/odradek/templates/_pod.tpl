@@ -10,6 +10,7 @@ imagePullPolicy: {{ $values.image.pullPolicy }}
 command: [bash, /mnt/shared/config/start.sh]
 env:
   {{- include "odradek.env" . | nindent 2 }}
+  {{- with $values.extraEnv }}{{ toYaml . | nindent 2 }}{{ end }}
 ports:
   - {name: http, containerPort: 9404}
   {{- if not (and $isBroker $values.controllers.separate) }}
@@ -81,7 +82,7 @@ volumeMounts:
 - {name: CLUSTER_ID, value: {{ include "odradek.clusterId" .root | quote }}}
 - {name: KAFKA_CONTROLLER_QUORUM_VOTERS, value: {{ join "," $voters | quote }}}
 {{- /* A restarted pod has a new address, which the JVM would otherwise miss for 30 seconds. */}}
-- {name: KAFKA_OPTS, value: {{ print "-Dsun.net.inetaddr.ttl=2 -Dsun.net.inetaddr.negative.ttl=1 " $values.jvmOptions | trim | quote }}}
+- {name: KAFKA_OPTS, value: {{ print "-Dsun.net.inetaddr.ttl=2 -Dsun.net.inetaddr.negative.ttl=1 " ($values.jvmOptions | default "") | trim | quote }}}
 {{- with (get $values (print .role "s")).heapOptions }}
 - {name: KAFKA_HEAP_OPTS, value: {{ quote . }}}
 {{- end }}
@@ -101,7 +102,6 @@ volumeMounts:
 - {name: FIRST_NODE_PORT, value: "{{ int $values.external.firstNodePort }}"}
 {{- end }}
 {{- end }}
-{{- with $values.extraEnv }}{{ toYaml . | nindent 0 }}{{ end }}
 {{- end }}
 
 {{/* This is the only container that gets a token for the API server. */}}

@@ -83,6 +83,9 @@ sasl.enabled.mechanisms: SCRAM-SHA-512
 {{- if .Values.auth.acls }}
 authorizer.class.name: org.apache.kafka.metadata.authorizer.StandardAuthorizer
 {{- end }}
+{{- else if .Values.tls.secretName }}
+{{- /* Clients have no credentials. The default would still demand a login, because the replication listener authenticates. */}}
+odradek.http.console.anonymous: true
 {{- end }}
 {{- end }}
 
@@ -99,6 +102,11 @@ authorizer.class.name: org.apache.kafka.metadata.authorizer.StandardAuthorizer
 {{- end -}}
 {{- range $name, $value := $settings }}
 {{- /* Helm reads numbers as floats, and would print a large one with an exponent. */ -}}
-{{ $name }}={{ kindIs "string" $value | ternary (toString $value) (toJson $value) | replace `\` `\\` | replace "\n" `\n` }}
+{{ $name }}={{ kindIs "string" $value | ternary (toString $value) (toJson $value) | include "odradek.escape" }}
 {{ end -}}
+{{- end }}
+
+{{/* Escapes a value for a properties file, which is read as ISO 8859-1. Go's ASCII string literals use the same escapes. */}}
+{{- define "odradek.escape" -}}
+{{ printf "%+q" . | trimPrefix `"` | trimSuffix `"` | replace `\"` `"` }}
 {{- end }}

@@ -14,7 +14,7 @@ spec:
   secretName: {{ quote .Values.tls.secretName }}
   issuerRef: {{- toYaml .Values.tls.issuerRef | nindent 4 }}
   commonName: {{ include "odradek.name" . }}
-  dnsNames: {{- concat $names .Values.tls.extraDnsNames | uniq | toYaml | nindent 4 }}
+  dnsNames: {{- concat $names (.Values.tls.extraDnsNames | default list) | uniq | toYaml | nindent 4 }}
   usages: [digital signature, key encipherment, server auth, client auth]
   privateKey: {encoding: PKCS8, rotationPolicy: Always}
 {{- end }}

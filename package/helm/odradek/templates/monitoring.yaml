@@ -47,5 +47,8 @@ kind: PrometheusRule
 metadata:
   {{- include "odradek.metadata" (list . "") | nindent 2 }}
     {{- with .Values.monitoring.prometheusRule.labels }}{{ toYaml . | nindent 4 }}{{ end }}
-spec: {{- .Files.Get "files/alerts.yml" | required "The chart lacks files/alerts.yml" | fromYaml | toYaml | nindent 2 }}
+spec:
+  {{- /* Git on Windows checks out the symbolic link as a file that contains its target's path. */}}
+  {{- $groups := (.Files.Get "files/alerts.yml" | fromYaml).groups }}
+  groups: {{- required "files/alerts.yml has no rules: replace it with package/monitoring/alerts.yml" $groups | toYaml | nindent 4 }}
 {{- end }}

@@ -27,8 +27,8 @@ spec:
     matchLabels: {{- include "odradek.poolSelector" $pool | nindent 6 }}
   template:
     metadata:
-      labels: {{- merge (include "odradek.poolSelector" $pool | fromYaml) $.Values.podLabels | toYaml | nindent 8 }}
-      annotations: {{- merge (dict "odradek.dev/config" (toJson $config | sha256sum)) $.Values.podAnnotations | toYaml | nindent 8 }}
+      labels: {{- merge (include "odradek.poolSelector" $pool | fromYaml) ($.Values.podLabels | default dict) | toYaml | nindent 8 }}
+      annotations: {{- merge (dict "odradek.dev/config" (toJson $config | sha256sum)) ($.Values.podAnnotations | default dict) | toYaml | nindent 8 }}
     spec:
       serviceAccountName: {{ include "odradek.name" $ }}
       automountServiceAccountToken: false

@@ -2,6 +2,7 @@
 image: {pullSecrets: [registry]}
 settings:
   log.retention.bytes: 107374182400
+  log.flush.interval.messages: "9223372036854775807"
   auto.create.topics.enable: false
   log.cleaner.min.cleanable.ratio: 0.25
   ssl.principal.mapping.rules: 'RULE:^CN=(\w+)$/$1/'
@@ -17,7 +18,7 @@ controllers: {separate: true}
 spread: {nodes: required, zones: required}
 rack: {source: nodeLabel}
 tls: {secretName: tls, issuerRef: {name: ca, kind: Issuer}, extraDnsNames: [kafka.example.com]}
-auth: {secretName: passwords, users: [admin, prometheus], nodeUsers: [node, node-2]}
+auth: {secretName: passwords, users: [admin, prometheus], nodeUsers: [node, node-2], superUsers: [admin, jürgen]}
 external:
   type: LoadBalancer
   host: kafka-{id}.example.com

@@ -18,16 +18,42 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Checks what the chart renders without a cluster. `KubernetesPageIT` runs it.
 class ChartTest {
     private static final Path CHART = Home.checkout().resolve("package/helm/odradek");
-    private static final String EVERYTHING =
-            "--values="
-                    + Home.checkout()
-                            .resolve("compat-tests/src/test/resources/kubernetes/everything.yaml");
+    private static final Path VALUES =
+            Home.checkout().resolve("compat-tests/src/test/resources/kubernetes");
+    private static final String EVERYTHING = "--values=" + VALUES.resolve("everything.yaml");
     private static final String STATEFUL_SETS = "--show-only=templates/statefulsets.yaml";
 
     @Test
     void passesLint() {
         succeeded(helm("lint", "--strict"));
         succeeded(helm("lint", "--strict", EVERYTHING));
+    }
+
+    @Test
+    void helm3RendersTheSameObjects() {
+        String helm3 = succeeded(run("helm3", "template", EVERYTHING));
+
+        assertThat(helm3).isEqualToIgnoringWhitespace(render(EVERYTHING));
+    }
+
+    @Test
+    void keysWithoutAValueMeanEmpty() {
+        String features =
+                "--set=tls.secretName=a,tls.issuerRef.name=a,external.type=NodePort,external.host=a"
+                        + ",controllers.separate=true,monitoring.podMonitor.enabled=true";
+
+        assertThat(render("--values=" + VALUES.resolve("empty.yaml"), features))
+                .isEqualTo(render(features));
+    }
+
+    /// Kubernetes appends 11 characters to a StatefulSet's name to form a label of at most 63.
+    @Test
+    void acceptsTheLongestNameThatKubernetesCanUse() {
+        String name = "a".repeat(63 - 11 - "-controller".length());
+
+        assertThat(render(EVERYTHING, "--set=fullnameOverride=" + name))
+                .contains(name + "-controller");
+        assertRejected("--name-template=" + name, "set fullnameOverride to at most 41");
     }
 
     @Test
@@ -76,6 +102,9 @@ class ChartTest {
                         " auto.create.topics.enable=false\n",
                         " log.cleaner.min.cleanable.ratio=0.25\n",
                         " ssl.principal.mapping.rules=RULE:^CN=(\\\\w+)$/$1/\n",
+                        " super.users=User:node;User:node-2;User:admin;User:j\\u00fcrgen\n",
+                        " log.flush.interval.messages=9223372036854775807\n",
+                        "PlainLoginModule required username=\"node\" ",
                         " config.providers=passwords,env\n",
                         " log.dirs=/var/lib/odradek/data-0/log,/var/lib/odradek/data-1/log\n");
     }
@@ -116,7 +145,12 @@ class ChartTest {
                     fullnameOverride=a.b                     => cannot prefix host names
                     auth.secretName=a                        => requires tls.secretName
                     auth.users={node}                        => in both auth.users and auth.nodeUsers
+                    auth.superUsers={User:admin}             => replace User:admin with admin
+                    brokers=null                             => missing property 'brokers'
                     tls.issuerRef.name=a                     => requires tls.secretName
+                    tls.secretName=a,tls.issuerRef.kind=a    => lacks the name of the issuer
+                    extraEnv[0].name=KAFKA_LOG_DIRS          => manages the variable KAFKA_LOG_DIRS
+                    extraEnv[0].name=KAFKA_OPTS              => remove it from extraEnv, and set jvmOptions
                     external.type=LoadBalancer               => set external.host
                     settings.listeners=a                     => manages the setting listeners
                     brokers.settings.log\\.dirs=a            => manages the setting log.dirs
@@ -126,7 +160,17 @@ class ChartTest {
                     tls.secretName=a,auth.secretName=a,monitoring.podMonitor.enabled=true => set monitoring.podMonitor.user
                     """)
     void rejectsBadValues(String values, String message) {
-        Child.Ended ended = helm("template", "--set=" + values);
+        assertRejected("--set=" + values, message);
+    }
+
+    /// `--set-json` parses numbers as a values file does.
+    @Test
+    void rejectsNumberThatHelmHasRounded() {
+        assertRejected("--set-json=settings.a=9223372036854775807", "put it in quotes");
+    }
+
+    private static void assertRejected(String option, String message) {
+        Child.Ended ended = helm("template", option);
 
         assertThat(ended.status()).isNotZero();
         assertThat(ended.err()).contains(message);
@@ -154,8 +198,12 @@ class ChartTest {
     }
 
     private static Child.Ended helm(String action, String... options) {
-        var command = new ArrayList<>(List.of("env", "helm", action, CHART.toString()));
+        return run("helm", action, options);
+    }
+
+    private static Child.Ended run(String helm, String action, String... options) {
+        var command = new ArrayList<>(List.of("env", helm, action, CHART.toString()));
         command.addAll(List.of(options));
-        return Child.run(Home.work(), Tools.require("helm"), command);
+        return Child.run(Home.work(), Tools.require(helm), command);
     }
 }
