@@ -80,7 +80,7 @@ class ImageHealthIT {
         }
     }
 
-    /// The mounted file uses the less common parts of the properties syntax.
+    /// The mounted file uses the less common parts of the properties syntax, and CRLF line ends.
     @ParameterizedTest
     @CsvSource({"SSL, -1", "SASL_SSL, -1", "SSL, 9404"})
     void securedNodeIsHealthyAndLogsNoChecks(String protocol, int httpPort) throws Exception {
@@ -105,7 +105,8 @@ class ImageHealthIT {
                 odradek.http.port=%d
                 odradek.http.tls.listener=SSL
                 """
-                        .formatted(protocol, httpPort);
+                        .formatted(protocol, httpPort)
+                        .replace("\n", "\r\n");
         try (GenericContainer<?> kafka = container()) {
             kafka.withCopyToContainer(
                             Transferable.of(properties + copyCertificates(kafka)),
@@ -130,6 +131,16 @@ class ImageHealthIT {
             kafka.withStartupTimeout(START).start();
 
             assertHealthy(kafka, "responds at http://127.0.0.1:9500/health/live");
+        }
+    }
+
+    @Test
+    void nodeWhoseSettingsCannotBeReadIsHealthy() throws Exception {
+        try (GenericContainer<?> kafka = container().waitingFor(Wait.forLogMessage(STARTED, 1))) {
+            kafka.withStartupTimeout(START).start();
+            kafka.execInContainer("bash", "-c", ": >/opt/kafka/config/server.properties");
+
+            assertHealthy(kafka, "its settings cannot be read");
         }
     }
 
