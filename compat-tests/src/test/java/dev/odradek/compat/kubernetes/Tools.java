@@ -18,7 +18,9 @@ final class Tools {
     static Map<String, String> require(String... programs) {
         for (String program : programs) {
             if (!Files.isExecutable(INSTALLED.resolve(program)) && !Requirement.isOnPath(program)) {
-                Requirement.missing(program, ".ci/kubernetes --cluster");
+                String option = program.startsWith("helm") ? "" : " --cluster";
+                Requirement.missing(
+                        program, ".ci/kubernetes" + option + ", which needs micromamba");
             }
         }
         return Map.of("PATH", INSTALLED + File.pathSeparator + System.getenv("PATH"));

@@ -39,7 +39,8 @@ final class ComposeProject implements AutoCloseable {
 
         Requirement.program("docker", "docker.io");
         if (run("version").status() != 0) {
-            Requirement.missing("Docker Compose 2 or later", ".ci/compose as root");
+            Requirement.missing(
+                    "Docker Compose 2 or later", ".ci/compose as root, which needs micromamba");
         }
         Image.as("apache/kafka");
     }
