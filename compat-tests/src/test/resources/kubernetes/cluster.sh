@@ -3,7 +3,7 @@
 # nodes in three zones, each with its own kubelet and containerd, and local volumes.
 #
 # Run it as root in new network, mount and PID namespaces. It prints "ready" when the file `kubeconfig` can be used from within
-# that network namespace.
+# that network namespace, and "stopped" when its containers have been deleted.
 set -euo pipefail
 archive=$1
 work=$PWD
@@ -168,6 +168,7 @@ delete_containers() {
   for node in "${nodes[@]}"; do
     ctr -a "/run/node-$node.sock" -n k8s.io tasks list -q | xargs -r ctr -a "/run/node-$node.sock" -n k8s.io tasks delete -f || true
   done
+  echo stopped
 }
 
 isolate

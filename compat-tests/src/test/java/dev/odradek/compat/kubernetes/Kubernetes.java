@@ -8,6 +8,8 @@ import dev.odradek.compat.harness.Page;
 import dev.odradek.compat.harness.Requirement;
 import dev.odradek.compat.harness.StockTool;
 import dev.odradek.compat.start.Image;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,9 +23,11 @@ final class Kubernetes implements AutoCloseable {
     private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(12);
 
     private final Machine shell;
+    private final Path directory;
 
-    private Kubernetes(Machine shell) {
+    private Kubernetes(Machine shell, Path directory) {
         this.shell = shell;
+        this.directory = directory;
     }
 
     /// Starts the cluster, with the image of this checkout on every node.
@@ -45,7 +49,10 @@ final class Kubernetes implements AutoCloseable {
         environment.put("checkout", Home.checkout().toString());
         Path directory = Home.work().resolve("kubernetes-" + name);
         Folders.deleteTree(directory);
-        var kubernetes = new Kubernetes(Machine.start(directory, environment, COMMAND_TIMEOUT));
+        var kubernetes =
+                new Kubernetes(Machine.start(directory, environment, COMMAND_TIMEOUT), directory);
+        // A failed command exits the shell. Without the trap, that would kill the cluster before it
+        // has deleted its containers.
         kubernetes.run(
                 """
                 resources=$checkout/compat-tests/src/test/resources/kubernetes
@@ -55,6 +62,7 @@ final class Kubernetes implements AutoCloseable {
                 env -C cluster unshare --net --mount --pid --fork --kill-child --mount-proc \\
                   bash "$resources/cluster.sh" "$archive" >cluster.log 2>&1 &
                 cluster=$!
+                trap 'touch cluster/stop; wait $cluster' EXIT
                 outside() { nsenter --target $cluster --net "$@"; }
                 kubectl() { outside kubectl "$@"; }
                 helm() { outside helm "$@"; }
@@ -96,10 +104,20 @@ final class Kubernetes implements AutoCloseable {
                 """);
     }
 
+    /// Stops the cluster without the shell, which may have exited or still be running a command.
     @Override
-    public void close() {
+    public void close() throws IOException {
         try (shell) {
-            shell.type("touch cluster/stop; wait $cluster");
+            Files.writeString(directory.resolve("cluster/stop"), "");
+            Await.until("the cluster to stop", this::log, log -> log.contains("stopped"));
+        }
+    }
+
+    private List<String> log() {
+        try {
+            return Files.readAllLines(directory.resolve("cluster.log"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 }

@@ -40,7 +40,7 @@ class KubernetesPageIT {
     }
 
     @AfterEach
-    void stopCluster() {
+    void stopCluster() throws IOException {
         if (kubernetes != null) {
             kubernetes.close();
         }
@@ -50,6 +50,7 @@ class KubernetesPageIT {
     void combinedNodes() {
         follow(INSTALL);
         assertRacksAreZones("");
+        assertConsoleNeedsNoLogin("http");
 
         Load load = Load.start(kubernetes);
         String pods = podIds();
@@ -126,6 +127,7 @@ class KubernetesPageIT {
                                 "outside openssl s_client -tls1_2 -connect %s:9093 || true"
                                         .formatted(address("broker-0"))))
                 .contains("Acceptable client certificate CA names", "alert");
+        assertConsoleNeedsNoLogin("https");
 
         kubernetes.run(UPGRADE + "--set rack.label=example.com/rack");
         kubernetes.await("kubectl logs odradek-broker-0 -c rack", "the node has no such label");
@@ -198,7 +200,7 @@ class KubernetesPageIT {
                 .isEqualTo("synced");
 
         kubernetes.run("kubectl uncordon $node");
-        awaitRollout("broker");
+        kubernetes.await("kubectl get pod odradek-broker-3 -o yaml", "-Dx=1");
     }
 
     private void rejectsChangesThatDamageTheCluster() {
@@ -295,6 +297,14 @@ class KubernetesPageIT {
 
         kubernetes.run(UPGRADE + "--set auth.secretName=line-break");
         kubernetes.await("kubectl logs odradek-broker-2", "The password of node is empty, or");
+    }
+
+    private void assertConsoleNeedsNoLogin(String scheme) {
+        kubernetes.run("kubectl port-forward odradek-broker-0 9404 >port-forward.log 2>&1 &");
+        kubernetes.await("cat port-forward.log", "Forwarding from 127.0.0.1");
+        kubernetes.run(
+                "outside curl -sS --fail-with-body --insecure --noproxy '*' %s://127.0.0.1:9404/console/api/topics"
+                        .formatted(scheme));
     }
 
     private void assertRacksAreZones(String options) {
