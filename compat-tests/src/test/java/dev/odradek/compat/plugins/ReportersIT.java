@@ -50,7 +50,7 @@ class ReportersIT {
                     "Kafka keeps the metrics of disconnected clients",
                     "ExpiresPerSec",
                     "whether a delayed request has expired depends on timing",
-                    "^odradek",
+                    "^odradek|^(build|node)\\{",
                     "specific to Odradek");
 
     private static final Recording KAFKA = new Recording("reported-metrics");

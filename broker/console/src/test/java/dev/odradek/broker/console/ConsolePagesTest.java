@@ -314,7 +314,7 @@ class ConsolePagesTest {
                         .map(MatchResult::group)
                         .toList();
         // This module is only imported transitively.
-        assertThat(named).anyMatch(path -> path.endsWith("/ui/bytes.js"));
+        assertThat(named).anyMatch(path -> path.endsWith("/records/data.js"));
         for (String path : named) {
             assertThat(exchange(get(path)).headers)
                     .as(path)
