@@ -50,7 +50,10 @@ compress() {
   mv "$1.key.new" "$1.key"
 }
 
-packages=(base-files bash busybox gcc-12-base libc-bin libc6 libgcc-s1 libtinfo6)
+# Debian's own JDK, unlike Temurin, links to libstdc++ and zlib dynamically.
+packages=(base-files bash busybox libc-bin libc6 libgcc-s1 libstdc++6 libtinfo6 zlib1g)
+# This package has the license of libgcc, and its name depends on the Debian release.
+packages+=("$(dpkg-query -W -f '${Depends}' libgcc-s1 | grep -o -m1 'gcc-[0-9]*-base')")
 download() { (cd "$work/packages" && rm -f ./*.deb && apt-get download -qq "${packages[@]}") >"$work/apt.log" 2>&1; }
 versions=$(apt-cache show --no-all-versions "${packages[@]}" 2>/dev/null | sed -n 's/^SHA256: //p' | sort) || true
 if begin_layer debian "$versions $(cat package/image/etc/{passwd,group,nsswitch.conf})"; then
@@ -87,6 +90,8 @@ java=$work/java/opt/java
 if begin_layer java "$modules $(cat "$jdk/release")"; then
   mkdir -p "$work/java/opt"
   "$jdk/bin/jlink" --add-modules "$modules" --strip-debug --no-header-files --no-man-pages --output "$java"
+  # With Debian's JDK, jlink copies 700 MiB of native debug symbols in spite of --strip-debug.
+  find "$java" -name '*.debuginfo' -delete
   # The AOT cache is valid only for a runtime with this modification time.
   find "$work/java" -exec touch -d "$stamp" {} +
   pack "$tar" "$work/java" 0 u+rwX,go=rX ./opt

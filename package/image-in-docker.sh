@@ -1,0 +1,32 @@
+#!/usr/bin/env bash
+# image-in-docker.sh [<option of docker run>...]: builds the container image in a Debian container, and loads it into the
+# Docker engine. Needs only Docker and Git, so it also works on macOS, in WSL and on distributions other than Debian.
+#
+# The volume odradek-build-cache keeps Maven's downloads for the next build.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+builder=${ODRADEK_BUILDER_IMAGE:-debian:trixie}
+
+docker info >/dev/null || { echo "Cannot build the image without a running Docker engine" >&2; exit 1; }
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+
+# The sources are copied instead of mounted, so that the build leaves no files owned by root in the clone. Without
+# COPYFILE_DISABLE, the tar of macOS adds a metadata file beside each source file.
+git ls-files -z --cached --others --exclude-standard | COPYFILE_DISABLE=1 tar -cf "$work/sources.tar" --null -T -
+
+# Standard output carries the image, so the build's messages go to standard error.
+build='
+  set -eu
+  exec 3>&1 >&2
+  mkdir /odradek && cd /odradek && tar -x --no-same-owner
+  echo "Installing JDK 25 and Maven"
+  export DEBIAN_FRONTEND=noninteractive
+  apt-get update -qq
+  apt-get install -y -qq --no-install-recommends binutils maven openjdk-25-jdk-headless >/dev/null
+  echo "Building Odradek, which takes a few minutes"
+  mvn -B -ntp -q -Pimage -pl package -am -DskipTests package
+  cat package/target/odradek-*-image.tar >&3'
+docker run --rm -i -v odradek-build-cache:/root/.m2 "$@" "$builder" bash -c "$build" <"$work/sources.tar" >"$work/image.tar" ||
+  { echo "Failed to build the image in $builder; the messages above give the reason" >&2; exit 1; }
+docker load -i "$work/image.tar"
