@@ -6,9 +6,9 @@ const byTime = (a, b) => a.timestamp - b.timestamp
 /** Returns a page of the records of `partitions`, as `GET records` does. */
 export async function readPage(partitions, { partition, offset, time, from, before, limit = 100, maxWaitMs = 0 }) {
   const isBackward = from == null && offset == null && time == null
-  const position = (from ?? before) == null ? { [partition]: offset } : parsePosition(from ?? before)
-  const startOf = ({ id, end, records }) =>
-    BigInt(position[id] ?? (time == null ? end : (records.find(each => each.timestamp >= time)?.offset ?? end)))
+  const position = (from ?? before)?.includes(':') ? parsePosition(from ?? before) : { [partition]: offset }
+  const startOf = ({ id, start, end, records }) =>
+    BigInt(position[id] ?? (from === 'start' ? start : (records.find(each => each.timestamp >= time)?.offset ?? end)))
   const online = partitions.filter(each => each.leader >= 0)
   const origin = Object.fromEntries(online.map(each => [each.id, startOf(each)]))
   const available = () =>

@@ -6,15 +6,25 @@ import static org.assertj.core.api.InstanceOfAssertFactories.MAP;
 
 import dev.odradek.base.json.Json;
 import dev.odradek.broker.ConsoleBrowser.Response;
+import dev.odradek.broker.console.decode.MockRegistry;
+import dev.odradek.metadata.ConfigResource;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.StringJoiner;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -22,6 +32,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,11 +47,14 @@ class RecordsConsoleTest {
     }
 
     private void withTopic(int partitions, Scenario scenario) throws Exception {
-        var node =
-                new RunningNode(root)
-                        .with("transaction.state.log.num.partitions", "1")
-                        .with("transaction.state.log.replication.factor", "1")
-                        .with("transaction.state.log.min.isr", "1");
+        withTopic(new RunningNode(root), partitions, scenario);
+    }
+
+    private static void withTopic(RunningNode node, int partitions, Scenario scenario)
+            throws Exception {
+        node.with("transaction.state.log.num.partitions", "1")
+                .with("transaction.state.log.replication.factor", "1")
+                .with("transaction.state.log.min.isr", "1");
         ConsoleBrowser browser = ConsoleBrowser.of(node);
         try (node) {
             node.format().start();
@@ -112,7 +126,7 @@ class RecordsConsoleTest {
     private static void assertPages(ConsoleBrowser browser, int limit, List<String> expected)
             throws Exception {
         String path = "records?topic=t&limit=" + limit;
-        Response page = browser.get(path + "&last=" + limit);
+        Response page = browser.get(path + "&before=end");
         var backward = new ArrayList<>(values(page));
         while (page.at("hasPrevious").equals(true) && backward.size() <= expected.size()) {
             page = browser.get(path + "&before=" + position(page, "previous"));
@@ -170,6 +184,187 @@ class RecordsConsoleTest {
     }
 
     @Test
+    void selectsPagesByEachKindOfStart() throws Exception {
+        withTopic(
+                2,
+                (node, browser) -> {
+                    produce(node, 0, -1, "untimed");
+                    long startMs = System.currentTimeMillis();
+                    for (int i = 0; i < 6; i++) {
+                        produce(node, i % 2, startMs + i, "" + i);
+                    }
+                    Map<String, String> expected =
+                            Map.of(
+                                    "limit=2", "2 3",
+                                    "limit=2&before=end", "4 5",
+                                    "last=1", "4 5",
+                                    "last=3&limit=3", "3 4 5",
+                                    "last=0", "",
+                                    "limit=2&time=0", "0 1",
+                                    "limit=2&from=start", "untimed 0",
+                                    "limit=2&partition=1&offset=0&last=1", "3 5",
+                                    "partition=0&from=0:2,1:0", "2 4");
+                    for (var each : expected.entrySet()) {
+                        Response page = browser.get("records?topic=t&" + each.getKey());
+                        assertThat(String.join(" ", values(page)))
+                                .as(each.getKey())
+                                .isEqualTo(each.getValue());
+                    }
+                    assertThat(browser.get("records?topic=t&from=0:0,1:4").at("error"))
+                            .isEqualTo("OFFSET_OUT_OF_RANGE");
+
+                    long beforeNanos = System.nanoTime();
+                    Response waited = browser.get("records?topic=t&last=0&maxWaitMs=200");
+                    assertThat(Duration.ofNanos(System.nanoTime() - beforeNanos))
+                            .isGreaterThan(Duration.ofMillis(150));
+                    assertThat(position(waited, "next")).isEqualTo("0:4,1:3");
+                });
+    }
+
+    @Test
+    void searchAdvancesWhileTransactionIsOpenInManyPartitions() throws Exception {
+        int partitions = 32;
+        withTopic(
+                partitions,
+                (node, browser) -> {
+                    try (var producer = transactional(node, "open")) {
+                        producer.beginTransaction();
+                        var cursor = new StringJoiner(",");
+                        for (int partition = 0; partition < partitions; partition++) {
+                            var _ = producer.send(new ProducerRecord<>("t", partition, null, "a"));
+                            cursor.add(partition + ":0:1:1:0");
+                        }
+                        producer.flush();
+
+                        String request = "{'topic':'t','limit':1,'cursor':'" + cursor + "'}";
+                        assertThat(values(browser.post("records/search", request)))
+                                .containsExactly("a open");
+                    }
+                });
+    }
+
+    @Test
+    void marksRecordAsUnstableIfItsMarkerIsFarAhead() throws Exception {
+        withTopic(
+                1,
+                (node, browser) -> {
+                    try (var open = transactional(node, "open");
+                            var distant = transactional(node, "distant")) {
+                        begin(open, "a");
+                        begin(distant, "b");
+                        for (int i = 0; i < 20; i++) {
+                            produce(node, 0, System.currentTimeMillis(), "x".repeat(900_000));
+                        }
+                        distant.abortTransaction();
+                        String page = "records?topic=t&from=start&limit=2";
+
+                        assertThat(values(browser.get(page)))
+                                .containsExactly("a open", "b unknown");
+
+                        open.commitTransaction();
+                        RunningCluster.await(
+                                "the outcomes",
+                                () -> values(browser.get(page)).equals(List.of("a", "b aborted")));
+                    }
+                });
+    }
+
+    @Test
+    void searchesDecodedRecordsInAtMostTwoRequestsAtATime() throws Exception {
+        var mayRespond = new CompletableFuture<Void>();
+        try (var registry = new MockRegistry();
+                var clients = Executors.newVirtualThreadPerTaskExecutor()) {
+            registry.handle(
+                    "/schemas/ids/7",
+                    exchange -> {
+                        mayRespond.orTimeout(30, TimeUnit.SECONDS).join();
+                        MockRegistry.respond(exchange, 200, MockRegistry.schema("JSON", "{}"));
+                    });
+            withTopic(
+                    new RunningNode(root)
+                            .with("odradek.http.console.schema.registry.url", registry.url())
+                            .with("odradek.http.console.schema.registry.timeout.ms", "30000"),
+                    1,
+                    (node, browser) -> {
+                        // Only the decoded form has no spaces.
+                        produce(node, 0, System.currentTimeMillis(), "\0\0\0\0\7[1, 2]");
+                        Callable<Response> search =
+                                () -> browser.post("records/search", "{'topic':'t','text':'1,2'}");
+                        var searches = new ExecutorCompletionService<Response>(clients);
+                        for (int i = 0; i < 3; i++) {
+                            var _ = searches.submit(search);
+                        }
+
+                        assertThat(searches.take().get().error())
+                                .isEqualTo("429 THROTTLING_QUOTA_EXCEEDED");
+                        assertThat(browser.get("me").status()).isEqualTo(200);
+                        mayRespond.complete(null);
+                        assertThat(searches.take().get().list("records")).hasSize(1);
+                        assertThat(searches.take().get().list("records")).hasSize(1);
+                        assertThat(search.call().list("records")).hasSize(1);
+                        assertThat(
+                                        browser.get("record?topic=t&partition=0&offset=0")
+                                                .at("value", "decoded"))
+                                .asInstanceOf(MAP)
+                                .containsEntry("format", "JSON Schema")
+                                .containsEntry("json", "[1,2]");
+                    });
+        }
+    }
+
+    /// The cursor's offsets do not exist, so the partition returns nothing, as if it were stalled.
+    @Test
+    void searchGivesUpPartitionThatKeepsReturningNothing() throws Exception {
+        withTopic(
+                1,
+                (_, browser) -> {
+                    String request = "{'topic':'t','from':'start','cursor':'0:0:5:1:%d'}";
+                    Response waiting = browser.post("records/search", request.formatted(0));
+                    assertThat(waiting.at("cursor").toString()).matches("0:0:5:1:[1-9]\\d+");
+
+                    Response last = browser.post("records/search", request.formatted(14_950));
+                    assertThat(last.at("cursor")).isEqualTo(Json.NULL);
+                    assertThat(last.at("skippedCursor")).isEqualTo("0:0:5:1:0");
+                    assertThat(last.list("unavailable"))
+                            .singleElement(MAP)
+                            .containsEntry("error", "REQUEST_TIMED_OUT");
+                });
+    }
+
+    @Test
+    @Tag("long")
+    void showsOtherPartitionsWhileDiskIsStalled() throws Exception {
+        Path stalled = root.resolve("stalled");
+        var disk = new StallingDisk(stalled);
+        withTopic(
+                new RunningNode(root)
+                        .with("log.dirs", root.resolve("data") + "," + stalled)
+                        .with("log.dir.failure.timeout.ms", "600000")
+                        .disk(disk.disk()),
+                2,
+                (node, browser) -> {
+                    int waiting = Files.exists(stalled.resolve("t-0")) ? 0 : 1;
+                    produce(node, 1 - waiting, System.currentTimeMillis(), "healthy");
+                    produce(node, waiting, System.currentTimeMillis(), "x".repeat(200_000));
+                    try (disk) {
+                        disk.evictRangesOver(100_000);
+                        disk.stall();
+
+                        assertThat(
+                                        browser.get("record?topic=t&offset=0&partition=" + waiting)
+                                                .at("error"))
+                                .isEqualTo("REQUEST_TIMED_OUT");
+                        Response page = browser.get("records?topic=t&before=end");
+                        assertThat(values(page)).containsExactly("healthy");
+                        assertThat(page.list("unavailable"))
+                                .singleElement(MAP)
+                                .containsEntry("partition", (long) waiting);
+                    }
+                    assertThat(values(browser.get("records?topic=t&before=end"))).hasSize(2);
+                });
+    }
+
+    @Test
     void marksAbortedAndOpenTransactions() throws Exception {
         withTopic(
                 1,
@@ -205,8 +400,11 @@ class RecordsConsoleTest {
                         for (int limit : List.of(1, 3, 50)) {
                             assertPages(browser, limit, expected);
                         }
+                        // `last` counts offsets, and the third from the end is a marker.
+                        assertThat(values(browser.get("records?topic=t&last=3")))
+                                .containsExactly("g open", "h");
                         assertThat(search(browser, "'limit':3")).isEqualTo(expected.reversed());
-                        assertThat(search(browser, "'time':0,'text':'F'"))
+                        assertThat(search(browser, "'from':'start','text':'F'"))
                                 .containsExactly("f aborted");
                         assertThat(values(browser.get("records?topic=t&from=0:0&maxWaitMs=5000")))
                                 .isEqualTo(expected);
@@ -250,7 +448,7 @@ class RecordsConsoleTest {
                     assertThat(
                                     browser.post(
                                                     "records/search",
-                                                    "{'topic':'t','cursor':'0:5:1:1'}")
+                                                    "{'topic':'t','cursor':'0:5:1:1:0'}")
                                             .error())
                             .isEqualTo("400 BAD_REQUEST");
                     assertThat(
@@ -288,7 +486,9 @@ class RecordsConsoleTest {
                                                     "records/search",
                                                     "{'topic':'t','cursor':'" + cursor + "'}")))
                             .containsExactly("c");
-                    assertThat(values(browser.get("records?topic=t&from=0:1")))
+                    assertThat(browser.get("records?topic=t&from=0:1").at("error"))
+                            .isEqualTo("OFFSET_OUT_OF_RANGE");
+                    assertThat(values(browser.get("records?topic=t&from=0:1&skipDeleted=true")))
                             .containsExactly("c", "d");
                     assertThat(browser.get("record?topic=t&partition=0&offset=1").error())
                             .isEqualTo("404 RESOURCE_NOT_FOUND");
@@ -358,7 +558,19 @@ class RecordsConsoleTest {
             }
             String start = position(browser.get("records?topic=t&time=0"), "previous");
 
+            cluster.createTopic("lagging", 1, 3);
+            cluster.node(1)
+                    .alterConfig(ConfigResource.Type.TOPIC, "lagging", "min.insync.replicas", "3");
+
             cluster.node(3).stop();
+
+            // With too small an ISR, the high watermark stays before the new record.
+            try (var producer = producer(cluster.node(1), Map.of("acks", "1"))) {
+                producer.send(new ProducerRecord<>("lagging", "unreplicated")).get();
+            }
+            Response ahead = browser.get("records?topic=lagging&partition=0&offset=1");
+            assertThat(values(ahead)).isEmpty();
+            assertThat(ahead.json()).containsEntry("end", 0L).containsEntry("nextOffset", 1L);
 
             int offline = requireNonNull(partitionOf.get(3));
             for (String query :

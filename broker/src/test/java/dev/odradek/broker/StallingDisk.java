@@ -5,6 +5,7 @@ import dev.odradek.base.disk.DiskFile;
 import dev.odradek.base.disk.RealDisk;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -17,6 +18,7 @@ final class StallingDisk implements AutoCloseable {
 
     private final Path directory;
     private volatile CompletableFuture<Boolean> resumed = CompletableFuture.completedFuture(true);
+    private volatile long residentBytesMax = Long.MAX_VALUE;
 
     StallingDisk(Path directory) {
         this.directory = directory;
@@ -24,6 +26,12 @@ final class StallingDisk implements AutoCloseable {
 
     Disk disk() {
         return intercept(Disk.class, new RealDisk());
+    }
+
+    /// Treats larger ranges of the directory's files as absent from the page cache, so that reading
+    /// them blocks during a stall.
+    void evictRangesOver(long sizeBytes) {
+        residentBytesMax = sizeBytes;
     }
 
     void stall() {
@@ -49,7 +57,11 @@ final class StallingDisk implements AutoCloseable {
                         type.getClassLoader(),
                         new Class<?>[] {type},
                         (_, method, args) -> {
-                            if (blocks(target, method.getName(), args)) {
+                            boolean isEvicted = isEvicted(target, method.getName(), args);
+                            if (isEvicted && method.getName().equals("isResident")) {
+                                return false;
+                            }
+                            if (isEvicted || blocks(target, method.getName(), args)) {
                                 resumed.join();
                             }
                             try {
@@ -61,6 +73,18 @@ final class StallingDisk implements AutoCloseable {
                                 throw e.getCause();
                             }
                         }));
+    }
+
+    private boolean isEvicted(Object target, String method, Object[] args) {
+        long sizeBytes =
+                switch (method) {
+                    case "isResident" -> (Long) args[1];
+                    case "read" -> args[0] instanceof ByteBuffer buffer ? buffer.remaining() : 0;
+                    default -> 0;
+                };
+        return sizeBytes > residentBytesMax
+                && target instanceof DiskFile file
+                && file.path().startsWith(directory);
     }
 
     private boolean blocks(Object target, String method, Object[] args) {

@@ -73,6 +73,7 @@ public final class ConsoleOperations {
                         node.nodeId(),
                         context.interBrokerListener(),
                         context.dispatcher(),
+                        context.coldReads(),
                         context.peers(),
                         node::image,
                         permissions,

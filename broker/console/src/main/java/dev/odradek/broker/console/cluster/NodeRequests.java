@@ -1,5 +1,6 @@
 package dev.odradek.broker.console.cluster;
 
+import dev.odradek.base.disk.ColdReads;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
@@ -49,6 +50,7 @@ public final class NodeRequests {
     private final int brokerId;
     private final String interBrokerListener;
     private final RequestDispatcher dispatcher;
+    private final ColdReads coldReads;
     private final PeerChannels peers;
     private final Supplier<ClusterImage> image;
     private final ConsolePermissions permissions;
@@ -61,6 +63,7 @@ public final class NodeRequests {
             int brokerId,
             String interBrokerListener,
             RequestDispatcher dispatcher,
+            ColdReads coldReads,
             PeerChannels peers,
             Supplier<ClusterImage> image,
             ConsolePermissions permissions,
@@ -70,6 +73,7 @@ public final class NodeRequests {
         this.brokerId = brokerId;
         this.interBrokerListener = interBrokerListener;
         this.dispatcher = dispatcher;
+        this.coldReads = coldReads;
         this.peers = peers;
         this.image = image;
         this.permissions = permissions;
@@ -174,7 +178,7 @@ public final class NodeRequests {
         short version = handler.versions().highest();
         ByteBuf frame = frame(api, version, request);
         var pending = new CompletableFuture<Pending<R>>();
-        var call = new HandlerCall<>(user, api, version, pending);
+        var call = new HandlerCall<>(user, api, version, coldReads, pending);
         var connection = user.connection();
         connection
                 .loop()

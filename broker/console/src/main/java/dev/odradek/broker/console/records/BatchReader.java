@@ -1,5 +1,8 @@
 package dev.odradek.broker.console.records;
 
+import dev.odradek.base.time.Clock;
+import dev.odradek.broker.console.json.ConsoleException;
+import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.compress.CodecUnavailableException;
 import dev.odradek.wire.compress.DecompressionLimitException;
 import dev.odradek.wire.compress.MalformedCompressionException;
@@ -21,13 +24,21 @@ final class BatchReader {
 
     private static final long DECOMPRESSED_BYTES_MAX = 64L * 1024 * 1024;
 
+    /// A scan can only pause between two batches. A small compressed batch can hold millions of
+    /// records that are expensive to decode, so the time for one batch has its own limit.
+    static final long BATCH_MS_MAX = 20_000;
+
+    private static final int RECORDS_PER_DEADLINE_CHECK = 16;
+
     private final RecordCursor cursor = new RecordCursor(DECOMPRESSED_BYTES_MAX, RECORD_BYTES_MAX);
     private final RecordSelector selector;
+    private final Clock clock;
     private long scannedRecords;
     private long scannedBytes;
 
-    BatchReader(RecordSelector selector) {
+    BatchReader(RecordSelector selector, Clock clock) {
         this.selector = selector;
+        this.clock = clock;
     }
 
     boolean selectsAll() {
@@ -49,6 +60,7 @@ final class BatchReader {
     /// @param until the offset at which to stop
     /// @param found returns whether to continue
     /// @return why the batch cannot be read, or null if it is intact
+    /// @throws ConsoleException if the batch takes too long
     @Nullable String read(
             int partition,
             FetchedBatches batches,
@@ -68,10 +80,14 @@ final class BatchReader {
             if (batch.isControl() || (!isLegacy && batch.recordCount() == 0)) {
                 return null;
             }
+            var deadline = new Deadline(clock, BATCH_MS_MAX);
             cursor.open(isLegacy ? upConvert(batch) : batch);
             while (cursor.next() && cursor.offset() < until) {
                 if (cursor.offset() >= from) {
-                    scannedRecords++;
+                    if (++scannedRecords % RECORDS_PER_DEADLINE_CHECK == 0
+                            && deadline.hasPassed()) {
+                        throw tooSlow(partition, batch);
+                    }
                     RecordContent content = selector.select(cursor);
                     if (content != null
                             && !found.test(current(partition, batches, index, content))) {
@@ -91,6 +107,17 @@ final class BatchReader {
             // copy it pauses the broker's clients.
             cursor.close();
         }
+    }
+
+    private static ConsoleException tooSlow(int partition, RecordBatchView batch) {
+        return ConsoleException.of(
+                ErrorCode.REQUEST_TIMED_OUT,
+                "Reading the batch at offset %d of partition %d takes more than %d s; start at offset %d to skip it"
+                        .formatted(
+                                batch.baseOffset(),
+                                partition,
+                                BATCH_MS_MAX / 1000,
+                                batch.nextOffset()));
     }
 
     private static RecordBatchView upConvert(RecordBatchView legacy) {

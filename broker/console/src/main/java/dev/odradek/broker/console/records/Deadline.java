@@ -17,6 +17,11 @@ final class Deadline {
         return clock.nanoTime() - atNanos >= 0;
     }
 
+    /// Returns this deadline, or a later one if less than `ms` remain.
+    Deadline atLeast(long ms) {
+        return remainingMs() >= ms ? this : new Deadline(clock, ms);
+    }
+
     long remainingMs() {
         return Math.max(0, TimeUnit.NANOSECONDS.toMillis(atNanos - clock.nanoTime()));
     }

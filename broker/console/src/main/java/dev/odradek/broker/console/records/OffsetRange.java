@@ -23,6 +23,16 @@ record OffsetRange(long from, long until) {
         return logs;
     }
 
+    /// Returns the part of each log from the first record with at least this timestamp on.
+    static Map<Integer, OffsetRange> since(
+            PartitionLeaders leaders, Map<Integer, OffsetRange> logs, long timestampMs) {
+        Map<Integer, Long> offsets = leaders.offsetsAt(logs.keySet(), timestampMs);
+        var ranges = new TreeMap<>(logs);
+        ranges.replaceAll(
+                (partition, log) -> log.startingAt(offsets.getOrDefault(partition, log.until())));
+        return ranges;
+    }
+
     long size() {
         return Math.max(0, until - from);
     }

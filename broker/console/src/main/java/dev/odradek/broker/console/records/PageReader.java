@@ -1,11 +1,8 @@
 package dev.odradek.broker.console.records;
 
 import dev.odradek.broker.console.json.ConsoleException;
-import dev.odradek.wire.ErrorCode;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 /// Fills one page with the next records of several partitions, merged by timestamp.
 final class PageReader {
@@ -15,25 +12,15 @@ final class PageReader {
     private final PartitionLeaders leaders;
     private final boolean isBackward;
     private final FoundRecords page;
-    private final int perPartitionMax;
 
     /// The scans that may contribute more records.
     private final List<PartitionScan> active;
 
-    private final Map<Integer, Integer> takenByPartition = new HashMap<>();
-
-    /// @param perPartitionMax the maximum number of records from one partition
-    PageReader(
-            PartitionLeaders leaders,
-            List<PartitionScan> scans,
-            boolean isBackward,
-            int limit,
-            int perPartitionMax) {
+    PageReader(PartitionLeaders leaders, List<PartitionScan> scans, boolean isBackward, int limit) {
         this.leaders = leaders;
         this.isBackward = isBackward;
         this.page = new FoundRecords(limit, Scans.RESPONSE_BYTES_MAX);
-        this.perPartitionMax = perPartitionMax;
-        this.active = new ArrayList<>(perPartitionMax == 0 ? List.of() : scans);
+        this.active = new ArrayList<>(scans);
     }
 
     /// Returns the records, oldest first.
@@ -41,11 +28,13 @@ final class PageReader {
     /// @throws ConsoleException if a quota prevents reading any record
     List<ScannedRecord> read(RecordSelector selector) {
         var deadline = new Deadline(leaders.clock(), PAGE_MS_MAX);
-        var reader = new BatchReader(selector);
+        var reader = new BatchReader(selector, leaders.clock());
         boolean isComplete = true;
         while (isComplete && !page.isFull() && !active.isEmpty()) {
             isComplete = refill(reader, deadline);
-            Scans.merge(List.copyOf(active), isBackward, page, this::onTaken);
+            // The merge must pause when a partition's queue is empty, because that partition's next
+            // record may precede those of the others.
+            Scans.merge(active, isBackward, page, scan -> !scan.needsFetch());
             active.removeIf(scan -> scan.remaining().size() == 0);
         }
         long throttledMs = leaders.throttledMs();
@@ -54,16 +43,6 @@ final class PageReader {
         }
         List<ScannedRecord> records = TransactionMarkers.resolve(leaders, page.toList());
         return isBackward ? records.reversed() : records;
-    }
-
-    /// Returns whether the merge can go on. It must pause when a partition's queue is empty,
-    /// because that partition's next record may precede those of the others.
-    private boolean onTaken(PartitionScan scan) {
-        if (takenByPartition.merge(scan.partition(), 1, Integer::sum) == perPartitionMax) {
-            active.remove(scan);
-            return false;
-        }
-        return !scan.needsFetch();
     }
 
     /// Fetches until the next record of every partition is known. Partitions that return nothing,
@@ -84,7 +63,7 @@ final class PageReader {
             if (!Scans.fetch(leaders, Scans.nextRound(empty), reader, deadline).isEmpty()) {
                 patience = patience();
             } else if (patience.hasPassed()) {
-                empty.forEach(this::giveUp);
+                empty.forEach(scan -> leaders.failAsStalled(scan.partition()));
             }
         }
     }
@@ -95,14 +74,5 @@ final class PageReader {
         return new Deadline(
                 leaders.clock(),
                 hasRecords ? PartitionLeaders.SHORT_TIMEOUT_MS : PartitionLeaders.LONG_TIMEOUT_MS);
-    }
-
-    private void giveUp(PartitionScan scan) {
-        leaders.fail(
-                scan.partition(),
-                ConsoleException.of(
-                        ErrorCode.REQUEST_TIMED_OUT,
-                        "The records of %s have not arrived from its disk or from remote storage yet; try again"
-                                .formatted(leaders.describe(scan.partition()))));
     }
 }

@@ -121,12 +121,13 @@ public final class PartitionLeaders {
     /// @param timestampMs a timestamp, or one of the constants of [OffsetForTime]
     /// @throws ConsoleException if the user has exceeded a quota
     Map<Integer, Long> offsetsAt(Collection<Integer> partitions, long timestampMs) {
-        // Records without a timestamp would be skipped by a lookup of the time 0.
-        long target = timestampMs == 0 ? OffsetForTime.EARLIEST : timestampMs;
         List<Call<ListOffsetsResponse>> calls =
-                send(partitions, Apis.LIST_OFFSETS, led -> Offsets.request(topic, led, target));
+                send(
+                        partitions,
+                        Apis.LIST_OFFSETS,
+                        led -> Offsets.request(topic, led, timestampMs));
         // A lookup by timestamp may have to download indexes from remote storage.
-        long timeoutMs = target >= 0 ? LONG_TIMEOUT_MS : timeoutMs(calls);
+        long timeoutMs = timestampMs >= 0 ? LONG_TIMEOUT_MS : timeoutMs(calls);
         var offsets = new HashMap<Integer, Long>();
         for (ListOffsetsResponse response : await(calls, timeoutMs, true).values()) {
             for (var partition : response.topics().getFirst().partitions()) {
@@ -169,6 +170,22 @@ public final class PartitionLeaders {
                     }
                 });
         return results;
+    }
+
+    /// Whether the leader rejects a fetch at this offset.
+    boolean isOutOfRange(int partition, long offset) {
+        PartitionData data = fetch(List.of(new Fetch(partition, offset, 1, false))).get(partition);
+        return data != null && ErrorCode.of(data.errorCode()) == ErrorCode.OFFSET_OUT_OF_RANGE;
+    }
+
+    /// Fails a partition whose fetches keep returning nothing.
+    void failAsStalled(int partition) {
+        fail(
+                partition,
+                ConsoleException.of(
+                        ErrorCode.REQUEST_TIMED_OUT,
+                        "The records of %s have not arrived from its disk or from remote storage yet; try again"
+                                .formatted(describe(partition))));
     }
 
     /// Waits without blocking a thread until there are records at the offsets, or until `waitMs`

@@ -35,6 +35,8 @@ final class PartitionScan {
     /// Unknown before the first fetch.
     private long lastStableOffset = Long.MAX_VALUE;
 
+    private boolean needsRefetch;
+
     /// @param found receives the records in the order of the scan
     /// @param windowOffsets the size of the first window of a backward scan
     /// @param fetchBytes the size of the first fetch
@@ -71,6 +73,11 @@ final class PartitionScan {
         return found.isEmpty() && from < until;
     }
 
+    /// Whether the last fetch only found that its offset is not before the last stable offset.
+    boolean needsRefetch() {
+        return needsRefetch;
+    }
+
     /// The offsets that have not been read, and those of the records that are still queued.
     OffsetRange remaining() {
         if (found.isEmpty()) {
@@ -103,7 +110,9 @@ final class PartitionScan {
             lastStableOffset = data.lastStableOffset();
         }
         var batches = new FetchedBatches(data, fetch.offset(), fetch.isCommitted());
-        if (batches.count() == 0 && fetch.isCommitted() && fetch.offset() >= lastStableOffset) {
+        needsRefetch =
+                batches.count() == 0 && fetch.isCommitted() && fetch.offset() >= lastStableOffset;
+        if (needsRefetch) {
             return true;
         }
         fetchBytes = Math.min(FETCH_BYTES_MAX, fetchBytes * FETCH_GROWTH);

@@ -9,7 +9,7 @@ import java.nio.CharBuffer;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
 
 /// Finds an RE2 pattern in data that is read as UTF-8. RE2 takes linear time, but a large pattern
 /// in a large batch can still take minutes, so matching has a deadline.
@@ -22,11 +22,6 @@ final class PatternMatcher implements ByteMatcher {
     private static final Pattern COUNT =
             Pattern.compile("((?:\\)|\\\\E)?)\\{(?:\\d+,)?(\\d+),?\\}");
 
-    /// Captures plain text at the start of a pattern, except for its last character, which an
-    /// operator may make optional.
-    private static final Pattern LEADING_TEXT =
-            Pattern.compile("^\\^?([\\w \"#,/:=@-]+)[\\w \"#,/:=@-]");
-
     private static final int READS_PER_DEADLINE_CHECK = 16 * 1024;
 
     private final CharsetDecoder decoder =
@@ -35,9 +30,8 @@ final class PatternMatcher implements ByteMatcher {
     private final Matcher matcher;
     private final Deadline deadline;
 
-    /// Finds a text that every match contains, many times faster than the pattern. Null if no such
-    /// text is known.
-    private final @Nullable TextMatcher required;
+    /// See [RequiredTexts].
+    private final List<TextMatcher> required;
 
     private CharBuffer chars = CharBuffer.allocate(0);
     private ByteBuffer source = ByteBuffer.allocate(0);
@@ -57,11 +51,10 @@ final class PatternMatcher implements ByteMatcher {
                     "The pattern is not valid RE2 syntax: " + e.getDescription());
         }
         this.deadline = deadline;
-        Matcher leading = LEADING_TEXT.matcher(pattern);
         this.required =
-                !pattern.contains("|") && leading.find()
-                        ? new TextMatcher(leading.group(1), matchesCase)
-                        : null;
+                RequiredTexts.of(pattern).stream()
+                        .map(each -> new TextMatcher(each, matchesCase))
+                        .toList();
     }
 
     /// Returns an upper bound for the number of copies of any part of the pattern. Only a repeated
@@ -85,7 +78,7 @@ final class PatternMatcher implements ByteMatcher {
     @Override
     @SuppressWarnings({"ByteBufferBackingArray", "ReferenceEquality"}) // `source` wraps an array
     public boolean isFoundIn(byte[] bytes, int from, int until) {
-        if (required != null && !required.isFoundIn(bytes, from, until)) {
+        if (!mayMatch(bytes, from, until)) {
             return false;
         }
         if (source.array() != bytes) {
@@ -97,6 +90,15 @@ final class PatternMatcher implements ByteMatcher {
         decoder.reset().decode(source.limit(until).position(from), chars.clear(), true);
         chars.flip();
         return matcher.reset(text).find();
+    }
+
+    private boolean mayMatch(byte[] bytes, int from, int until) {
+        for (TextMatcher each : required) {
+            if (each.isFoundIn(bytes, from, until)) {
+                return true;
+            }
+        }
+        return required.isEmpty();
     }
 
     /// The decoded data. The matcher reads every character through it, which is the only way to

@@ -31,7 +31,7 @@ public final class RecordLookup {
                             1,
                             PartitionScan.FETCH_BYTES_MIN);
             List<ScannedRecord> records =
-                    new PageReader(leaders, List.of(scan), false, 1, 1)
+                    new PageReader(leaders, List.of(scan), false, 1)
                             .read(
                                     new RecordSelector(
                                             RecordFilter.NONE,

@@ -5,6 +5,7 @@ import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.console.json.Input;
 import dev.odradek.broker.console.json.JsonObject;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -13,14 +14,11 @@ import java.util.Set;
 /// One step of a search. It ends after half a second, 64 MiB or `limit` matches, and returns a
 /// cursor for the next step, so a search that is canceled or abandoned leaves nothing behind.
 ///
-/// The search runs forward from `time` or `offset`, and without either backward from the end. It
-/// covers the records that existed when it began. The partitions take turns.
+/// The search runs forward from `offset`, `time` or `from=start`, and otherwise backward from the
+/// end. It covers the records that existed when it began. The partitions take turns.
 public final class RecordSearch {
     private static final long STEP_MS_MAX = 500;
     private static final long STEP_BYTES_MAX = 64L * 1024 * 1024;
-
-    /// A step can only end between two batches. This limits the time that a pattern takes for one.
-    private static final long PATTERN_MS_MAX = 20_000;
 
     private final PartitionLeaders leaders;
     private final Input input;
@@ -30,6 +28,9 @@ public final class RecordSearch {
     /// The unfinished scans, in the order of their turns.
     private final Set<PartitionScan> scans = new LinkedHashSet<>();
 
+    /// See [SearchCursor#stalledMs()].
+    private final Map<Integer, Integer> stalledMs = new HashMap<>();
+
     /// The partitions that are unavailable, which the user can retry later.
     private final List<SearchCursor> skipped = new ArrayList<>();
 
@@ -38,7 +39,10 @@ public final class RecordSearch {
         this.leaders = leaders;
         this.input = input;
         this.limit = input.count("limit", 1, Scans.LIMIT_MAX, Scans.DEFAULT_LIMIT);
-        this.isBackward = !input.has("time") && !input.has("offset");
+        this.isBackward = !input.has("time") && !input.has("offset") && !input.has("from");
+        if (input.has("from") && !input.text("from").equals("start")) {
+            throw ConsoleException.badRequest("from must be start");
+        }
         if (input.has("offset") && !input.has("partition")) {
             throw ConsoleException.badRequest("offset requires a partition");
         }
@@ -50,12 +54,12 @@ public final class RecordSearch {
                         ? SearchCursor.parse(input.text("cursor"))
                         : leaders.partitions(input).stream().map(SearchCursor::startOf).toList());
         RecordFilter filter =
-                RecordFilter.parse(input, new Deadline(leaders.clock(), PATTERN_MS_MAX));
+                RecordFilter.parse(input, new Deadline(leaders.clock(), BatchReader.BATCH_MS_MAX));
         var selector = new RecordSelector(filter, decoding, RecordData.SHOWN_BYTES_MAX);
         long offsets = remainingOffsets();
         var matches = new FoundRecords(limit, Scans.RESPONSE_BYTES_MAX);
         var deadline = new Deadline(leaders.clock(), STEP_MS_MAX);
-        var reader = new BatchReader(selector);
+        var reader = new BatchReader(selector, leaders.clock());
         while (!scans.isEmpty()
                 && !matches.isFull()
                 && reader.scannedBytes() < STEP_BYTES_MAX
@@ -66,7 +70,7 @@ public final class RecordSearch {
         List<ScannedRecord> records = TransactionMarkers.resolve(leaders, matches.toList());
         return new JsonObject()
                 .with("records", records.stream().map(ScannedRecord::toJson).toList())
-                .with("cursor", SearchCursor.format(scans.stream().map(SearchCursor::of).toList()))
+                .with("cursor", SearchCursor.format(scans.stream().map(this::cursorOf).toList()))
                 .with("skippedCursor", SearchCursor.format(skipped))
                 .with("unavailable", leaders.unavailable())
                 .with("passedOffsets", offsets - remainingOffsets())
@@ -90,6 +94,7 @@ public final class RecordSearch {
             if (range == null || leaders.hasFailed(cursor.partition())) {
                 skipped.add(cursor);
             } else if (range.size() > 0) {
+                stalledMs.put(cursor.partition(), cursor.stalledMs());
                 // Small first fetches let many partitions contribute to the first matches.
                 int fetchBytes =
                         known == null
@@ -113,26 +118,29 @@ public final class RecordSearch {
         if (input.has("offset")) {
             long offset = input.number("offset", 0, Long.MAX_VALUE);
             ranges.replaceAll((_, log) -> log.startingAt(offset));
-        } else if (input.has("time")) {
-            Map<Integer, Long> offsets =
-                    leaders.offsetsAt(ranges.keySet(), input.number("time", 0, Long.MAX_VALUE));
-            ranges.replaceAll((partition, log) ->
-                    log.startingAt(offsets.getOrDefault(partition, log.until())));
         }
-        return ranges;
+        return input.has("time") && !input.has("offset")
+                ? OffsetRange.since(leaders, ranges, input.number("time", 0, Long.MAX_VALUE))
+                : ranges;
     }
 
     /// Fetches for the first scans and moves them to the end of the queue.
     private void takeTurn(BatchReader reader, FoundRecords matches, Deadline deadline) {
         List<PartitionScan> round = Scans.nextRound(scans);
+        long startMs = leaders.clock().monotonicMs();
         List<PartitionScan> advanced = Scans.fetch(leaders, round, reader, deadline);
+        advanced.forEach(scan -> stalledMs.remove(scan.partition()));
+        if (advanced.isEmpty()) {
+            long waitedMs = leaders.clock().monotonicMs() - startMs;
+            round.forEach(scan -> onStall(scan.partition(), waitedMs));
+        }
         Scans.merge(advanced, isBackward, matches, _ -> true);
         for (PartitionScan scan : round) {
             // A fetch returns an oversized batch only for its first partition, so a scan that got
             // nothing keeps its place unless it was first.
             if (leaders.hasFailed(scan.partition())) {
                 scans.remove(scan);
-                skipped.add(SearchCursor.of(scan));
+                skipped.add(SearchCursor.of(scan, 0));
             } else if (advanced.contains(scan) || scan.equals(round.getFirst())) {
                 scans.remove(scan);
                 if (scan.remaining().size() > 0) {
@@ -140,6 +148,20 @@ public final class RecordSearch {
                 }
             }
         }
+    }
+
+    /// Gives up a partition that keeps returning nothing, so that the search can end.
+    private void onStall(int partition, long waitedMs) {
+        long totalMs = stalledMs.getOrDefault(partition, 0) + waitedMs;
+        if (totalMs >= PartitionLeaders.LONG_TIMEOUT_MS) {
+            leaders.failAsStalled(partition);
+        } else {
+            stalledMs.put(partition, (int) totalMs);
+        }
+    }
+
+    private SearchCursor cursorOf(PartitionScan scan) {
+        return SearchCursor.of(scan, stalledMs.getOrDefault(scan.partition(), 0));
     }
 
     private long remainingOffsets() {

@@ -22,6 +22,10 @@ final class Scans {
     /// The number of bytes that are fetched at a time. Each leader may add one batch to it.
     private static final int ROUND_BYTES_MAX = 4 * 1024 * 1024;
 
+    /// The time for reading fetched records, even if the fetch has used up the deadline. With a
+    /// slow leader, each request would otherwise read one batch and discard the rest.
+    private static final long READ_MS_MIN = 250;
+
     private Scans() {}
 
     /// Returns the queue for the scan of one of `partitions` partitions. It holds a record more
@@ -46,7 +50,7 @@ final class Scans {
         return round;
     }
 
-    /// Fetches once for each scan, and returns those that have advanced.
+    /// Fetches the next records of each scan, and returns those that have advanced.
     static List<PartitionScan> fetch(
             PartitionLeaders leaders,
             List<PartitionScan> round,
@@ -54,14 +58,39 @@ final class Scans {
             Deadline deadline) {
         Map<Integer, PartitionData> results =
                 leaders.fetch(round.stream().map(PartitionScan::nextFetch).toList());
+        var advanced = new ArrayList<>(read(round, results, reader, deadline));
+        // A cursor does not keep the last stable offset. If these scans waited for their next turn,
+        // each step of a search could end before it reads anything.
+        List<PartitionScan> unstable =
+                advanced.stream().filter(PartitionScan::needsRefetch).toList();
+        if (!unstable.isEmpty()) {
+            advanced.removeAll(unstable);
+            advanced.addAll(fetch(leaders, unstable, reader, deadline));
+        }
+        for (PartitionScan scan : round) {
+            PartitionData data = results.get(scan.partition());
+            if (data != null && data.errorCode() != 0 && recover(leaders, scan, data)) {
+                advanced.add(scan);
+            }
+        }
+        return advanced;
+    }
+
+    /// Reads the successful results until the deadline, and returns the scans that have advanced.
+    static List<PartitionScan> read(
+            List<PartitionScan> round,
+            Map<Integer, PartitionData> results,
+            BatchReader reader,
+            Deadline deadline) {
+        Deadline reading = deadline.atLeast(READ_MS_MIN);
         var advanced = new ArrayList<PartitionScan>();
         for (PartitionScan scan : round) {
             PartitionData data = results.get(scan.partition());
-            if (data != null
-                    && (data.errorCode() == 0
-                            ? scan.accept(data, reader, deadline)
-                            : recover(leaders, scan, data))) {
+            if (data != null && data.errorCode() == 0 && scan.accept(data, reader, reading)) {
                 advanced.add(scan);
+                if (reading.hasPassed()) {
+                    break;
+                }
             }
         }
         return advanced;

@@ -7,20 +7,22 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The state of a search in one partition, which the browser holds between steps. A cursor is a
-/// comma-separated list of `partition:from:until:window`, or just `partition` until its offsets are
-/// known.
+/// comma-separated list of `partition:from:until:window:stalledMs`, or just `partition` until its
+/// offsets are known.
 ///
 /// @param range the offsets that remain to be searched; null if they have not been looked up
 /// @param windowOffsets see [PartitionScan]
-record SearchCursor(int partition, @Nullable OffsetRange range, long windowOffsets) {
+/// @param stalledMs how long the search has waited in vain for the partition's next records
+record SearchCursor(int partition, @Nullable OffsetRange range, long windowOffsets, int stalledMs) {
     private static final long FIRST_WINDOW_OFFSETS = 256;
 
     static SearchCursor startOf(int partition) {
-        return new SearchCursor(partition, null, FIRST_WINDOW_OFFSETS);
+        return new SearchCursor(partition, null, FIRST_WINDOW_OFFSETS, 0);
     }
 
-    static SearchCursor of(PartitionScan scan) {
-        return new SearchCursor(scan.partition(), scan.remaining(), scan.windowOffsets());
+    static SearchCursor of(PartitionScan scan, int stalledMs) {
+        return new SearchCursor(
+                scan.partition(), scan.remaining(), scan.windowOffsets(), stalledMs);
     }
 
     /// @throws ConsoleException if the text is not a cursor
@@ -40,14 +42,15 @@ record SearchCursor(int partition, @Nullable OffsetRange range, long windowOffse
         String[] fields = text.split(":", -1);
         try {
             int partition = Integer.parseInt(fields[0]);
-            if (fields.length != 4) {
+            if (fields.length != 5) {
                 return fields.length == 1 ? startOf(partition) : null;
             }
             long from = Long.parseLong(fields[1]);
             long until = Long.parseLong(fields[2]);
             long window = Long.parseLong(fields[3]);
-            return from >= 0 && from <= until && window > 0
-                    ? new SearchCursor(partition, new OffsetRange(from, until), window)
+            int stalledMs = Integer.parseInt(fields[4]);
+            return from >= 0 && from <= until && window > 0 && stalledMs >= 0
+                    ? new SearchCursor(partition, new OffsetRange(from, until), window, stalledMs)
                     : null;
         } catch (NumberFormatException _) {
             return null;
@@ -64,6 +67,14 @@ record SearchCursor(int partition, @Nullable OffsetRange range, long windowOffse
     private String format() {
         return range == null
                 ? Integer.toString(partition)
-                : partition + ":" + range.from() + ":" + range.until() + ":" + windowOffsets;
+                : partition
+                        + ":"
+                        + range.from()
+                        + ":"
+                        + range.until()
+                        + ":"
+                        + windowOffsets
+                        + ":"
+                        + stalledMs;
     }
 }

@@ -54,7 +54,7 @@ public final class MockRegistry implements AutoCloseable {
         return List.copyOf(requests);
     }
 
-    void handle(String path, HttpHandler handler) {
+    public void handle(String path, HttpHandler handler) {
         handlers.put(path, handler);
     }
 
@@ -81,7 +81,7 @@ public final class MockRegistry implements AutoCloseable {
                 .toString();
     }
 
-    static void respond(HttpExchange exchange, int status, String body) throws IOException {
+    public static void respond(HttpExchange exchange, int status, String body) throws IOException {
         try (exchange) {
             byte[] bytes = body.getBytes(UTF_8);
             exchange.sendResponseHeaders(status, bytes.length);

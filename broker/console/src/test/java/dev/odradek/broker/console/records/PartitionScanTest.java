@@ -37,7 +37,8 @@ class PartitionScanTest {
         int fetches = 0;
         var reader =
                 new BatchReader(
-                        new RecordSelector(filter, Decoding.NONE, RecordData.SHOWN_BYTES_MAX));
+                        new RecordSelector(filter, Decoding.NONE, RecordData.SHOWN_BYTES_MAX),
+                        clock);
         while (range.size() > 0) {
             var scan =
                     new PartitionScan(0, range, isBackward, Scans.queue(limit, 100), limit, 1024);

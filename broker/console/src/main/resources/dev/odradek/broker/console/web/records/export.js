@@ -1,3 +1,4 @@
+import { copyText } from '../ui/copy.js'
 import { stringifyJson } from '../ui/json.js'
 import { pluralize } from '../ui/numbers.js'
 import { get } from '../ui/server.js'
@@ -128,14 +129,6 @@ function save(name, content) {
 }
 
 async function copy(text) {
-  if (navigator.clipboard) return navigator.clipboard.writeText(text)
-  // A page that another machine serves over plain HTTP has no Clipboard API.
-  const handleCopy = event => {
-    event.clipboardData.setData('text/plain', text)
-    event.preventDefault()
-  }
-  document.addEventListener('copy', handleCopy)
-  const isCopied = document.execCommand('copy')
-  document.removeEventListener('copy', handleCopy)
-  if (!isCopied) throw new Error('The browser denied access to the clipboard. Download the record instead.')
+  if (!(await copyText(text)))
+    throw new Error('The browser denied access to the clipboard. Download the record instead.')
 }

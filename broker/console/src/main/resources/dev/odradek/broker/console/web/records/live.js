@@ -48,18 +48,19 @@ async function tail(topic, partition, onChange, signal) {
     onChange({ records, next, unavailable })
     await pause(POLL_INTERVAL_MS, signal)
     await waitUntilVisible(signal)
-    const from = formatOffsets(next)
-    response = await get('records', { topic, from, maxWaitMs: MAX_WAIT_MS, limit: MAX_RECORDS }, signal)
+    response = await get('records', { ...pageAt(topic, next), maxWaitMs: MAX_WAIT_MS }, signal)
   }
 }
+
+const pageAt = (topic, offsets) => ({ topic, from: formatOffsets(offsets), skipDeleted: true, limit: MAX_RECORDS })
 
 /** Reads the records of open transactions again, because most of them commit or abort a moment after they arrive. */
 async function refreshOpen(topic, records, signal) {
   const open = records.filter(({ transaction }) => transaction === 'open' || transaction === 'unknown')
   if (open.length === 0) return records
   // The list is newest first, so the last entry of each partition is its lowest offset.
-  const from = formatOffsets(Object.fromEntries(open.map(({ partition, offset }) => [partition, offset])))
-  const current = await get('records', { topic, from, limit: MAX_RECORDS }, signal)
+  const offsets = Object.fromEntries(open.map(({ partition, offset }) => [partition, offset]))
+  const current = await get('records', pageAt(topic, offsets), signal)
   const byKey = new Map(current.records.map(record => [keyOf(record), record]))
   return records.map(record => byKey.get(keyOf(record)) ?? record)
 }

@@ -33,9 +33,9 @@ export const isSearch = ({ text, from }) => Boolean(text) && from !== 'live'
 export function recordsRequest(topic, parameters) {
   const { partition, from = 'last', at, limit = LIMIT } = parameters
   if (isSearch(parameters)) return false
-  if (from === 'live') return ['records', { topic, partition, last: LIMIT, limit: LIMIT }]
-  const start = { last: { last: limit }, places: { from: at }, before: { before: at } }[from] ?? forwardStart(from, at)
-  return ['records', { topic, partition, limit, ...start }]
+  if (from === 'live') return ['records', { topic, partition, limit: LIMIT, before: 'end' }]
+  const neighbor = { places: { from: at, skipDeleted: true }, before: { before: at } }[from]
+  return ['records', { topic, partition, limit, ...(neighbor ?? forwardStart(from, at) ?? { before: 'end' }) }]
 }
 
 /** Returns the body of every step of a search, except for the cursor. */
@@ -43,7 +43,7 @@ export function searchRequest(topic, { partition, from, at, text, in: scope, reg
   return { topic, partition, ...forwardStart(from, at), text, in: scope, regex, matchCase }
 }
 
-const forwardStart = (from, at) => ({ first: { time: 0 }, offset: { offset: at }, time: { time: at } })[from]
+const forwardStart = (from, at) => ({ first: { from: 'start' }, offset: { offset: at }, time: { time: at } })[from]
 
 export const isNewestFirst = ({ from, order }) =>
   order ? order === 'newest' : !forwardStart(from) && from !== 'places'
