@@ -42,6 +42,10 @@ class ConsumerLagsScheduleTest {
         final Set<Long> ends = new HashSet<>();
         final Set<Long> timestampsMs = new HashSet<>();
         long firstUnreadMax;
+
+        /// A lookup gets the last stable offset once. If a transaction is aborted after that, one
+        /// read can skip its first records, and the next can take a later one for still open. The
+        /// age of that record lies between the true ones before and after the abort.
         long lastStableMin = Long.MAX_VALUE;
 
         void observe(ModelLog log, long offset, long nowMs) {
