@@ -6,6 +6,7 @@ import static dev.odradek.metadata.ConfigResource.Type.TOPIC;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.broker.config.table.QuorumSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -91,5 +92,27 @@ class SyncedHealthTest {
 
         awaitSynced(2);
         assertThat(health(2, "synced")).contains(second + " is offline");
+    }
+
+    @Test
+    void controllerWithAutoJoinIsSyncedOnceItIsAVoter() throws Exception {
+        String first =
+                cluster.node(1).config().get(QuorumSettings.CONTROLLER_QUORUM_VOTERS).getFirst();
+        cluster.with("controller.quorum.voters", "")
+                .with("controller.quorum.bootstrap.servers", first.substring("1@".length()));
+        cluster.node(1).format("--standalone").start();
+        // A controller waits for one fetch timeout before it asks to join.
+        String timeout = "controller.quorum.fetch.timeout.ms";
+        RunningNode joining =
+                cluster.node(2)
+                        .with("controller.quorum.auto.join.enable", "true")
+                        .with(timeout, "3600000");
+        joining.format("--no-initial-controllers").start();
+
+        String waiting = "503 not synced\nthe controller has not joined the quorum yet\n";
+        await("node 2 waits to join", () -> health(2, "synced").equals(waiting));
+
+        joining.with(timeout, "2000").restart();
+        awaitSynced(2);
     }
 }

@@ -17,9 +17,12 @@ import org.jspecify.annotations.Nullable;
 /// The result is latched. A follower also leaves the ISR when its leader is slow or unreachable,
 /// and a readiness probe that reported this could take all brokers away from clients at once.
 ///
-/// The ISRs in the metadata cannot be left over from the broker's previous process. The controller
-/// removes that process from them before it unfences the new one, and the node is ready, and
-/// therefore checked, only after it has applied the unfencing.
+/// The ISRs in the metadata are not left over from the broker's previous process. The controller
+/// removes that process from them when it fences it or registers the new one, and the node is
+/// ready, and therefore checked, only after it has applied its own unfencing. A controller of Kafka
+/// 3.x only does the former, but it rejects the registration until the old session has expired, and
+/// runs a due fencing before any request. It misses only a session that expires while it is already
+/// handling the registration. Source: Kafka 3.3 ClusterControlManager, KafkaEventQueue.
 ///
 /// Thread-safe.
 public final class CatchUp {
@@ -77,7 +80,7 @@ public final class CatchUp {
             counted = count(image);
         }
         var reasons = new ArrayList<String>();
-        if (fencedOffset >= counted.offset()) {
+        if (fencedOffset >= 0 && fencedOffset >= counted.offset()) {
             // The broker was fenced while this check was queued or running.
             reasons.add("the broker is fenced");
         }

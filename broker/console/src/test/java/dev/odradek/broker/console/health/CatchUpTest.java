@@ -103,6 +103,13 @@ class CatchUpTest {
     }
 
     @Test
+    void controllerWithoutMetadataIsNotReportedAsFenced() {
+        var controller = new CatchUp(1, () -> ClusterImage.EMPTY, _ -> false, () -> "behind");
+
+        assertThat(controller.check()).containsExactly("behind");
+    }
+
+    @Test
     void staysCompleteUntilTheBrokerIsFenced() {
         apply(partition(0, 2, 1));
         assertThat(catchUp.check()).isEmpty();
