@@ -9,8 +9,11 @@ import dev.odradek.wire.message.CreateDelegationTokenRequest;
 import dev.odradek.wire.message.CreateDelegationTokenResponse;
 import dev.odradek.wire.message.ExpireDelegationTokenRequest;
 import java.io.IOException;
+import java.security.Provider;
+import java.security.Security;
 import java.util.Base64;
 import java.util.List;
+import org.example.OpaqueTokens;
 import org.junit.jupiter.api.Test;
 
 /// Tests logins with OAuth tokens and with delegation tokens. `ConsoleLoginIT` uses signed tokens.
@@ -19,16 +22,19 @@ class ConsoleTokensTest extends SecuredNodeFixture {
     private static final long HOUR_MS = 3_600_000;
 
     private void startOAuth(String protocol) throws Exception {
+        startOAuth(
+                protocol,
+                OAUTH + "internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler",
+                " unsecuredValidatorAllowableClockSkewMs=\"60000\"");
+    }
+
+    private void startOAuth(String protocol, String handler, String jaasOptions) throws Exception {
         String prefix = "listener.name.clients.oauthbearer.sasl.";
         node.with("sasl.enabled.mechanisms", "OAUTHBEARER")
                 .with(
                         prefix + "jaas.config",
-                        OAUTH
-                                + "OAuthBearerLoginModule required"
-                                + " unsecuredValidatorAllowableClockSkewMs=\"60000\";")
-                .with(
-                        prefix + "server.callback.handler.class",
-                        OAUTH + "internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler")
+                        OAUTH + "OAuthBearerLoginModule required" + jaasOptions + ";")
+                .with(prefix + "server.callback.handler.class", handler)
                 .with("super.users", "User:alice");
         start(protocol);
     }
@@ -94,6 +100,36 @@ class ConsoleTokensTest extends SecuredNodeFixture {
                 .hasSize(3 * invalid.size() + 1)
                 .allMatch(line -> line.contains("OAuth token; CLIENTS: "))
                 .noneMatch(line -> invalid.stream().anyMatch(line::contains));
+    }
+
+    /// Kafka's SASL provider is global, but works only with handlers of its own class loader, and
+    /// each node in this process has another one.
+    @Test
+    void customHandlerVerifiesEachTokenOnce() throws Exception {
+        String name = "SASL/OAUTHBEARER Server Provider";
+        Provider other = Security.getProvider(name);
+        Security.removeProvider(name);
+        try {
+            startOAuth("SASL_PLAINTEXT", OpaqueTokens.class.getName(), "");
+
+            assertThat(get(PLAIN, ME, bearer("alice-1")).text()).contains("User:alice");
+            assertThat(get(PLAIN, TOPICS, bearer("alice-1")).status()).isEqualTo(200);
+            assertThat(get(PLAIN, ME, paste("alice-2").cookie()).text()).contains("User:alice");
+
+            assertThat(paste("alice-2").status()).isEqualTo(401);
+            assertThat(paste(OpaqueTokens.FAILING).text())
+                    .contains(" 401 ")
+                    .doesNotContain(OpaqueTokens.FAILURE);
+            assertThat(log.lines())
+                    .satisfiesExactly(
+                            line -> assertThat(line).contains("invalid_token"),
+                            line -> assertThat(line).contains(OpaqueTokens.FAILURE));
+        } finally {
+            Security.removeProvider(name);
+            if (other != null) {
+                Security.addProvider(other);
+            }
+        }
     }
 
     @Test
@@ -189,6 +225,23 @@ class ConsoleTokensTest extends SecuredNodeFixture {
         node.awaitImage(image -> image.tokens().isEmpty());
         assertThat(get(PLAIN, TOPICS, cookie).status()).isEqualTo(401);
         assertThat(delegate(id, hmac(token)).status()).isEqualTo(401);
+    }
+
+    @Test
+    void ownerOfDelegationTokenIsNoClientOfTheInterBrokerListener() throws Exception {
+        node.with("odradek.http.console.delegation.tokens", "true")
+                .with(
+                        "listeners",
+                        "WEB://127.0.0.1:0,PLAINTEXT://127.0.0.1:0,CLIENTS://127.0.0.1:0,"
+                                + "CONTROLLER://127.0.0.1:0")
+                .with("inter.broker.listener.name", "WEB")
+                .with("super.users", "User:ANONYMOUS");
+        CreateDelegationTokenResponse token = startWithDelegationToken();
+        String cookie = delegate(token.tokenId(), hmac(token)).cookie();
+
+        assertThat(get(PLAIN, "/console/api/overview", cookie).text())
+                .contains("\"name\":\"CLIENTS\"")
+                .doesNotContain("\"name\":\"WEB\"");
     }
 
     @Test

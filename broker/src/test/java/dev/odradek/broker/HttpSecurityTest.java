@@ -4,6 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.broker.config.setting.InvalidSettingException;
+import dev.odradek.broker.net.RawClient;
+import dev.odradek.broker.replica.usage.UsageTag;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.DescribeLogDirsRequest;
+import dev.odradek.wire.message.DescribeLogDirsResponse;
 import java.io.IOException;
 import java.security.cert.Certificate;
 import javax.net.SocketFactory;
@@ -166,6 +172,36 @@ class HttpSecurityTest extends SecuredNodeFixture {
                         "odradek.http.tls.listener",
                         "odradek.http.console.delegation.tokens=true")
                 .doesNotContain("everyone");
+    }
+
+    @Test
+    void loginPageExplainsOptionalClientCertificates() throws Exception {
+        node.with("ssl.client.auth", "requested").with("odradek.http.tls.listener", "clients");
+        start("SSL");
+
+        assertThat(get(https(null), ME).text()).contains("import one into the browser");
+        assertThat(get(https("CN=carol"), ME).text()).contains("User:CN=carol");
+    }
+
+    @Test
+    void trafficInDescribeLogDirsRequiresDescribeOnTheCluster() throws Exception {
+        node.with("ssl.client.auth", "required");
+        start("SSL");
+
+        assertThat(describeUsage("CN=carol").unknownTaggedFields()).hasSize(1);
+        DescribeLogDirsResponse denied = describeUsage("CN=eve");
+        assertThat(denied.errorCode()).isEqualTo(ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code());
+        assertThat(denied.unknownTaggedFields()).isEmpty();
+    }
+
+    private DescribeLogDirsResponse describeUsage(String subject) throws Exception {
+        var request =
+                new DescribeLogDirsRequest()
+                        .unknownTaggedFields(UsageTag.request(UsageTag.Scope.TOPICS));
+        try (var client = new RawClient(https(subject), node.port("CLIENTS"))) {
+            client.send(Apis.DESCRIBE_LOG_DIRS, 4, 1, request);
+            return client.receive(Apis.DESCRIBE_LOG_DIRS, 4, 1);
+        }
     }
 
     @Test

@@ -82,6 +82,7 @@ record HttpAccessSetup(
         boolean sharesTls = listener.equals(NodeTls.httpListener(node.config()));
         return new ListenerPolicy(
                 listener,
+                node.config().isBroker() && listener.equals(node.interBrokerListener()),
                 () -> encryption(listener),
                 sharesTls,
                 passwords,

@@ -26,6 +26,7 @@ public final class TestAccess {
         var listener =
                 new ListenerPolicy(
                         "CLIENTS",
+                        false,
                         () -> ListenerPolicy.Encryption.NONE,
                         false,
                         List.of(),

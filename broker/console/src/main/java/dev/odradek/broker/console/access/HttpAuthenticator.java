@@ -17,6 +17,8 @@ import dev.odradek.wire.Principal;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.function.Function;
@@ -121,22 +123,29 @@ public record HttpAuthenticator(
         return firstAccepted(request, "OAuth token", attempts, "no listener has OAUTHBEARER");
     }
 
-    /// Like [#byPassword], for a delegation token. Its owner appears as a client of the first
-    /// listener that authenticates, whose requirements were met when the token was created.
+    /// Like [#byPassword], for a delegation token.
     public @Nullable Identity byDelegationToken(Request request, String tokenId, String hmac) {
         var attempts = new ArrayList<Attempt>();
         DelegationTokenLogin tokens = delegationTokens;
         if (tokens != null) {
             attempts.add(
                     new Attempt(
-                            listeners.stream()
-                                    .filter(each -> !each.allowsAnonymous())
-                                    .findFirst()
-                                    .orElseGet(listeners::getFirst),
+                            delegationTokenListener(),
                             transport()::delegationTokenObstacle,
                             _ -> tokens.authenticate(tokenId, hmac)));
         }
         return firstAccepted(request, "delegation token", attempts, "the console accepts none");
+    }
+
+    /// Chooses the listener whose client the owner of a delegation token appears to be, because a
+    /// token does not record where it was created. Of those that authenticate, the inter-broker
+    /// listener comes last: a custom authorizer may trust its clients, and its addresses are not
+    /// meant for the owner.
+    private ListenerPolicy delegationTokenListener() {
+        return Collections.min(
+                listeners,
+                Comparator.comparing(ListenerPolicy::allowsAnonymous)
+                        .thenComparing(ListenerPolicy::isInterBroker));
     }
 
     /// @param credential names the credential in the log

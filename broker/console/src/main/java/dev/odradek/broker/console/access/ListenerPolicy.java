@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 ///   reject the client; may block. Null on a SASL listener
 public record ListenerPolicy(
         String name,
+        boolean isInterBroker,
         Supplier<Encryption> encryption,
         boolean sharesTls,
         List<PasswordLogin> passwords,

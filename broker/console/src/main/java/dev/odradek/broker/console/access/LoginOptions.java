@@ -36,8 +36,9 @@ public record LoginOptions(List<LoginMethod> methods, List<String> hints) {
         addIfPresent(hints, access.anonymousConsole().rule().get().advice());
         if (methods.isEmpty() && hints.isEmpty()) {
             hints.add(
-                    "No listener of this broker authenticates clients, so there are no users to log"
-                            + " in as. Add a listener with SASL or client certificates");
+                    "No listener of this broker requires authentication. To log in, add a listener"
+                            + " with SASL, or set odradek.http.tls.listener to an SSL listener that"
+                            + " requests a client certificate, and import one into the browser");
         }
         return new LoginOptions(List.copyOf(methods), List.copyOf(hints));
     }
