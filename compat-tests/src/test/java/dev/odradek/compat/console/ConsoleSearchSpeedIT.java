@@ -84,9 +84,9 @@ class ConsoleSearchSpeedIT {
                                         producers,
                                         "\"text\":\"refund-[0-9]+\",\"regex\":true"),
                                 measure(
-                                        "pattern without leading text",
+                                        "pattern without plain text",
                                         producers,
-                                        "\"text\":\"[a-z]+-4711\",\"regex\":true"),
+                                        "\"text\":\"[a-z]{6}[+-][0-9]{4}\",\"regex\":true"),
                                 measure("no search", producers, null));
                 producers.stop();
                 System.out.printf(
