@@ -12,7 +12,6 @@ import dev.odradek.wire.Principal;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import javax.security.sasl.Sasl;
 import javax.security.sasl.SaslClient;
 import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
@@ -142,9 +141,7 @@ final class KafkaSasl implements CustomSasl, AutoCloseable {
                 service = own.serviceName();
                 name = own.hostName();
             }
-            SaslServer created =
-                    Sasl.createSaslServer(
-                            parts.mechanism(), service, name, parts.configs(), parts.handler());
+            SaslServer created = SaslFactories.server(parts, service, name);
             if (created == null) {
                 throw new SaslException(
                         "no security provider supports the mechanism; add one to"
@@ -216,14 +213,7 @@ final class KafkaSasl implements CustomSasl, AutoCloseable {
         private PeerAuthenticator.Step evaluate(byte[] challenge) throws SaslException {
             SaslClient current = client;
             if (current == null) {
-                current =
-                        Sasl.createSaslClient(
-                                new String[] {parts.mechanism()},
-                                parts.isKerberos() ? parts.principal() : null,
-                                parts.login().serviceName(),
-                                HostNames.of(host),
-                                parts.configs(),
-                                parts.handler());
+                current = SaslFactories.client(parts, HostNames.of(host));
                 if (current == null) {
                     throw new SaslException(
                             "no security provider supports the mechanism "
