@@ -1,6 +1,8 @@
 package org.example;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,6 +21,9 @@ public class OpaqueTokens implements AuthenticateCallbackHandler {
     public static final String FAILING = "failing-token";
 
     public static final String FAILURE = "The issuer is unreachable";
+
+    /// A token with this prefix and a local port blocks until that port closes the connection.
+    public static final String SLOW = "slow-";
 
     private final Set<String> used = ConcurrentHashMap.newKeySet();
 
@@ -43,6 +48,13 @@ public class OpaqueTokens implements AuthenticateCallbackHandler {
             String value = validation.tokenValue();
             if (value.equals(FAILING)) {
                 throw new IOException(FAILURE);
+            }
+            if (value.startsWith(SLOW)) {
+                int port = Integer.parseInt(value.substring(SLOW.length()));
+                try (var issuer = new Socket(InetAddress.getLoopbackAddress(), port)) {
+                    issuer.setSoTimeout(60_000);
+                    var _ = issuer.getInputStream().read();
+                }
             }
             if (value.startsWith("alice") && used.add(value)) {
                 long nowMs = System.currentTimeMillis();

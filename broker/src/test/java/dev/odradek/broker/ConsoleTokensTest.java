@@ -9,10 +9,11 @@ import dev.odradek.wire.message.CreateDelegationTokenRequest;
 import dev.odradek.wire.message.CreateDelegationTokenResponse;
 import dev.odradek.wire.message.ExpireDelegationTokenRequest;
 import java.io.IOException;
-import java.security.Provider;
-import java.security.Security;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.Executors;
 import org.example.OpaqueTokens;
 import org.junit.jupiter.api.Test;
 
@@ -102,34 +103,58 @@ class ConsoleTokensTest extends SecuredNodeFixture {
                 .noneMatch(line -> invalid.stream().anyMatch(line::contains));
     }
 
-    /// Kafka's SASL provider is global, but works only with handlers of its own class loader, and
-    /// each node in this process has another one.
     @Test
     void customHandlerVerifiesEachTokenOnce() throws Exception {
-        String name = "SASL/OAUTHBEARER Server Provider";
-        Provider other = Security.getProvider(name);
-        Security.removeProvider(name);
-        try {
-            startOAuth("SASL_PLAINTEXT", OpaqueTokens.class.getName(), "");
+        startOAuth("SASL_PLAINTEXT", OpaqueTokens.class.getName(), "");
 
-            assertThat(get(PLAIN, ME, bearer("alice-1")).text()).contains("User:alice");
-            assertThat(get(PLAIN, TOPICS, bearer("alice-1")).status()).isEqualTo(200);
-            assertThat(get(PLAIN, ME, paste("alice-2").cookie()).text()).contains("User:alice");
+        assertThat(get(PLAIN, ME, bearer("alice-1")).text()).contains("User:alice");
+        assertThat(get(PLAIN, TOPICS, bearer("alice-1")).status()).isEqualTo(200);
+        assertThat(get(PLAIN, ME, paste("alice-2").cookie()).text()).contains("User:alice");
 
-            assertThat(paste("alice-2").status()).isEqualTo(401);
-            assertThat(paste(OpaqueTokens.FAILING).text())
-                    .contains(" 401 ")
-                    .doesNotContain(OpaqueTokens.FAILURE);
-            assertThat(log.lines())
-                    .satisfiesExactly(
-                            line -> assertThat(line).contains("invalid_token"),
-                            line -> assertThat(line).contains(OpaqueTokens.FAILURE));
-        } finally {
-            Security.removeProvider(name);
-            if (other != null) {
-                Security.addProvider(other);
+        assertThat(paste("alice-2").status()).isEqualTo(401);
+        assertThat(paste(OpaqueTokens.FAILING).text())
+                .contains(" 401 ")
+                .doesNotContain(OpaqueTokens.FAILURE);
+        assertThat(log.lines())
+                .satisfiesExactly(
+                        line -> assertThat(line).contains("invalid_token"),
+                        line -> assertThat(line).contains(OpaqueTokens.FAILURE));
+    }
+
+    /// Each start creates a class loader for plug-ins, but Kafka's SASL provider is registered only
+    /// once.
+    @Test
+    void customHandlerWorksInSecondNodeOfTheProcess() throws Exception {
+        startOAuth("SASL_PLAINTEXT", OpaqueTokens.class.getName(), "");
+        node.stop();
+        node.start();
+        awaitReady();
+
+        assertThat(get(PLAIN, ME, bearer("alice-1")).text()).contains("User:alice");
+    }
+
+    @Test
+    void slowHandlerLeavesWorkersForOtherUsers() throws Exception {
+        startOAuth("SASL_PLAINTEXT", OpaqueTokens.class.getName(), "");
+        assertThat(get(PLAIN, TOPICS, bearer("alice-1")).status()).isEqualTo(200);
+        try (var issuer = new ServerSocket(0, 2, InetAddress.getLoopbackAddress());
+                var clients = Executors.newVirtualThreadPerTaskExecutor()) {
+            issuer.setSoTimeout(60_000);
+            String slow = bearer(OpaqueTokens.SLOW + issuer.getLocalPort());
+            var first = clients.submit(() -> get(PLAIN, TOPICS, slow));
+            var second = clients.submit(() -> get(PLAIN, TOPICS, slow));
+
+            try (var _ = issuer.accept();
+                    var _ = issuer.accept()) {
+                assertThat(get(PLAIN, TOPICS, bearer("alice-2")).text())
+                        .contains(" 429 ", "Too many logins");
+                assertThat(paste("alice-2").status()).isEqualTo(429);
+                assertThat(get(PLAIN, TOPICS, bearer("alice-1")).status()).isEqualTo(200);
             }
+
+            assertThat(List.of(first.get().status(), second.get().status())).containsOnly(401);
         }
+        assertThat(get(PLAIN, TOPICS, bearer("alice-2")).status()).isEqualTo(200);
     }
 
     @Test

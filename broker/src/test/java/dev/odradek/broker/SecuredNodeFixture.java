@@ -103,6 +103,10 @@ abstract class SecuredNodeFixture {
                 "listener.security.protocol.map",
                 "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,WEB:SSL,CLIENTS:" + protocol);
         node.format().start();
+        awaitReady();
+    }
+
+    void awaitReady() throws Exception {
         RunningCluster.await(
                 "health checks succeed without TLS",
                 () -> {

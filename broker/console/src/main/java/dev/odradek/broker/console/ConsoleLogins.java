@@ -11,7 +11,6 @@ import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.broker.net.http.HttpPages.Request;
 import dev.odradek.wire.ErrorCode;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /// Responds to logins, and to requests that need one.
@@ -21,15 +20,10 @@ final class ConsoleLogins {
     /// The operation that describes the user, which the page requests first.
     static final String ME = "me";
 
-    /// The maximum number of concurrent logins. Verifying a password takes milliseconds of CPU
-    /// time, and unauthenticated clients can trigger it.
-    private static final int LOGINS_MAX = 2;
-
     private final ConsoleUsers users;
     private final HttpAuthenticator authenticator;
     private final TaskQueue timer;
     private final int failureDelayMs;
-    private final Semaphore logins = new Semaphore(LOGINS_MAX);
 
     /// @param failureDelayMs how long the response to a wrong credential is delayed
     ConsoleLogins(ConsoleUsers users, TaskQueue timer, int failureDelayMs) {
@@ -43,18 +37,8 @@ final class ConsoleLogins {
     /// block.
     CompletableFuture<ConsoleResponse> logIn(Request request, Input input) {
         LoginMethod method = method(input);
-        if (!logins.tryAcquire()) {
-            throw ConsoleException.with(
-                    ConsoleException.TOO_MANY_REQUESTS,
-                    ErrorCode.THROTTLING_QUOTA_EXCEEDED,
-                    "Too many logins are in progress; try again");
-        }
-        Identity identity;
-        try {
-            identity = authenticate(method, request, input);
-        } finally {
-            logins.release();
-        }
+        Identity identity =
+                users.loginLimit().verify(0, () -> authenticate(method, request, input));
         if (identity != null) {
             String name =
                     method == LoginMethod.PASSWORD

@@ -20,6 +20,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe. Methods that may block say so.
 final class ConsoleUsers {
+    /// How long a bearer token waits for the [LoginLimit]. A page sends several requests at once,
+    /// and all of them carry a new token after a proxy has renewed it.
+    private static final long BEARER_WAIT_MS = 50;
+
+    private final LoginLimit loginLimit = new LoginLimit();
     private final Access access;
     private final HttpAuthenticator authenticator;
     private final ConsoleSessions sessions;
@@ -97,7 +102,9 @@ final class ConsoleUsers {
         if (known != null) {
             return known;
         }
-        Identity identity = authenticator.byBearerToken(request, token);
+        Identity identity =
+                loginLimit.verify(
+                        BEARER_WAIT_MS, () -> authenticator.byBearerToken(request, token));
         if (identity == null) {
             return null;
         }
@@ -125,6 +132,10 @@ final class ConsoleUsers {
         ConsoleUser known = among.find(key, authenticator.proxies().clientAddress(request));
         Identity identity = known == null ? null : known.identity();
         return identity != null && identity.requirements().test(request) ? known : null;
+    }
+
+    LoginLimit loginLimit() {
+        return loginLimit;
     }
 
     Access access() {
