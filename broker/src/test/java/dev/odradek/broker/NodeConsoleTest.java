@@ -214,6 +214,7 @@ class NodeConsoleTest {
             assertThat(listed.items("lagRecords")).containsOnly("4");
             assertThat(listed.items("members")).containsOnly("0");
             assertThat(listed.list("missing")).isEmpty();
+            assertThat(listed.list("missingOffsets")).isEmpty();
             assertThat(browser.get("topic/groups?name=orders&sort=id&descending=true").items("id"))
                     .containsExactlyElementsOf(groups.reversed());
             assertThat(browser.get("topic/groups?name=__consumer_offsets").at("total"))

@@ -42,6 +42,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -104,11 +106,19 @@ public final class GroupsApi {
         found.removeIf(group -> !listing.matches(group.id()));
         String sort = String.valueOf(listing.sort());
         var totals = new HashMap<String, TotalLag>();
+        var missingOffsets = new TreeSet<Integer>();
+        Consumer<List<Item>> queryLags =
+                items -> {
+                    GroupLags.Totals result =
+                            lags.totals(user, items, name -> topic == null || topic.equals(name));
+                    totals.putAll(result.byGroup());
+                    missingOffsets.addAll(result.missing());
+                };
         var members = new HashMap<String, Integer>();
         boolean needsAllLags = topic != null || sort.equals("lagRecords") || sort.equals("lagMs");
         boolean needsAllMembers = sort.equals("members");
         if (needsAllLags) {
-            totals.putAll(lags.totals(user, found, name -> topic == null || topic.equals(name)));
+            queryLags.accept(found);
             found.removeIf(group -> topic != null && !totals.containsKey(group.id()));
         }
         if (needsAllMembers) {
@@ -129,7 +139,7 @@ public final class GroupsApi {
                                 .<Long>with("lagMs", group -> lag.apply(group).msMin()));
         List<Item> shown = listing.shown(sorted, Item::id);
         if (!needsAllLags) {
-            totals.putAll(lags.totals(user, shown, _ -> true));
+            queryLags.accept(shown);
         }
         if (!needsAllMembers) {
             members.putAll(new GroupMembers(requests, user).counts(shown));
@@ -138,7 +148,8 @@ public final class GroupsApi {
                         sorted,
                         Item::id,
                         group -> row(group, members.get(group.id()), lag.apply(group)))
-                .with("missing", all.missing());
+                .with("missing", all.missing())
+                .with("missingOffsets", List.copyOf(missingOffsets));
     }
 
     private static JsonObject row(Item group, @Nullable Integer members, TotalLag lag) {

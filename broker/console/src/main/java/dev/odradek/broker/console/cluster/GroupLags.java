@@ -10,9 +10,11 @@ import dev.odradek.groups.GroupProgress;
 import dev.odradek.wire.TopicPartition;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Predicate;
 
@@ -23,27 +25,36 @@ public record GroupLags(ConsumerLags lags, GroupOffsets committed) {
     /// The position and lag of one group in one partition.
     public record PartitionLag(TopicPartition partition, long committed, Lag lag) {}
 
+    /// @param byGroup omits groups that have no offsets in the topics, or whose offsets are
+    ///   unavailable
+    /// @param missing the coordinators that failed to return the offsets of some groups
+    public record Totals(Map<String, TotalLag> byGroup, Set<Integer> missing) {}
+
     /// Returns the lag of one group for each partition.
     public List<PartitionLag> of(ConsoleUser user, Item group) {
         return lagsOf(Map.of(group.id(), committed.of(user, group)))
                 .getOrDefault(group.id(), List.of());
     }
 
-    /// Returns the total lag of each group in some topics, omitting groups that have no offsets
-    /// there or whose offsets are unavailable. Each coordinator is queried once for share groups
-    /// and once for other groups.
-    public Map<String, TotalLag> totals(
-            ConsoleUser user, List<Item> groups, Predicate<String> includesTopic) {
+    /// Returns the total lag of each group in some topics. Each coordinator is queried once for
+    /// share groups and once for other groups.
+    public Totals totals(ConsoleUser user, List<Item> groups, Predicate<String> includesTopic) {
         var bySource = new HashMap<Source, List<String>>();
         for (Item group : groups) {
             bySource.computeIfAbsent(Source.of(group), _ -> new ArrayList<>()).add(group.id());
         }
         var positions = new HashMap<String, SortedMap<TopicPartition, Position>>();
+        var missing = new HashSet<Integer>();
         bySource.forEach((source, ids) -> {
             try {
-                positions.putAll(committed.of(user, source, ids));
+                GroupOffsets.Fetched fetched = committed.of(user, source, ids);
+                positions.putAll(fetched.positions());
+                if (fetched.isIncomplete()) {
+                    missing.add(source.coordinator());
+                }
             } catch (ConsoleException _) {
                 // The group list is still useful without these lags.
+                missing.add(source.coordinator());
             }
         });
         for (var group : positions.values()) {
@@ -55,7 +66,7 @@ public record GroupLags(ConsumerLags lags, GroupOffsets committed) {
                         totals.put(
                                 id,
                                 TotalLag.of(partitions.stream().map(PartitionLag::lag).toList())));
-        return totals;
+        return new Totals(totals, missing);
     }
 
     /// Looks up all positions at once. Groups without positions are omitted.

@@ -59,7 +59,7 @@ public record GroupMembers(NodeRequests requests, ConsoleUser user) {
     public List<JsonObject> of(Item group) {
         var key = new BatchKey(group.coordinator(), group.type());
         Described found = describe(key, List.of(group.id())).getFirst();
-        ConsoleException.check(found.errorCode(), found.errorMessage());
+        CoordinatorErrors.check(found.errorCode(), found.errorMessage());
         return found.members().get();
     }
 

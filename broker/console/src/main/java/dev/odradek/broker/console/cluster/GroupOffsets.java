@@ -19,7 +19,9 @@ import dev.odradek.wire.message.OffsetCommitRequest.OffsetCommitRequestPartition
 import dev.odradek.wire.message.OffsetCommitRequest.OffsetCommitRequestTopic;
 import dev.odradek.wire.message.OffsetFetchRequest;
 import dev.odradek.wire.message.OffsetFetchRequest.OffsetFetchRequestGroup;
+import dev.odradek.wire.message.OffsetFetchResponse;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,10 +45,48 @@ public record GroupOffsets(NodeRequests requests, Supplier<ClusterImage> image) 
     ///   offset may already be acknowledged; otherwise null
     public record Position(long offset, @Nullable Long lag) {}
 
+    /// The response of one coordinator, by group ID.
+    record Fetched(
+            Map<String, SortedMap<TopicPartition, Position>> positions,
+            Map<String, ConsoleException> errors) {
+        Fetched() {
+            this(new HashMap<>(), new HashMap<>());
+        }
+
+        /// Whether a group lacks its positions although it exists and the user may describe it.
+        boolean isIncomplete() {
+            return errors.values().stream()
+                    .anyMatch(error ->
+                            !error.is(ErrorCode.GROUP_ID_NOT_FOUND)
+                                    && !error.is(ErrorCode.GROUP_AUTHORIZATION_FAILED));
+        }
+
+        /// @throws ConsoleException if the coordinator returned an error for the group
+        SortedMap<TopicPartition, Position> of(String id) {
+            ConsoleException error = errors.get(id);
+            if (error != null) {
+                throw error;
+            }
+            return positions.getOrDefault(id, new TreeMap<>(ORDER));
+        }
+
+        private void add(
+                String id,
+                short code,
+                @Nullable String message,
+                SortedMap<TopicPartition, Position> found) {
+            ErrorCode error = ErrorCode.of(code);
+            if (error == ErrorCode.NONE) {
+                positions.put(id, found);
+            } else {
+                errors.put(id, CoordinatorErrors.of(error, message));
+            }
+        }
+    }
+
     /// Returns the positions of one group.
     public SortedMap<TopicPartition, Position> of(ConsoleUser user, Item group) {
-        return of(user, Source.of(group), List.of(group.id()))
-                .getOrDefault(group.id(), new TreeMap<>(ORDER));
+        return of(user, Source.of(group), List.of(group.id())).of(group.id());
     }
 
     /// Identifies the groups whose offsets can be fetched in one request.
@@ -56,17 +96,16 @@ public record GroupOffsets(NodeRequests requests, Supplier<ClusterImage> image) 
         }
     }
 
-    /// Returns the positions of several groups, by group ID. A group with an error is omitted,
-    /// unless it is the only one.
-    public Map<String, SortedMap<TopicPartition, Position>> of(
-            ConsoleUser user, Source source, List<String> ids) {
+    /// Returns the positions of several groups.
+    ///
+    /// @throws ConsoleException if there is no response
+    Fetched of(ConsoleUser user, Source source, List<String> ids) {
         return source.isShare()
                 ? ofShareGroups(user, source.coordinator(), ids)
                 : committed(user, source.coordinator(), ids);
     }
 
-    private Map<String, SortedMap<TopicPartition, Position>> committed(
-            ConsoleUser user, int coordinator, List<String> ids) {
+    private Fetched committed(ConsoleUser user, int coordinator, List<String> ids) {
         var request = new OffsetFetchRequest();
         ids.forEach(id ->
                 request.groups()
@@ -76,16 +115,16 @@ public record GroupOffsets(NodeRequests requests, Supplier<ClusterImage> image) 
                                         .memberId(null)
                                         .memberEpoch(NO_GENERATION)
                                         .topics(null)));
-        var committed = new LinkedHashMap<String, SortedMap<TopicPartition, Position>>();
-        for (var group :
-                requests.callBroker(coordinator, user, Apis.OFFSET_FETCH, request).groups()) {
-            if (ids.size() > 1 && group.errorCode() != ErrorCode.NONE.code()) {
-                continue;
-            }
-            ConsoleException.check(group.errorCode(), null);
+        return read(
+                requests.callBroker(coordinator, user, Apis.OFFSET_FETCH, request), image.get());
+    }
+
+    static Fetched read(OffsetFetchResponse response, ClusterImage image) {
+        var committed = new Fetched();
+        for (var group : response.groups()) {
             var offsets = new TreeMap<TopicPartition, Position>(ORDER);
             for (var topic : group.topics()) {
-                String name = name(topic.name(), topic.topicId());
+                String name = name(topic.name(), topic.topicId(), image);
                 for (var partition : topic.partitions()) {
                     if (name != null && partition.errorCode() == ErrorCode.NONE.code()) {
                         offsets.put(
@@ -94,23 +133,22 @@ public record GroupOffsets(NodeRequests requests, Supplier<ClusterImage> image) 
                     }
                 }
             }
-            committed.put(group.groupId(), offsets);
+            committed.add(group.groupId(), group.errorCode(), null, offsets);
         }
         return committed;
     }
 
     /// Resolves the topic name, because newer OffsetFetch versions identify topics only by ID.
     /// Returns null if the topic was deleted.
-    private @Nullable String name(String name, Uuid id) {
+    private static @Nullable String name(String name, Uuid id, ClusterImage image) {
         if (!name.isEmpty()) {
             return name;
         }
-        TopicImage topic = image.get().topics().topic(id);
+        TopicImage topic = image.topics().topic(id);
         return topic == null ? null : topic.name();
     }
 
-    private Map<String, SortedMap<TopicPartition, Position>> ofShareGroups(
-            ConsoleUser user, int coordinator, List<String> ids) {
+    private Fetched ofShareGroups(ConsoleUser user, int coordinator, List<String> ids) {
         var request = new DescribeShareGroupOffsetsRequest();
         for (String id : ids) {
             request.groups()
@@ -118,18 +156,16 @@ public record GroupOffsets(NodeRequests requests, Supplier<ClusterImage> image) 
         }
         var response =
                 requests.callBroker(coordinator, user, Apis.DESCRIBE_SHARE_GROUP_OFFSETS, request);
-        var positions = new LinkedHashMap<String, SortedMap<TopicPartition, Position>>();
+        var positions = new Fetched();
         for (var group : response.groups()) {
-            if (ids.size() == 1 || group.errorCode() == ErrorCode.NONE.code()) {
-                positions.put(group.groupId(), positions(group));
-            }
+            positions.add(
+                    group.groupId(), group.errorCode(), group.errorMessage(), positions(group));
         }
         return positions;
     }
 
     private static SortedMap<TopicPartition, Position> positions(
             DescribeShareGroupOffsetsResponseGroup found) {
-        ConsoleException.check(found.errorCode(), found.errorMessage());
         var offsets = new TreeMap<TopicPartition, Position>(ORDER);
         for (var topic : found.topics()) {
             for (var partition : topic.partitions()) {
@@ -218,6 +254,6 @@ public record GroupOffsets(NodeRequests requests, Supplier<ClusterImage> image) 
                             + group.id()
                             + " has active members; stop them before resetting offsets");
         }
-        ConsoleException.check(code, message);
+        CoordinatorErrors.check(code, message);
     }
 }

@@ -140,7 +140,7 @@ public final class Groups {
     }
 
     private static List<Item> items(int broker, ListGroupsResponse response) {
-        ConsoleException.check(response.errorCode(), null);
+        CoordinatorErrors.check(response.errorCode(), null);
         return response.groups().stream()
                 .map(group ->
                         new Item(

@@ -17,15 +17,22 @@ export function Groups({ route, me }) {
   )
 }
 
+function GroupGaps({ missing = [], missingOffsets = [] }) {
+  const problems = [
+    missing.length > 0 && `The list is incomplete: no response from broker ${missing.join(', ')}.`,
+    missingOffsets.length > 0 &&
+      `Some groups or their lag are missing: broker ${missingOffsets.join(', ')} did not return their offsets.`
+  ].filter(Boolean)
+  return problems.length > 0 && h('p', { class: 'problem' }, problems.join(' '))
+}
+
 /** A list of groups with their lag. Takes the `path`, `query`, `route` and `empty` of a `List`. */
 export const GroupList = list =>
   h(List, {
     ...list,
     noun: 'group',
     keyOf: group => group.id,
-    renderHeader: ({ missing = [] }) =>
-      missing.length > 0 &&
-      h('p', { class: 'problem' }, `The list is incomplete: no response from broker ${missing.join(', ')}.`),
+    renderHeader: ({ missing, missingOffsets }) => h(GroupGaps, { missing, missingOffsets }),
     columns: () => [
       { name: 'Group ID', cell: group => h(NameLink, { section: 'groups', name: group.id }), sortKey: 'id' },
       ...lagColumns,
