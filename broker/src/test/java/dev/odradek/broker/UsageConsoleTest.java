@@ -44,7 +44,14 @@ class UsageConsoleTest {
                     .isBetween(7L * VALUE_BYTES, 8L * VALUE_BYTES);
             assertThat(overview.at("usage", "partial")).isEqualTo(false);
             assertThat(overview.at("gaps"))
-                    .isEqualTo(Map.of("missing", List.of(), "estimated", List.of()));
+                    .isEqualTo(
+                            Map.of(
+                                    "missing",
+                                    List.of(),
+                                    "estimated",
+                                    List.of(),
+                                    "denied",
+                                    List.of()));
             String bySize = "topics?sort=size&descending=true&limit=2";
             assertThat(browser.get(bySize).items("name")).containsExactly("large", "small");
             assertThat(
@@ -128,6 +135,11 @@ class UsageConsoleTest {
             RunningCluster.await(
                     "no broker is missing",
                     () -> alice.get("overview").at("gaps", "missing").equals(List.of()));
+
+            alice.post("topics/create", "{'name':'orders','partitions':2,'replicationFactor':1}");
+            RunningCluster.await(
+                    "the denied query for record counts is shown",
+                    () -> alice.get("topics").at("gaps", "denied").equals(List.of(2L)));
         }
     }
 

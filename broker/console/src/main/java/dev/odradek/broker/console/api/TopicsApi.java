@@ -250,7 +250,7 @@ public final class TopicsApi {
                 .with("name", name)
                 .with("id", topic.id().toString())
                 .with("internal", InternalTopics.isInternal(name))
-                .with("partitions", partitions(topic, usage, input))
+                .with("partitions", partitions(topic, usage.withoutPredecessorOf(topic), input))
                 .with("replicationFactor", replicationFactor(topic))
                 .with("cleanupPolicy", cleanupPolicy(node.image(), name))
                 .with("usage", usage.of(topic).toJson())

@@ -4,22 +4,25 @@ import dev.odradek.broker.replica.usage.Rates;
 import dev.odradek.broker.replica.usage.TrafficHistory;
 import dev.odradek.broker.replica.usage.TrafficHistory.Sample;
 import dev.odradek.broker.replica.usage.UsageReport;
+import dev.odradek.metadata.TopicImage;
 import dev.odradek.wire.TopicPartition;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The replicas on one broker, with their traffic as far as it shows in the growth of their logs.
 /// That is the only source of traffic figures for Apache Kafka, and for single partitions.
 ///
-/// Not modified after it is built. Queries do not report topic IDs, so a topic that is recreated
-/// shows the figures of its predecessor until the next query.
+/// Not modified after it is built.
 final class BrokerReplicas {
     private final Map<TopicPartition, Long> sizes = new HashMap<>();
     private final Map<TopicPartition, Led> led = new HashMap<>();
     private final Map<String, Long> directorySizes = new HashMap<>();
     private final UsageReport.@Nullable Topics reported;
+    private final Function<String, @Nullable TopicImage> topics;
     private final long atMs;
+    private volatile boolean areOffsetsDenied;
     private TrafficHistory estimate = TrafficHistory.EMPTY;
 
     /// A partition that the broker leads.
@@ -29,8 +32,14 @@ final class BrokerReplicas {
     record Led(long start, long end, @Nullable Rates growth) {}
 
     /// @param reported null if the broker does not report the traffic of its topics
+    /// @param topics finds the topics that existed when the query began, because responses have no
+    ///   topic IDs
     /// @param atMs the monotonic time of the query
-    BrokerReplicas(UsageReport.@Nullable Topics reported, long atMs) {
+    BrokerReplicas(
+            UsageReport.@Nullable Topics reported,
+            Function<String, @Nullable TopicImage> topics,
+            long atMs) {
+        this.topics = topics;
         this.reported = reported;
         this.atMs = atMs;
     }
@@ -47,6 +56,21 @@ final class BrokerReplicas {
 
     void addLeader(TopicPartition partition, long start, long end) {
         led.put(partition, new Led(start, end, null));
+    }
+
+    /// Records that the broker denied the query for the offsets of a topic.
+    void denyOffsets() {
+        areOffsetsDenied = true;
+    }
+
+    boolean areOffsetsDenied() {
+        return areOffsetsDenied;
+    }
+
+    /// Whether the figures under the name of `topic` belong to a deleted topic.
+    boolean describesPredecessorOf(TopicImage topic) {
+        TopicImage queried = topics.apply(topic.name());
+        return queried != null && !queried.id().equals(topic.id());
     }
 
     /// Completes this object with the growth of the logs that the broker led in both queries. A log

@@ -6,6 +6,7 @@ import dev.odradek.broker.replica.usage.UsageReport;
 import dev.odradek.broker.replica.usage.UsageTag.Scope;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.node.LogDirectoryView;
+import dev.odradek.metadata.TopicsImage;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -21,8 +22,9 @@ record LocalUsage(ConsoleNode node, Executor workers) {
     }
 
     CompletableFuture<BrokerReplicas> replicas(@Nullable BrokerReplicas previous) {
+        TopicsImage topics = node.image().topics();
         return report(Scope.TOPICS)
-                .thenApplyAsync(report -> replicas(report).since(previous), workers);
+                .thenApplyAsync(report -> replicas(report, topics).since(previous), workers);
     }
 
     private CompletableFuture<UsageReport> report(Scope scope) {
@@ -43,8 +45,9 @@ record LocalUsage(ConsoleNode node, Executor workers) {
         return NodeState.of(directories, report, previous, node.clock().monotonicMs());
     }
 
-    private BrokerReplicas replicas(UsageReport report) {
-        var replicas = new BrokerReplicas(report.topics(), node.clock().monotonicMs());
+    private BrokerReplicas replicas(UsageReport report, TopicsImage topics) {
+        var replicas =
+                new BrokerReplicas(report.topics(), topics::topic, node.clock().monotonicMs());
         for (LogDirectoryView directory : node.replication().logs().describe()) {
             String path = directory.path().toString();
             for (PartitionLog log : directory.logs()) {

@@ -72,18 +72,20 @@ record PeerUsage(ConsoleNode node, Executor workers) {
 
     CompletableFuture<BrokerReplicas> replicas(
             BrokerRegistration broker, @Nullable BrokerReplicas previous) {
+        TopicsImage topics = node.image().topics();
         return describe(broker, Scope.TOPICS)
                 .thenCompose(response -> {
                     UsageReport report = report(response);
                     var replicas =
                             new BrokerReplicas(
                                     report == null ? null : report.topics(),
+                                    topics::topic,
                                     node.clock().monotonicMs());
                     List<TopicPartition> led = addReplicas(broker.id(), response, replicas);
                     // The start offsets are queried first, so that none is after its end offset.
-                    return offsets(broker, led, OffsetForTime.EARLIEST)
+                    return offsets(broker, led, OffsetForTime.EARLIEST, replicas)
                             .thenCombine(
-                                    offsets(broker, led, OffsetForTime.LATEST),
+                                    offsets(broker, led, OffsetForTime.LATEST, replicas),
                                     (starts, ends) -> {
                                         for (TopicPartition each : led) {
                                             Long start = starts.get(each);
@@ -152,9 +154,13 @@ record PeerUsage(ConsoleNode node, Executor workers) {
         return led;
     }
 
-    /// Returns the offsets, omitting the partitions for which the broker returns an error.
+    /// Returns the offsets, omitting the partitions for which the broker returns an error. A denial
+    /// is recorded in `replicas`.
     private CompletableFuture<Map<TopicPartition, Long>> offsets(
-            BrokerRegistration broker, List<TopicPartition> partitions, long timestamp) {
+            BrokerRegistration broker,
+            List<TopicPartition> partitions,
+            long timestamp,
+            BrokerReplicas replicas) {
         var offsets = new ConcurrentHashMap<TopicPartition, Long>();
         var pending = new ArrayList<CompletableFuture<Void>>();
         for (int from = 0; from < partitions.size(); from += PARTITIONS_PER_REQUEST) {
@@ -164,7 +170,7 @@ record PeerUsage(ConsoleNode node, Executor workers) {
                                     broker,
                                     Apis.LIST_OFFSETS,
                                     request(partitions.subList(from, to), timestamp))
-                            .thenAccept(response -> addOffsets(response, offsets)));
+                            .thenAccept(response -> addOffsets(response, offsets, replicas)));
         }
         return CompletableFuture.allOf(pending.toArray(CompletableFuture<?>[]::new))
                 .thenApply(_ -> offsets);
@@ -185,13 +191,17 @@ record PeerUsage(ConsoleNode node, Executor workers) {
     }
 
     private static void addOffsets(
-            ListOffsetsResponse response, Map<TopicPartition, Long> offsets) {
+            ListOffsetsResponse response,
+            Map<TopicPartition, Long> offsets,
+            BrokerReplicas replicas) {
         for (var topic : response.topics()) {
             for (var partition : topic.partitions()) {
                 if (partition.errorCode() == 0 && partition.offset() >= 0) {
                     offsets.put(
                             new TopicPartition(topic.name(), partition.partitionIndex()),
                             partition.offset());
+                } else if (partition.errorCode() == ErrorCode.TOPIC_AUTHORIZATION_FAILED.code()) {
+                    replicas.denyOffsets();
                 }
             }
         }

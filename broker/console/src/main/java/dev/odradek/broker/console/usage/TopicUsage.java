@@ -9,6 +9,7 @@ import dev.odradek.metadata.TopicImage;
 import dev.odradek.wire.TopicPartition;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -51,10 +52,30 @@ public final class TopicUsage {
         }
         Total known = totals.get(topic.name());
         if (known == null || known.of() != topic) {
-            known = new Total(topic, sum(topic));
+            known = new Total(topic, withoutPredecessorOf(topic).sum(topic));
             totals.put(topic.name(), known);
         }
         return known.usage();
+    }
+
+    /// Omits the results that describe a deleted topic with the name of `topic`. Methods that take
+    /// a partition cannot tell the two apart, so call them on the result.
+    public TopicUsage withoutPredecessorOf(TopicImage topic) {
+        List<Integer> outdated =
+                topic.partitions().values().stream()
+                        .flatMap(partition -> partition.replicas().stream())
+                        .distinct()
+                        .filter(broker -> {
+                            BrokerReplicas replicas = brokers.values().get(broker);
+                            return replicas != null && replicas.describesPredecessorOf(topic);
+                        })
+                        .toList();
+        if (outdated.isEmpty()) {
+            return this;
+        }
+        var current = new TreeMap<>(brokers.values());
+        outdated.forEach(current::remove);
+        return new TopicUsage(new BrokerCache.Results<>(current, brokers.missing()));
     }
 
     /// Adds up the partitions. The traffic is that which the brokers report for the topic, and the
@@ -148,8 +169,8 @@ public final class TopicUsage {
         return PeerUsage.NO_RESPONSE.equals(brokers.missing().get(broker));
     }
 
-    /// Lists the brokers whose figures are missing, with the reasons, and those whose traffic is
-    /// estimated.
+    /// Lists the brokers whose figures are missing, with the reasons, those whose traffic is
+    /// estimated, and those that denied the query for record counts.
     public JsonObject gaps() {
         return gaps(Map.of());
     }
@@ -171,6 +192,12 @@ public final class TopicUsage {
                         "estimated",
                         brokers.values().keySet().stream()
                                 .filter(broker -> reported(broker) == null)
+                                .toList())
+                .with(
+                        "denied",
+                        brokers.values().entrySet().stream()
+                                .filter(each -> each.getValue().areOffsetsDenied())
+                                .map(Map.Entry::getKey)
                                 .toList());
     }
 }

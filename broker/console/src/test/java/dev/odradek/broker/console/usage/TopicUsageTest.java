@@ -47,7 +47,7 @@ class TopicUsageTest {
                 new UsageReport.Topics(
                         Map.of("orders", new Rates(10, 20, 1, 0)),
                         Map.of(FIRST, new Remote(5000, 1), SECOND, new Remote(7000, 2)));
-        var replicas = new BrokerReplicas(reported, 0);
+        var replicas = new BrokerReplicas(reported, _ -> ORDERS, 0);
         replicas.addReplica("/data", FIRST, 100);
         replicas.addReplica("/data", SECOND, 200);
         replicas.addLeader(FIRST, 5, 12);
@@ -55,7 +55,7 @@ class TopicUsageTest {
     }
 
     private static BrokerReplicas kafka(long atMs, long sizeBytes, long end) {
-        var replicas = new BrokerReplicas(null, atMs);
+        var replicas = new BrokerReplicas(null, _ -> ORDERS, atMs);
         replicas.addReplica("/data", FIRST, 100);
         replicas.addReplica("/data", SECOND, sizeBytes);
         replicas.addLeader(SECOND, 0, end);
@@ -80,6 +80,17 @@ class TopicUsageTest {
                                 false,
                                 true));
         assertThat(kafka.estimate().current()).isEqualTo(new Rates(40, 0, 4, 0));
+    }
+
+    @Test
+    void recreatedTopicHasNoFiguresOfItsPredecessor() {
+        var usage = new TopicUsage(new BrokerCache.Results<>(Map.of(ODRADEK, odradek()), Map.of()));
+        var recreated = new TopicImage("orders", new Uuid(1, 2), ORDERS.partitions());
+        assertThat(usage.of(ORDERS).records()).isEqualTo(7);
+        assertThat(usage.withoutPredecessorOf(ORDERS).size(ODRADEK, FIRST)).isEqualTo(100);
+
+        assertThat(usage.of(recreated)).isEqualTo(new Usage(null, null, null, null, true, false));
+        assertThat(usage.withoutPredecessorOf(recreated).size(ODRADEK, FIRST)).isNull();
     }
 
     @Test

@@ -49,12 +49,16 @@ function brokerList(ids) {
 }
 
 /** Names the brokers whose figures are missing or estimated. */
-export function UsageGaps({ gaps: { missing, estimated } }) {
+export function UsageGaps({ gaps: { missing, estimated, denied = [] } }) {
   const reasons = [...new Set(missing.map(each => each.reason))]
   const notes = reasons.map(reason => {
     const ids = missing.filter(each => each.reason === reason).map(each => each.broker)
     return `Sums (≥) and traffic lack ${brokerList(ids)}: ${ids.length === 1 ? 'it' : 'each'} ${escapeInvisible(reason)}.`
   })
+  if (denied.length > 0)
+    notes.push(
+      `Record counts (≥) lack partitions on ${brokerList(denied)}: grant the brokers' principal Describe on all topics.`
+    )
   if (estimated.length > 0)
     notes.push(
       `No traffic is reported by ${brokerList(estimated)}, which may run Apache Kafka. Bytes in and records in are ` +
