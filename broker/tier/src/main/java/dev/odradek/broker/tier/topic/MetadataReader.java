@@ -1,7 +1,6 @@
 package dev.odradek.broker.tier.topic;
 
 import dev.odradek.base.check.OwnedBy;
-import dev.odradek.broker.peer.PeerOutcome;
 import dev.odradek.broker.tier.topic.Brokers.Lane;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
@@ -345,21 +344,14 @@ final class MetadataReader {
             int brokerId, Api<Q, R> api, Q request, Consumer<R> onResponse) {
         long sentIn = attempt;
         context.brokers()
-                .send(
+                .call(
                         Lane.READ,
                         brokerId,
                         api,
                         request,
-                        outcome -> {
-                            if (sentIn != attempt) {
-                                return;
-                            }
-                            if (outcome instanceof PeerOutcome.Responded<R>(R response, _)) {
-                                onResponse.accept(response);
-                            } else {
-                                fail(Brokers.reason(outcome));
-                            }
-                        });
+                        () -> sentIn == attempt,
+                        onResponse,
+                        this::fail);
     }
 
     private void fail(ErrorCode error) {

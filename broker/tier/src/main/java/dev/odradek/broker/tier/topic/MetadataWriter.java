@@ -1,7 +1,6 @@
 package dev.odradek.broker.tier.topic;
 
 import dev.odradek.base.check.OwnedBy;
-import dev.odradek.broker.peer.PeerOutcome;
 import dev.odradek.broker.tier.store.StoreException;
 import dev.odradek.broker.tier.topic.Brokers.Lane;
 import dev.odradek.log.remote.RemoteSegment;
@@ -302,21 +301,14 @@ final class MetadataWriter {
             int brokerId, Api<Q, R> api, Q request, Consumer<R> onResponse) {
         long sentIn = attempt;
         context.brokers()
-                .send(
+                .call(
                         Lane.WRITE,
                         brokerId,
                         api,
                         request,
-                        outcome -> {
-                            if (sentIn != attempt) {
-                                return;
-                            }
-                            if (outcome instanceof PeerOutcome.Responded<R>(R response, _)) {
-                                onResponse.accept(response);
-                            } else {
-                                retry(Brokers.reason(outcome));
-                            }
-                        });
+                        () -> sentIn == attempt,
+                        onResponse,
+                        this::retry);
     }
 
     private void retry(String cause) {
