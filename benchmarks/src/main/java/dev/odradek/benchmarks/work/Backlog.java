@@ -1,10 +1,5 @@
 package dev.odradek.benchmarks.work;
 
-import dev.odradek.benchmarks.load.FetchClient;
-import dev.odradek.benchmarks.load.LoadLoop;
-import dev.odradek.benchmarks.load.OpenLoop;
-import dev.odradek.benchmarks.load.ProduceClient;
-import dev.odradek.benchmarks.load.Tally;
 import dev.odradek.benchmarks.load.Topic;
 import dev.odradek.benchmarks.peer.Peer;
 import dev.odradek.benchmarks.result.FigureUnit;
@@ -92,47 +87,13 @@ public record Backlog(String name, Producers writers, int partitions, long bytes
     private void coldReader(MeasuredBroker broker, Topic backlog)
             throws MeasurementRejectedException {
         Topic topic = broker.createForLoad(COLD, live.partitions());
-        long written = broker.records(backlog);
         LoadMeter.Reading alone = live.produce(broker, topic);
         long before = broker.records(topic);
-        var produced = new Tally();
-        var read = new Tally();
-        LoadMeter.Reading beside;
-        long readBytes;
-        try (var loop = LoadLoop.realtime();
-                var readers = LoadLoop.ordinary()) {
-            List<ProduceClient> clients = live.producers().connect(loop, produced, topic);
-            var reader =
-                    new FetchClient(
-                            readers,
-                            read,
-                            backlog,
-                            MeasuredBroker.partitions(backlog),
-                            1,
-                            (_, _, _) -> {});
-            var meter = new LoadMeter(broker, loop, produced);
-            try (var schedule = new OpenLoop(clients, live.perSecond(topic))) {
-                MeasuredBroker.pause(broker.pace().warmUp());
-                reader.repeat(true);
-                reader.send(System.nanoTime());
-                beside = meter.measureNow(schedule, broker.pace().measured());
-                readBytes = read.counts().bytes();
-                if (broker.pace().scale() >= 1 && read.counts().records() >= written) {
-                    throw new MeasurementRejectedException(
-                            "the consumer reached the end of the backlog before the measurement"
-                                    + " ended");
-                }
-            }
-            reader.repeat(false);
-            meter.finish();
-        }
-        String errors = read.errors();
-        if (errors != null) {
-            throw new MeasurementRejectedException(errors);
-        }
-        broker.checkRecords(topic, before + produced.counts().records());
-        CommonFigures.latencies(broker, COLD, "produce during cold read", beside.latencies());
-        CommonFigures.lateness(broker, COLD, beside.lateness());
+        BacklogRead read = BacklogRead.measure(broker, live, topic, backlog);
+        broker.checkRecords(topic, before + read.producedRecords());
+        CommonFigures.latencies(
+                broker, COLD, "produce during cold read", read.producers().latencies());
+        CommonFigures.lateness(broker, COLD, read.producers().lateness());
         broker.recordFigure(
                 COLD,
                 "p99-alone",
@@ -144,6 +105,6 @@ public record Backlog(String name, Producers writers, int partitions, long bytes
                 "read",
                 "cold read throughput",
                 FigureUnit.MB_PER_SECOND,
-                readBytes / 1e6 / beside.seconds());
+                read.readMbPerSecond());
     }
 }

@@ -2,8 +2,6 @@ package dev.odradek.benchmarks.work;
 
 import dev.odradek.benchmarks.load.FetchClient;
 import dev.odradek.benchmarks.load.LoadLoop;
-import dev.odradek.benchmarks.load.OpenLoop;
-import dev.odradek.benchmarks.load.ProduceClient;
 import dev.odradek.benchmarks.load.Tally;
 import dev.odradek.benchmarks.load.Topic;
 import dev.odradek.benchmarks.measure.ProcessorTime;
@@ -112,9 +110,10 @@ public record Tiering(String name, Producers writers, int partitions, long bytes
         long deadline = System.nanoTime() + READ_TIMEOUT.toNanos();
         var read = new Tally();
         try (var loop = LoadLoop.ordinary()) {
-            FetchClient reader = startReader(loop, read, topic);
+            FetchClient reader = BacklogRead.reader(loop, read, topic);
+            BacklogRead.start(reader);
             while (read.counts().records() < records) {
-                checkReader(read);
+                BacklogRead.check(read);
                 if (System.nanoTime() > deadline) {
                     throw new MeasurementRejectedException(
                             "the consumer did not catch up within " + READ_TIMEOUT);
@@ -131,30 +130,9 @@ public record Tiering(String name, Producers writers, int partitions, long bytes
         String work = name + "-beside";
         Topic topic = broker.create("live", live.partitions());
         LoadMeter.Reading alone = live.produce(broker, topic);
-        long records = broker.records(backlog);
-        var produced = new Tally();
-        var read = new Tally();
-        LoadMeter.Reading beside;
-        long readBytes;
-        try (var loop = LoadLoop.realtime();
-                var readers = LoadLoop.ordinary()) {
-            List<ProduceClient> clients = live.producers().connect(loop, produced, topic);
-            var meter = new LoadMeter(broker, loop, produced);
-            try (var schedule = new OpenLoop(clients, live.perSecond(topic))) {
-                MeasuredBroker.pause(broker.pace().warmUp());
-                FetchClient reader = startReader(readers, read, backlog);
-                beside = meter.measureNow(schedule, broker.pace().measured());
-                readBytes = read.counts().bytes();
-                reader.repeat(false);
-            }
-            meter.finish();
-            checkReader(read);
-        }
-        if (broker.pace().scale() >= 1 && read.counts().records() >= records) {
-            throw new MeasurementRejectedException(
-                    "the consumer reached the end of the backlog before the measurement ended");
-        }
-        CommonFigures.latencies(broker, work, "produce beside the consumer", beside.latencies());
+        BacklogRead read = BacklogRead.measure(broker, live, topic, backlog);
+        CommonFigures.latencies(
+                broker, work, "produce beside the consumer", read.producers().latencies());
         broker.recordFigure(
                 work,
                 "p99-alone",
@@ -166,22 +144,6 @@ public record Tiering(String name, Producers writers, int partitions, long bytes
                 "read",
                 "the consumer's throughput",
                 FigureUnit.MB_PER_SECOND,
-                readBytes / 1e6 / beside.seconds());
-    }
-
-    private static FetchClient startReader(LoadLoop loop, Tally read, Topic topic) {
-        var reader =
-                new FetchClient(
-                        loop, read, topic, MeasuredBroker.partitions(topic), 1, (_, _, _) -> {});
-        reader.repeat(true);
-        reader.send(System.nanoTime());
-        return reader;
-    }
-
-    private static void checkReader(Tally read) throws MeasurementRejectedException {
-        String errors = read.errors();
-        if (errors != null) {
-            throw new MeasurementRejectedException(errors);
-        }
+                read.readMbPerSecond());
     }
 }
