@@ -1,6 +1,7 @@
 package dev.odradek.compat.harness;
 
 import java.time.Duration;
+import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -11,6 +12,19 @@ public final class Await {
     private static final Duration POLL = Duration.ofMillis(200);
 
     private Await() {}
+
+    /// Waits until the condition holds. An exception from the condition fails the wait.
+    public static void until(String description, Callable<Boolean> condition) {
+        until(description, () -> holds(description, condition), Boolean::booleanValue);
+    }
+
+    private static boolean holds(String description, Callable<Boolean> condition) {
+        try {
+            return condition.call();
+        } catch (Exception e) {
+            throw new AssertionError("Failed while waiting for: " + description, e);
+        }
+    }
 
     /// Returns the first observation that satisfies the condition.
     ///

@@ -2,6 +2,7 @@ package dev.odradek.compat.directory;
 
 import static dev.odradek.compat.directory.ClusterView.get;
 
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Folders;
 import dev.odradek.compat.harness.Node;
 import java.io.IOException;
@@ -21,7 +22,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -197,7 +197,7 @@ public final class FilledDirectory implements AutoCloseable {
     private static void awaitLeaders(Admin admin, String topic, int partitions) {
         for (int partition = 0; partition < partitions; partition++) {
             var at = new TopicPartition(topic, partition);
-            await("a leader of " + at, () -> hasLeader(admin, at));
+            Await.until("a leader of " + at, () -> hasLeader(admin, at));
         }
     }
 
@@ -301,7 +301,7 @@ public final class FilledDirectory implements AutoCloseable {
 
     private static void awaitStart(Admin admin, String topic, LongSupplier expected) {
         var at = new TopicPartition(topic, 0);
-        await(
+        Await.until(
                 "retention to advance the log start offset of " + topic,
                 () ->
                         get(admin.listOffsets(Map.of(at, OffsetSpec.earliest()))
@@ -406,7 +406,7 @@ public final class FilledDirectory implements AutoCloseable {
                                 "group.instance.id", "instance",
                                 "session.timeout.ms", "1500000"))) {
             consumer.subscribe(List.of("grown"));
-            await(
+            Await.until(
                     "an assignment",
                     () -> {
                         consumer.poll(Duration.ofMillis(100));
@@ -431,14 +431,14 @@ public final class FilledDirectory implements AutoCloseable {
         var at = new TopicPartition(topic, 0);
         get(admin.deleteRecords(Map.of(at, RecordsToDelete.beforeOffset(before))).all());
         Path checkpoint = node.dataDirectory().resolve("log-start-offset-checkpoint");
-        await(
+        Await.until(
                 "the log start offset in " + checkpoint,
                 () -> read(checkpoint).contains(topic + " 0 " + before));
     }
 
     private void awaitSnapshot() {
         Path metadata = node.dataDirectory().resolve("__cluster_metadata-0");
-        await(
+        Await.until(
                 "a metadata snapshot",
                 () ->
                         Folders.walk(metadata).stream()
@@ -446,16 +446,6 @@ public final class FilledDirectory implements AutoCloseable {
                                 .anyMatch(name ->
                                         name.endsWith(".checkpoint")
                                                 && !name.startsWith("00000000000000000000")));
-    }
-
-    static void await(String what, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() > deadline) {
-                throw new AssertionError("Timed out after " + TIMEOUT + " waiting for " + what);
-            }
-            java.util.concurrent.locks.LockSupport.parkNanos(20_000_000);
-        }
     }
 
     private static String read(Path file) {

@@ -1,5 +1,6 @@
 package dev.odradek.compat.directory;
 
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Child;
 import dev.odradek.compat.harness.KafkaRelease;
 import dev.odradek.compat.harness.MetadataLog;
@@ -101,8 +102,7 @@ final class ZooKeeperCluster implements AutoCloseable {
     private void awaitMigrationState(int state) {
         var log = new MetadataLog(controller.dataDirectory().resolve("__cluster_metadata-0"));
         String wanted = "\"zkMigrationState\":" + state;
-        FilledDirectory.await(
-                wanted, () -> log.records().stream().anyMatch(r -> r.contains(wanted)));
+        Await.until(wanted, () -> log.records().stream().anyMatch(r -> r.contains(wanted)));
     }
 
     private String zooKeeperSettings() {

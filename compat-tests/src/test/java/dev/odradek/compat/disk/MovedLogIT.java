@@ -3,6 +3,7 @@ package dev.odradek.compat.disk;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Folders;
 import dev.odradek.compat.harness.Home;
 import dev.odradek.compat.harness.Node;
@@ -22,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -80,7 +80,7 @@ class MovedLogIT {
                     Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
                 History alongside = History.alongside(writer.strands());
                 try (Reader reader = Reader.follow(node.bootstrap(), alongside)) {
-                    await("enough records to move", () -> writer.acknowledged() > 8_000);
+                    Await.until("enough records to move", () -> writer.acknowledged() > 8_000);
                     Path home = place(MOVED);
                     Path away = other(home);
                     moveWithTool(node, admin, away);
@@ -131,7 +131,7 @@ class MovedLogIT {
                                     1,
                                     Map.of());
                     Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
-                await("enough records to move", () -> writer.acknowledged() > 4_000);
+                Await.until("enough records to move", () -> writer.acknowledged() > 4_000);
                 for (int turn = 0; turn < 10; turn++) {
                     killWithin(node, admin, other(place(MOVED)), 10 * turn);
                     writer.check();
@@ -185,7 +185,8 @@ class MovedLogIT {
         ReplicaInfo future = requireNonNull(future(admin, to), "the future replica");
         assertThat(future.offsetLag()).isPositive();
         assertThat(verify(node, plan)).contains("still in progress");
-        await("the end of the move", () -> verify(node, plan).contains("completed successfully"));
+        Await.until(
+                "the end of the move", () -> verify(node, plan).contains("completed successfully"));
         assertThat(verify(node, plan)).contains("Clearing broker-level throttles");
         assertThat(place(MOVED)).isEqualTo(to);
         assertThat(future(admin, to)).isNull();
@@ -213,7 +214,7 @@ class MovedLogIT {
     private void move(Admin admin, TopicPartition partition, Path to) {
         var replica = new TopicPartitionReplica(partition.topic(), partition.partition(), NODE);
         resultOf(admin.alterReplicaLogDirs(Map.of(replica, to.toString())).all());
-        await(partition + " in " + to, () -> to.equals(placeOrNull(partition)));
+        Await.until(partition + " in " + to, () -> to.equals(placeOrNull(partition)));
     }
 
     /// Kills the broker `delayMs` after a move has started. The move resumes after the restart, or
@@ -223,7 +224,7 @@ class MovedLogIT {
         resultOf(admin.alterReplicaLogDirs(Map.of(replica, to.toString())).all());
         LockSupport.parkNanos(Duration.ofMillis(delayMs).toNanos());
         node.kill().start(Node.Kind.underTest());
-        await("the partition", () -> placeOrNull(MOVED) != null);
+        Await.until("the partition", () -> placeOrNull(MOVED) != null);
         move(admin, MOVED, to);
     }
 
@@ -246,7 +247,7 @@ class MovedLogIT {
                 throttle(admin, "200000");
                 var replica = new TopicPartitionReplica(MOVED.topic(), 0, NODE);
                 resultOf(admin.alterReplicaLogDirs(Map.of(replica, to.toString())).all());
-                await(
+                Await.until(
                         "a partially copied future replica",
                         () -> future(admin, to) instanceof ReplicaInfo found && found.size() > 0);
                 node.stop().start(ends);
@@ -255,7 +256,7 @@ class MovedLogIT {
                 assertThat(found.size()).isPositive();
                 throttle(admin, "1000000000");
                 // Apache Kafka briefly has both directories.
-                await(
+                Await.until(
                         "the end of the move",
                         () ->
                                 Files.isDirectory(to.resolve(MOVED.toString()))
@@ -308,7 +309,7 @@ class MovedLogIT {
     }
 
     private void awaitOneDirectoryEach() {
-        await(
+        Await.until(
                 "the deletion of the old logs",
                 () -> directories(MOVED) == 1 && directories(KEPT) == 1);
     }
@@ -321,14 +322,6 @@ class MovedLogIT {
                     .count();
         } catch (IOException e) {
             throw new AssertionError(e);
-        }
-    }
-
-    private static void await(String what, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).as(what).isLessThan(deadline);
-            LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
         }
     }
 }

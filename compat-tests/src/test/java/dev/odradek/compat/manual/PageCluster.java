@@ -1,7 +1,6 @@
 package dev.odradek.compat.manual;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Folders;
 import dev.odradek.compat.harness.Home;
 import dev.odradek.compat.harness.Page;
@@ -9,15 +8,12 @@ import dev.odradek.compat.harness.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -34,8 +30,6 @@ final class PageCluster implements AutoCloseable {
     private static final String CONFIGURE = "Configure the nodes";
     private static final String BROKERS = "kafka-1:9092,kafka-2:9092,kafka-3:9092";
     private static final Pattern ADDRESS = Pattern.compile("kafka-\\d:909[23]");
-    private static final Duration TIMEOUT = Duration.ofSeconds(120);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private final Page page;
     private final Path directory;
@@ -127,8 +121,8 @@ final class PageCluster implements AutoCloseable {
     }
 
     /// Waits until the ISR of every partition of the topic consists of these brokers.
-    void awaitIsr(String topic, Integer... brokers) throws Exception {
-        await(
+    void awaitIsr(String topic, Integer... brokers) {
+        Await.until(
                 "the ISR of " + topic + " is " + List.of(brokers),
                 () ->
                         partitions(topic).stream()
@@ -137,14 +131,6 @@ final class PageCluster implements AutoCloseable {
 
     static List<Integer> ids(Collection<Node> nodes) {
         return nodes.stream().map(Node::id).sorted().toList();
-    }
-
-    static void await(String description, Callable<Boolean> condition) throws Exception {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (!condition.call()) {
-            assertThat(System.nanoTime()).as(description).isLessThan(deadline);
-            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-        }
     }
 
     private String localize(String text) {

@@ -3,6 +3,7 @@ package dev.odradek.compat.manual;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Page;
 import dev.odradek.compat.harness.RoundTrip;
 import java.util.List;
@@ -74,7 +75,7 @@ class RunbookDisksPageIT {
     private static void takeOffline(PageCluster cluster, String topic) throws Exception {
         cluster.machine(3).run("mv /data/2/logs /data/2/away; touch /data/2/logs");
         cluster.create(new NewTopic(topic, 6, (short) 3));
-        PageCluster.await("a directory is offline", () -> offlineDirectories(cluster) == 1);
+        Await.until("a directory is offline", () -> offlineDirectories(cluster) == 1);
     }
 
     private static void assertRecovered(PageCluster cluster) throws Exception {
@@ -113,7 +114,7 @@ class RunbookDisksPageIT {
 
             // The limit is scaled down with the disk.
             cluster.machine(3).run(page.blocks(FULL).getFirst().replace("1000000000", "1000000"));
-            PageCluster.await("appends succeed", () -> isAccepted(producer, record));
+            Await.until("appends succeed", () -> isAccepted(producer, record));
             cluster.machine(3).run(page.blocks(FULL).getLast());
         }
         assertThat(offlineDirectories(cluster)).isZero();

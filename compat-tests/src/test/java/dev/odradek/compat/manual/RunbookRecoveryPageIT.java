@@ -2,6 +2,7 @@ package dev.odradek.compat.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Page;
 import dev.odradek.compat.harness.RoundTrip;
 import java.util.List;
@@ -90,7 +91,7 @@ class RunbookRecoveryPageIT {
         cluster.machine(2).kill();
         cluster.machine(3).start();
         cluster.machine(3).awaitStarted();
-        PageCluster.await(
+        Await.until(
                 "the partition is offline",
                 () -> cluster.partitions("payments").getFirst().leader() == null);
 

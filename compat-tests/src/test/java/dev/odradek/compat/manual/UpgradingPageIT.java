@@ -2,6 +2,7 @@ package dev.odradek.compat.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Page;
 import dev.odradek.compat.harness.RoundTrip;
 import java.util.List;
@@ -45,13 +46,13 @@ class UpgradingPageIT {
             assertThat(levels(cluster)).isEqualTo(before);
 
             first.follow(page.blocks(RAISE));
-            PageCluster.await("enabled", () -> levels(cluster).containsKey(STREAMS));
+            Await.until("enabled", () -> levels(cluster).containsKey(STREAMS));
             first.run(
                     "kafka-features.sh --bootstrap-server $brokers downgrade --unsafe --metadata 4.2"
                             + " # prints \"Unsupported metadata.version downgrade\"");
 
             first.follow(page.blocks(BACK));
-            PageCluster.await("disabled", () -> !levels(cluster).containsKey(STREAMS));
+            Await.until("disabled", () -> !levels(cluster).containsKey(STREAMS));
             RoundTrip.check(cluster.bootstrap(), "orders", List.of("before", "after"));
         }
     }

@@ -2,19 +2,12 @@ package dev.odradek.broker.console.decode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.net.httpserver.HttpsConfigurator;
-import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
 import dev.odradek.broker.console.registry.SchemaRegistry;
 import dev.odradek.broker.security.tls.TestAuthority;
+import dev.odradek.broker.security.tls.TestHttps;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyStore;
-import java.util.List;
-import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLParameters;
-import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,24 +45,7 @@ class RegistryTlsTest {
     }
 
     private HttpsServer serverThatRequiresCertificates() throws Exception {
-        KeyStore store = TestAuthority.keyStore(List.of(authority.issue("CN=registry")), PASSWORD);
-        store.setCertificateEntry("authority", authority.certificate());
-        var keys = KeyManagerFactory.getInstance("PKIX");
-        keys.init(store, PASSWORD.toCharArray());
-        var trust = TrustManagerFactory.getInstance("PKIX");
-        trust.init(store);
-        var context = SSLContext.getInstance("TLS");
-        context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
-        var server = HttpsServer.create();
-        server.setHttpsConfigurator(
-                new HttpsConfigurator(context) {
-                    @Override
-                    public void configure(HttpsParameters connection) {
-                        SSLParameters parameters = context.getDefaultSSLParameters();
-                        parameters.setNeedClientAuth(true);
-                        connection.setSSLParameters(parameters);
-                    }
-                });
-        return server;
+        return TestHttps.server(
+                authority.issue("CN=registry"), authority, tls -> tls.setNeedClientAuth(true));
     }
 }

@@ -6,16 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsExchange;
-import com.sun.net.httpserver.HttpsParameters;
-import com.sun.net.httpserver.HttpsServer;
 import dev.odradek.base.disk.RealDisk;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.security.sasl.SaslNode;
 import dev.odradek.broker.security.sasl.mechanism.JaasEntry;
 import dev.odradek.broker.security.tls.TestAuthority;
+import dev.odradek.broker.security.tls.TestHttps;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import java.io.IOException;
@@ -23,19 +21,14 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyStore;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSession;
-import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -112,24 +105,7 @@ class OAuthHttpClientTest {
     }
 
     private String https(TestAuthority.Issued certificate) throws Exception {
-        char[] password = PASSWORD.toCharArray();
-        Path keys = certificate.write(directory.resolve("issuer"), "PKCS12", PASSWORD);
-        var keyManagers = KeyManagerFactory.getInstance("PKIX");
-        keyManagers.init(KeyStore.getInstance(keys.toFile(), password), password);
-        var trustManagers = TrustManagerFactory.getInstance("PKIX");
-        trustManagers.init(KeyStore.getInstance(trustStore().toFile(), password));
-        var context = SSLContext.getInstance("TLS");
-        context.init(keyManagers.getKeyManagers(), trustManagers.getTrustManagers(), null);
-        var server = HttpsServer.create();
-        server.setHttpsConfigurator(
-                new HttpsConfigurator(context) {
-                    @Override
-                    public void configure(HttpsParameters connection) {
-                        SSLParameters parameters = context.getDefaultSSLParameters();
-                        parameters.setWantClientAuth(true);
-                        connection.setSSLParameters(parameters);
-                    }
-                });
+        var server = TestHttps.server(certificate, authority, tls -> tls.setWantClientAuth(true));
         return "https://localhost:" + start(server);
     }
 
