@@ -32,7 +32,7 @@ export async function tablesAndCharts(page, driver) {
   await expectRow({ Name: 'topic-9949' })
 
   await driver.goto('')
-  await expectText('lack broker 3: it is down.')
+  await expectText('exclude broker 3: it is down.')
   await expectText('No traffic is reported by broker 2')
   const load = page.getByRole('table', { name: 'Load by broker' })
   for (const order of ['descending', 'ascending']) {
@@ -102,10 +102,10 @@ export async function kafkaBroker(page, driver) {
 export async function frozenBroker(page, driver) {
   const { expectRow, expectText } = mouse(page)
   await driver.goto('#/topics')
-  await expectText(/lack broker 2: it (did not respond|is down)/)
+  await expectText(/exclude broker 2: it (did not respond|is down)/)
   await expectRow({ Name: 'orders', Records: '≥ 1', 'Size on disk': '≥ 9.8\\d KiB' })
   await driver.checkAll('topics')
   await driver.goto('')
-  await expectText('lack broker 2')
+  await expectText('exclude broker 2')
   await driver.checkAll('overview')
 }

@@ -57,7 +57,7 @@ function Problems({ data, disks }) {
       `${pluralize(data.offline, 'partition')} offline: no leader is available for producers and consumers.`,
       topics
     ],
-    down.length > 0 && ['bad', `Nodes down: ${down.join(', ')}.`],
+    down.length > 0 && ['bad', down.length === 1 ? `Node ${down[0]} is down.` : `Nodes ${down.join(', ')} are down.`],
     ...disks
       .filter(disk => disk.offline)
       .map(disk => ['bad', `${nameOf(disk)} is offline: ${disk.failure ?? 'see the log of that broker.'}`]),
@@ -108,7 +108,7 @@ function Traffic({ history, gaps, brokerCount }) {
       h(
         'p',
         { key: 'legend', class: 'hint' },
-        'A dashed line lacks brokers that have no samples for that time, as after a restart.'
+        'A dashed line excludes brokers that have no samples for that time, as after a restart.'
       )
   ]
 }

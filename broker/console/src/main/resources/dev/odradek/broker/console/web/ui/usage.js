@@ -53,11 +53,11 @@ export function UsageGaps({ gaps: { missing, estimated, denied = [] } }) {
   const reasons = [...new Set(missing.map(each => each.reason))]
   const notes = reasons.map(reason => {
     const ids = missing.filter(each => each.reason === reason).map(each => each.broker)
-    return `Sums (≥) and traffic lack ${brokerList(ids)}: ${ids.length === 1 ? 'it' : 'each'} ${escapeInvisible(reason)}.`
+    return `Sums (≥) and traffic exclude ${brokerList(ids)}: ${ids.length === 1 ? 'it' : 'each'} ${escapeInvisible(reason)}.`
   })
   if (denied.length > 0)
     notes.push(
-      `Record counts (≥) lack partitions on ${brokerList(denied)}: grant the brokers' principal Describe on all topics.`
+      `Record counts (≥) exclude partitions on ${brokerList(denied)}: grant the brokers' principal Describe on all topics.`
     )
   if (estimated.length > 0)
     notes.push(
