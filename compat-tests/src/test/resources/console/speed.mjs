@@ -4,6 +4,9 @@ import assert from 'node:assert/strict'
 const ROUNDS = 10
 const LOADS = 5
 const LIMIT_MS = 100
+// Kafka has no request for the groups of a topic, so that page reads the offsets of all groups.
+const TOPIC_GROUPS_LIMIT_MS = 250
+const limitMs = route => (route.endsWith('/groups') ? TOPIC_GROUPS_LIMIT_MS : LIMIT_MS)
 
 /** Each page with its minimum row count when fully loaded. Consecutive pages share no content. */
 const PAGES = {
@@ -108,8 +111,8 @@ export async function measure(page, driver) {
     print(`reload ${route || 'overview'}`, loads)
   }
   assert.deepEqual(
-    [...times.keys()].filter(route => median(times.get(route)) > LIMIT_MS),
+    [...times.keys()].filter(route => median(times.get(route)) > limitMs(route)),
     [],
-    `pages take more than ${LIMIT_MS} ms`
+    'pages exceed their time limit'
   )
 }
