@@ -9,7 +9,6 @@ import dev.odradek.broker.console.cluster.Offsets;
 import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.console.json.Input;
 import dev.odradek.broker.console.json.JsonObject;
-import dev.odradek.log.OffsetForTime;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.wire.Api;
