@@ -12,6 +12,7 @@ import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.RequestDispatcher;
 import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.dispatch.RequestQuotas;
+import dev.odradek.broker.fixture.ManualClock;
 import dev.odradek.broker.net.listener.BindFailedException;
 import dev.odradek.broker.net.listener.ConnectionLimits;
 import dev.odradek.broker.net.listener.ListenerBinding;

@@ -3,40 +3,27 @@ package dev.odradek.broker.console.records;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.odradek.base.time.Clock;
 import dev.odradek.broker.console.decode.Decoding;
+import dev.odradek.broker.fixture.ManualClock;
 import dev.odradek.wire.compress.Compression;
 import dev.odradek.wire.message.FetchResponse.PartitionData;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /// Tests the time limits of a search, with a matcher that takes 100 ms for each record.
 class ScanTimeTest {
     private final FakeLog log = new FakeLog();
-    private long nowMs;
-
-    private final Clock clock =
-            new Clock() {
-                @Override
-                public long wallMs() {
-                    return nowMs;
-                }
-
-                @Override
-                public long nanoTime() {
-                    return TimeUnit.MILLISECONDS.toNanos(nowMs);
-                }
-            };
+    private final ManualClock clock = new ManualClock();
 
     /// Searches one fetch of three partitions with the same log, and returns the offsets reached.
     private List<Long> search(long deadlineMs) {
         ByteMatcher slow =
                 (_, _, _) -> {
-                    nowMs += 100;
+                    clock.advance(Duration.ofMillis(100));
                     return false;
                 };
         var selector =

@@ -3,7 +3,7 @@ package dev.odradek.broker.net.frame;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.dispatch.CloseReason;
-import dev.odradek.broker.net.ManualClock;
+import dev.odradek.broker.fixture.ManualClock;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.UnpooledByteBufAllocator;
