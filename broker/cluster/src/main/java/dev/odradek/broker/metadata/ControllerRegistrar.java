@@ -62,26 +62,7 @@ public final class ControllerRegistrar {
 
     /// Starts the registration attempts as soon as the cluster metadata is available.
     public void begin() {
-        var _ = publisher.first().thenRun(this::register);
-    }
-
-    private void register() {
-        var _ =
-                publisher
-                        .whenImageMatches(this::isRegistered)
-                        .thenCompose(_ ->
-                                publisher.whenImageMatches(
-                                        image -> !image.controllers().containsKey(nodeId)))
-                        .thenRun(this::onUnregistered);
-        queue.execute(this::attempt);
-    }
-
-    private void onUnregistered() {
-        log.info(
-                "Controller {} was unregistered while it is running, and registers again. To remove"
-                        + " it for good, stop it before unregistering it",
-                nodeId);
-        register();
+        var _ = publisher.first().thenRunAsync(this::attempt, queue::execute);
     }
 
     private boolean isRegistered(ClusterImage image) {
@@ -93,6 +74,8 @@ public final class ControllerRegistrar {
         var image = published.get();
         var version = image.features().metadataVersion();
         if (isRegistered(image)) {
+            backoff.onSuccess();
+            awaitUnregistration();
             return;
         }
         if (version.isEmpty()) {
@@ -108,10 +91,28 @@ public final class ControllerRegistrar {
                 response -> queue.execute(() -> onResponse(ErrorCode.of(response.errorCode()))));
     }
 
+    /// Schedules another attempt even after a success, and that attempt looks at the image first.
+    /// Waiting for an image with the registration could last forever: if one batch contains both
+    /// the registration and its removal, there is no such image.
     private void onResponse(ErrorCode error) {
         if (error != ErrorCode.NONE) {
             log.debug("Registration of controller {} failed with {}, retrying", nodeId, error);
-            queue.schedule(backoff.onFailure(), this::attempt);
         }
+        queue.schedule(backoff.onFailure(), this::attempt);
+    }
+
+    private void awaitUnregistration() {
+        var _ =
+                publisher
+                        .whenImageMatches(image -> !image.controllers().containsKey(nodeId))
+                        .thenRunAsync(this::onUnregistered, queue::execute);
+    }
+
+    private void onUnregistered() {
+        log.info(
+                "Controller {} was unregistered while it is running, and registers again. To remove"
+                        + " it for good, stop it before unregistering it",
+                nodeId);
+        attempt();
     }
 }
