@@ -256,6 +256,16 @@ public final class TestCluster {
 
     /// Like [#restart(int, long)], but with a different log directory.
     public void restart(int id, long previousEpoch, Uuid directory) {
+        registerAfterCrash(id, previousEpoch, directory);
+        heartbeat(id, _ -> {});
+    }
+
+    /// Like [#restart(int, long)], but the new incarnation stays fenced.
+    public void restartFenced(int id, long previousEpoch) {
+        registerAfterCrash(id, previousEpoch, directory(id));
+    }
+
+    private void registerAfterCrash(int id, long previousEpoch, Uuid directory) {
         controller.onBrokerUnreachable(id, broker(id).epoch(), clock.monotonicMs());
         var response =
                 call(
@@ -264,7 +274,6 @@ public final class TestCluster {
                                 .previousBrokerEpoch(previousEpoch)
                                 .logDirs(new ArrayList<>(List.of(directory))));
         epochs.put(id, response.brokerEpoch());
-        heartbeat(id, _ -> {});
     }
 
     public static Uuid directory(int broker) {

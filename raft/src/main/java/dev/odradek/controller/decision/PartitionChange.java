@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 
 /// Builds the single record that moves a partition to a target state, with all consequences: the
 /// completion of a reassignment, a new leader, eligible leader replicas (ELR, KIP-966), the last
@@ -235,7 +236,8 @@ public final class PartitionChange {
                 return new ElectionResult(replica, false);
             }
         }
-        if (rules.isElrEnabled()
+        // The ISR stays empty if the feature is disabled while the partition has no leader.
+        if ((rules.isElrEnabled() || current.isr().isEmpty())
                 && elr.isEmpty()
                 && isr.isEmpty()
                 && current.lastKnownElr().size() == 1
@@ -271,15 +273,34 @@ public final class PartitionChange {
         }
     }
 
+    /// Records the replica to elect when neither the ISR nor the ELR has a member left.
     private void keepLastKnownLeader(PartitionChangeRecord record) {
-        if (!rules.isElrEnabled()) {
-            return;
+        if (record.leader() >= 0) {
+            // Also while the feature is disabled, because it may be enabled again.
+            if (!current.lastKnownElr().isEmpty()) {
+                record.lastKnownElr(new ArrayList<>());
+            }
+        } else if (rules.isElrEnabled()) {
+            lastKnownLeader(record)
+                    .ifPresent(replica -> record.lastKnownElr(new ArrayList<>(List.of(replica))));
         }
-        if (record.leader() == NO_LEADER && current.lastKnownElr().isEmpty()) {
-            record.lastKnownElr(new ArrayList<>(List.of(current.leader())));
-        } else if (record.leader() >= 0 && !current.lastKnownElr().isEmpty()) {
-            record.lastKnownElr(new ArrayList<>());
+    }
+
+    /// Returns the new last known leader, or empty if it does not change.
+    private Optional<Integer> lastKnownLeader(PartitionChangeRecord record) {
+        if (current.hasLeader()) {
+            return record.leader() == NO_LEADER ? Optional.of(current.leader()) : Optional.empty();
         }
+        if (!isr.isEmpty()
+                || !elr.isEmpty()
+                || current.lastKnownElr().stream().anyMatch(replicas::contains)) {
+            return Optional.empty();
+        }
+        // The partition lost its leader before the feature was enabled, or a reassignment removed
+        // that leader. Unless its last eligible replica is recorded, none would ever be elected.
+        return Stream.concat(current.isr().stream(), current.elr().stream())
+                .filter(replicas::contains)
+                .findFirst();
     }
 
     private void assign(PartitionChangeRecord record) {

@@ -35,6 +35,17 @@ class EligibleLeadersTest {
         assertThat(cluster.alterConfig(type, name, "min.insync.replicas", 0, value)).isZero();
     }
 
+    private void setElrVersion(int level) {
+        var request = new UpdateFeaturesRequest();
+        request.featureUpdates()
+                .add(
+                        new UpdateFeaturesRequest.FeatureUpdateKey()
+                                .feature("eligible.leader.replicas.version")
+                                .maxVersionLevel((short) level)
+                                .upgradeType((byte) (level == 0 ? 2 : 1)));
+        assertThat(cluster.call(Apis.UPDATE_FEATURES, request).errorCode()).isZero();
+    }
+
     private void fence(int broker) {
         cluster.heartbeat(broker, q -> q.wantFence(true));
     }
@@ -138,14 +149,7 @@ class EligibleLeadersTest {
         fenceFollowers();
         cluster.create("led", 1, 1);
         fence(leader);
-        var request = new UpdateFeaturesRequest();
-        request.featureUpdates()
-                .add(
-                        new UpdateFeaturesRequest.FeatureUpdateKey()
-                                .feature("eligible.leader.replicas.version")
-                                .maxVersionLevel((short) 0)
-                                .upgradeType((byte) 2));
-        assertThat(cluster.call(Apis.UPDATE_FEATURES, request).errorCode()).isZero();
+        setElrVersion(0);
 
         // The first broker to return is not eligible.
         cluster.heartbeat(first, _ -> {});
@@ -154,5 +158,64 @@ class EligibleLeadersTest {
 
         assertThat(cluster.partition("t", 0).leader()).isEqualTo(second);
         assertThat(cluster.partition("t", 0).isr()).containsExactly(second);
+    }
+
+    @Test
+    void electsLastIsrMemberOfPartitionThatWasLeaderlessBeforeFeatureWasEnabled() {
+        setElrVersion(0);
+        fenceFollowers();
+        fence(leader);
+        setElrVersion(1);
+        cluster.heartbeat(first, _ -> {});
+        assertThat(cluster.partition("t", 0).hasLeader()).isFalse();
+
+        cluster.restart(leader, -1);
+
+        assertThat(cluster.partition("t", 0).leader()).isEqualTo(leader);
+    }
+
+    /// The first restart is clean, and moves the replica from the ISR to the ELR.
+    @Test
+    void electsLastElrMemberOfPartitionThatWasLeaderlessBeforeFeatureWasEnabled() {
+        setElrVersion(0);
+        fenceFollowers();
+        fence(leader);
+        setElrVersion(1);
+        cluster.restartFenced(leader, cluster.broker(leader).epoch());
+        assertThat(cluster.partition("t", 0).elr()).containsExactly(leader);
+
+        cluster.restart(leader, -1);
+
+        assertThat(cluster.partition("t", 0).leader()).isEqualTo(leader);
+    }
+
+    @Test
+    void electsLastKnownLeaderAfterFeatureIsDisabled() {
+        fenceFollowers();
+        cluster.restart(second, -1);
+        fence(leader);
+        cluster.restartFenced(leader, -1);
+        assertThat(cluster.partition("t", 0).elr()).isEmpty();
+        setElrVersion(0);
+
+        cluster.heartbeat(leader, _ -> {});
+
+        assertThat(cluster.partition("t", 0).leader()).isEqualTo(leader);
+    }
+
+    /// The earlier leader lacks everything that was written after its failure.
+    @Test
+    void forgetsLastKnownLeaderWhenAnotherIsElectedWhileFeatureIsDisabled() {
+        fenceFollowers();
+        fence(leader);
+        setElrVersion(0);
+        cluster.heartbeat(second, _ -> {});
+        setElrVersion(1);
+        cluster.heartbeat(leader, _ -> {});
+        fence(second);
+
+        cluster.restart(second, -1);
+
+        assertThat(cluster.partition("t", 0).leader()).isEqualTo(second);
     }
 }
