@@ -95,7 +95,11 @@ final class Expirer {
         }
         List<RemoteSegment> obsolete = new ArrayList<>(coverage.obsolete());
         EpochEntry earliest = coverage.epochs().earliest();
-        if (earliest != null && earliest.epoch() != searchedEarliestEpoch) {
+        if (coverage.endOffset() == 0) {
+            // An empty replica that was elected uncleanly abandons the earlier epochs only with its
+            // first record. Until then, a replica that has them may take over again.
+            term.alarm().atStableOffset(1);
+        } else if (earliest != null && earliest.epoch() != searchedEarliestEpoch) {
             searchedEarliestEpoch = earliest.epoch();
             coverage.ofAbandonedEpochs().stream()
                     .filter(segment -> segment.endOffset() >= coverage.startOffset())

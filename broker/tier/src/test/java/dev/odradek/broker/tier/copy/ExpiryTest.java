@@ -329,4 +329,19 @@ class ExpiryTest {
 
         broker.assertRemote("10-19", "20-29");
     }
+
+    /// The previous leader may still return with its complete log.
+    @Test
+    void emptyReplicaThatIsElectedKeepsRemoteSegmentsUntilItsFirstRecord() {
+        broker.elect(2);
+        broker.addForeign(0, 9, 1, COPY_FINISHED);
+        broker.elect(1);
+        broker.run();
+        broker.assertRemote("0-9");
+
+        broker.append(0);
+        broker.run();
+
+        broker.assertRemote();
+    }
 }
