@@ -303,6 +303,10 @@ final class ClusterWorld implements SimulatedRun {
         faults.begin();
         runUntil(() -> false, FAULTS_MS);
         faults.heal();
+        if (deadLetters != null) {
+            // A leader rejects dead-letter records from a broker whose clock is an hour ahead.
+            nodes.forEach(node -> node.machine.skewWallMs(0));
+        }
         writes = false;
         admin.end();
         boolean created = runUntil(() -> admin.topics() == topics, PROGRESS_TIMEOUT_MS);
