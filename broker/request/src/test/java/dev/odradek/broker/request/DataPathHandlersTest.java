@@ -196,6 +196,33 @@ class DataPathHandlersTest {
         assertThat(produced(ALL, TOPIC, 1, batch(5, 1, "b"))).isEqualTo(ErrorCode.NONE);
     }
 
+    /// Requests that were received before the client disconnected are still processed.
+    @Test
+    void rejectsLaterBatchAfterConnectionCloses() {
+        assertThat(produced(ALL, TOPIC, 1, batch(5, 0, "a")))
+                .isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+        connection.state().loop().execute(connection.state()::closed);
+        tasks.runDue();
+        followed.apply(registration(BROKER, 4, List.of(BROKER), List.of(BROKER)));
+
+        assertThat(produced(ALL, TOPIC, 1, batch(5, 1, "b")))
+                .isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+        assertThat(followed.log().logEndOffset()).isZero();
+    }
+
+    @Test
+    void tracksBatchThatIsRejectedAfterConnectionCloses() {
+        connection.state().loop().execute(connection.state()::closed);
+        tasks.runDue();
+        assertThat(produced(ALL, TOPIC, 1, batch(5, 0, "a")))
+                .isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+        followed.apply(registration(BROKER, 4, List.of(BROKER), List.of(BROKER)));
+
+        assertThat(produced(ALL, TOPIC, 1, batch(5, 1, "b")))
+                .isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+        assertThat(followed.log().logEndOffset()).isZero();
+    }
+
     @Test
     void mapsInvalidInputToKafkaErrorCodes() {
         assertThat(produced(2, TOPIC, 0, batch("a"))).isEqualTo(ErrorCode.INVALID_REQUIRED_ACKS);

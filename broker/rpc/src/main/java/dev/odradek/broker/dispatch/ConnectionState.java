@@ -4,8 +4,10 @@ import dev.odradek.base.task.TaskQueue;
 import dev.odradek.wire.Principal;
 import java.net.InetAddress;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +37,7 @@ public final class ConnectionState {
 
     // Accessed only on the event loop.
     private final Set<Runnable> closeListeners = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Map<Class<?>, Object> attachments = new HashMap<>();
 
     /// @param id identifies the connection in logs and fetch sessions; unique while the node runs
     /// @param listener name of the listener that accepted the connection
@@ -186,6 +189,19 @@ public final class ConnectionState {
     /// Sets the software name and version that the client reported.
     public void software(ClientSoftware value) {
         software = value;
+    }
+
+    /// Returns the attachment of the given type, or null if there is none. Called on the event
+    /// loop.
+    public <T> @Nullable T attachment(Class<T> type) {
+        return type.cast(attachments.get(type));
+    }
+
+    /// Attaches a handler's state to this connection. The attachment is kept when the connection
+    /// closes, because requests that were already received are still processed. Called on the event
+    /// loop.
+    public <T> void attach(Class<T> type, T value) {
+        attachments.put(type, value);
     }
 
     /// Whether a response can still reach the client. Once false, it stays false.

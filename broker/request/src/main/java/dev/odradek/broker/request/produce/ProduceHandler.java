@@ -32,7 +32,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -60,9 +59,6 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
     private final BatchAppender appender;
     private final CurrentLeaders leaders;
     private final TransactionalProduce transactions;
-
-    /// Rejected batches by connection. Most connections have no entry.
-    private final Map<ConnectionState, RejectedBatches> rejectedBatches = new ConcurrentHashMap<>();
 
     public ProduceHandler(
             PartitionLookup lookup,
@@ -170,7 +166,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
         pending.allStarted();
     }
 
-    private void trackRejection(
+    private static void trackRejection(
             RequestContext context,
             TopicProduceData topic,
             PartitionProduceData data,
@@ -186,25 +182,24 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
 
     /// Returns the connection's rejected batches that are expected to be retried. Called on the
     /// connection's event loop.
-    private RejectedBatches rejectedBatches(ConnectionState connection) {
-        RejectedBatches before = rejectedBatches.get(connection);
+    private static RejectedBatches rejectedBatches(ConnectionState connection) {
+        RejectedBatches before = connection.attachment(RejectedBatches.class);
         if (before != null) {
             return before;
         }
         var none = new RejectedBatches();
-        rejectedBatches.put(connection, none);
-        connection.whenClosed(() -> rejectedBatches.remove(connection));
+        connection.attach(RejectedBatches.class, none);
         return none;
     }
 
     /// Returns the error for a batch that must wait for the retry of an earlier batch on the
     /// connection, or NONE.
-    private ErrorCode earlierRejection(
+    private static ErrorCode earlierRejection(
             RequestContext context,
             TopicProduceData topic,
             PartitionProduceData data,
             Partition partition) {
-        RejectedBatches rejected = rejectedBatches.get(context.connection());
+        RejectedBatches rejected = context.connection().attachment(RejectedBatches.class);
         if (rejected == null || rejected.isEmpty()) {
             return ErrorCode.NONE;
         }

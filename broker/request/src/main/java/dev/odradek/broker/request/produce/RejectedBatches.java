@@ -16,10 +16,11 @@ import org.jspecify.annotations.Nullable;
 /// the same error until the first is retried.
 ///
 /// An entry is removed when the rejected batch is retried; when the log knows the producer, for
-/// example because the batch went to another leader; when the producer epoch changes; when the
-/// connection closes; or when more batches follow than could have been in flight before the client
-/// saw the error. Entries do not expire, because a paused broker may read the batches from its
-/// socket much later.
+/// example because the batch went to another leader; when the producer epoch changes; or when more
+/// batches follow than could have been in flight before the client saw the error. Entries do not
+/// expire, because a paused broker may read the batches from its socket much later. They also
+/// outlast the closing of the connection, because batches that were already received are still
+/// processed.
 @OwnedBy("the connection's event loop")
 final class RejectedBatches {
     /// An idempotent producer has at most five requests in flight, including the rejected one. A
