@@ -43,6 +43,9 @@ final class ReplicationLedger {
     /// The state of a replica at its last inspection.
     static final class ReplicaObservation {
         private long highWatermark;
+        // The highest high watermark so far, and whether the log was empty when it last had it.
+        private long peak;
+        private boolean wasEmptyAtPeak;
         private @Nullable Leadership leadership;
         // The leader learned of a change before its metadata showed the ELR.
         private boolean lacksEligible;
@@ -107,7 +110,21 @@ final class ReplicationLedger {
                 seen.highWatermark = highWatermark;
                 seen.leadership = leadership;
             }
+            if (highWatermark >= seen.peak) {
+                seen.peak = highWatermark;
+                seen.wasEmptyAtPeak = log.logStartOffset() == log.logEndOffset();
+            }
         }
+    }
+
+    /// Whether an empty follower has restarted its log and has not committed a record since. If the
+    /// leader's log starts inside a batch, the follower restarts at the base offset of that batch
+    /// in order to append it. Its high watermark covers no record before or after that restart, and
+    /// must be back at its peak as soon as it covers one.
+    private static boolean isRestartingEmptyLog(Partition partition, ReplicaObservation seen) {
+        return seen.wasEmptyAtPeak
+                && !(partition.leadership() instanceof Leading)
+                && partition.log().highWatermark() == partition.log().logStartOffset();
     }
 
     /// Whether the replicas that a leader relies on may have changed although the leader itself has
@@ -128,11 +145,11 @@ final class ReplicationLedger {
                         _ -> new PartitionFacts());
         PartitionLog log = partition.log();
         check(
-                highWatermark >= seen.highWatermark,
+                highWatermark >= seen.peak || isRestartingEmptyLog(partition, seen),
                 HIGH_WATERMARK_MONOTONE,
                 node,
                 partition,
-                "the high watermark fell from " + seen.highWatermark + " to " + highWatermark);
+                "the high watermark fell from " + seen.peak + " to " + highWatermark);
         if (partition.leadership() instanceof Leading leading) {
             Integer leader = known.leaders.putIfAbsent(leading.epoch(), node.id);
             check(
