@@ -170,8 +170,8 @@ final class FollowedPartition {
         }
     }
 
-    /// Like [#append], for records that begin before the start of this empty log, because the
-    /// leader's log starts in the middle of a batch. Runs on a worker.
+    /// Like [#append], but replaces the content of this log with records for which
+    /// [#beginsWithinBatch] holds. Runs on a worker.
     ///
     /// @return whether the records were appended
     boolean appendFromWithinBatch(PartitionData data, ByteBuf records) {
@@ -188,12 +188,13 @@ final class FollowedPartition {
         return result instanceof AppendOutcome.Appended;
     }
 
-    /// Whether `outcome` indicates that the records begin before the start of this log, and the log
-    /// is empty.
-    boolean beginsWithinBatch(AppendOutcome outcome) {
+    /// Whether `outcome` indicates that this log ends in the middle of a batch of the leader, and
+    /// the log has no records to keep: it is empty, or the leader has deleted all its offsets. The
+    /// leader has no epochs for deleted offsets, so it cannot report a divergence among them.
+    boolean beginsWithinBatch(PartitionData data, AppendOutcome outcome) {
         return outcome instanceof AppendOutcome.Rejected rejected
                 && rejected.error() == ErrorCode.OFFSET_OUT_OF_RANGE
-                && partition.log().logStartOffset() == endOffset();
+                && Math.max(partition.log().logStartOffset(), data.logStartOffset()) >= endOffset();
     }
 
     /// Truncates the part of this log that has diverged from the leader's, using leader epochs and

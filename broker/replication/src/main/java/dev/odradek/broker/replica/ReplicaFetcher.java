@@ -423,7 +423,7 @@ final class ReplicaFetcher
             // The leader epoch has ended, and the metadata that names the new leader is about to be
             // applied.
             paused.pause(partition);
-        } else if (partition.beginsWithinBatch(outcome)) {
+        } else if (partition.beginsWithinBatch(data, outcome)) {
             ByteBuf copy = Unpooled.copiedBuffer(records);
             paused.truncateOnWorker(partition, () -> partition.appendFromWithinBatch(data, copy));
         } else if (outcome instanceof AppendOutcome.Rejected rejected) {

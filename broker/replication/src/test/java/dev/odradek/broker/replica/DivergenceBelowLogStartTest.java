@@ -1,0 +1,82 @@
+package dev.odradek.broker.replica;
+
+import static dev.odradek.broker.partition.TestLogs.batch;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.log.producer.AppendOrigin;
+import dev.odradek.wire.ErrorCode;
+import java.io.IOException;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Tests followers whose logs diverge among records that the leader has deleted.
+@SuppressWarnings("NullAway.Init") // initialized in open()
+class DivergenceBelowLogStartTest {
+    private static final long SEED = Long.getLong("seed", 1);
+
+    private ReplicaCluster cluster;
+
+    @BeforeEach
+    void open() throws IOException {
+        cluster = new ReplicaCluster(SEED);
+    }
+
+    private long highWatermark(int broker, int partition) {
+        return cluster.replica(broker, partition).log().highWatermark();
+    }
+
+    private boolean isCommittedEverywhere(int partition, long offset) {
+        return cluster.nodes.keySet().stream()
+                .allMatch(id -> highWatermark(id, partition) >= offset);
+    }
+
+    private void awaitReplicated(int partition, long offset) {
+        assertThat(cluster.tasks.runUntil(() -> isCommittedEverywhere(partition, offset), 5_000))
+                .as("offset %d of partition %d is committed everywhere", offset, partition)
+                .isTrue();
+        for (int id = 2; id <= 3; id++) {
+            assertThat(cluster.contents(id, partition))
+                    .as("%s", cluster.replica(id, partition).log().epochs())
+                    .isEqualTo(cluster.contents(1, partition));
+        }
+    }
+
+    /// Creates partition 0, led by broker 1, with one record on all three replicas.
+    private void createWithOneRecord() {
+        cluster.create(0, 1, 1, 2, 3);
+        cluster.append(1, 0, "a");
+        awaitReplicated(0, 1);
+    }
+
+    /// The leader has no epochs below its log start offset, 3, so it cannot report that the logs
+    /// diverge at offset 1. The follower's log ends at or after offset 3.
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void divergedFollowerRejoinsIsrIfLeaderLogStartsWithinBatch(int divergedRecords) {
+        createWithOneRecord();
+        cluster.unreachable.add(1);
+        for (int i = 0; i < divergedRecords; i++) {
+            cluster.append(1, 0, "diverged");
+        }
+        cluster.elect(0, 2, 2, 3);
+        cluster.tasks.runDue();
+        cluster.append(2, 0, "b");
+        cluster.replica(2, 0).append(batch("c", "d", "e"), AppendOrigin.CLIENT, false);
+
+        deleteRecordsAndReconnect(3);
+
+        awaitReplicated(0, 5);
+        assertThat(cluster.registration(0).isr()).containsExactlyInAnyOrder(1, 2, 3);
+        assertThat(cluster.replica(1, 0).log().logStartOffset()).isEqualTo(3);
+    }
+
+    /// Deletes the records before `offset` on broker 2, the leader, and then reconnects broker 1.
+    private void deleteRecordsAndReconnect(long offset) {
+        assertThat(cluster.tasks.runUntil(() -> highWatermark(2, 0) >= offset, 1_000)).isTrue();
+        assertThat(cluster.replica(2, 0).log().deleteRecordsBefore(offset))
+                .isEqualTo(ErrorCode.NONE);
+        cluster.unreachable.clear();
+        cluster.tasks.runForMs(3_000);
+    }
+}
