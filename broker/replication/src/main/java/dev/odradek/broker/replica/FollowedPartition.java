@@ -203,8 +203,9 @@ final class FollowedPartition {
     ///
     /// @param leaderEpochEnd the leader's largest epoch that does not exceed the epoch of the last
     ///   local record, and the end offset of that epoch on the leader
+    /// @param leaderStart the leader's log start offset
     /// @return whether the log changed
-    boolean truncate(EpochEndOffset leaderEpochEnd) {
+    boolean truncate(EpochEndOffset leaderEpochEnd, long leaderStart) {
         Boolean changed =
                 change(
                         0,
@@ -221,6 +222,12 @@ final class FollowedPartition {
                                     leaderEpochEnd.epoch(),
                                     leaderEpochEnd.endOffset(),
                                     followed.highWatermark());
+                            if (offset == leaderStart && followed.highWatermark() < offset) {
+                                // The leader has no epochs below this offset, so the logs may
+                                // diverge earlier. Drop the producer state of those records too.
+                                followed.truncateFullyAndStartAt(offset);
+                                return true;
+                            }
                             return followed.truncateTo(offset);
                         });
         return changed != null && changed;

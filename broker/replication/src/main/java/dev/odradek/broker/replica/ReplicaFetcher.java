@@ -497,7 +497,8 @@ final class ReplicaFetcher
         var leaderEpochEnd =
                 new EpochEndOffset(
                         data.divergingEpoch().epoch(), data.divergingEpoch().endOffset());
-        paused.truncateOnWorker(partition, () -> partition.truncate(leaderEpochEnd));
+        long leaderStart = data.logStartOffset();
+        paused.truncateOnWorker(partition, () -> partition.truncate(leaderEpochEnd, leaderStart));
     }
 
     // --- Pausing and resuming partitions ---------------------------------------------------------

@@ -1,12 +1,16 @@
 package dev.odradek.broker.replica;
 
 import static dev.odradek.broker.partition.TestLogs.batch;
+import static dev.odradek.broker.partition.TestLogs.transactional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.record.BatchLayout;
+import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -29,6 +33,10 @@ class DivergenceBelowLogStartTest {
     private boolean isCommittedEverywhere(int partition, long offset) {
         return cluster.nodes.keySet().stream()
                 .allMatch(id -> highWatermark(id, partition) >= offset);
+    }
+
+    private long end(int broker, int partition) {
+        return cluster.replica(broker, partition).log().logEndOffset();
     }
 
     private void awaitReplicated(int partition, long offset) {
@@ -69,6 +77,46 @@ class DivergenceBelowLogStartTest {
         awaitReplicated(0, 5);
         assertThat(cluster.registration(0).isr()).containsExactlyInAnyOrder(1, 2, 3);
         assertThat(cluster.replica(1, 0).log().logStartOffset()).isEqualTo(3);
+    }
+
+    @Test
+    void followerDiscardsTransactionThatDivergedBelowLeaderLogStartOffset() {
+        createWithOneRecord();
+        cluster.unreachable.add(1);
+        ByteBuf transaction =
+                transactional(7, 0, "diverged")
+                        .setLong(BatchLayout.BASE_OFFSET_AT, 1)
+                        .setInt(BatchLayout.LEADER_EPOCH_AT, 0);
+        cluster.replica(1, 0).log().appendAsFollower(transaction);
+        cluster.append(1, 0, "diverged");
+        assertThat(end(1, 0)).isEqualTo(3);
+        cluster.elect(0, 2, 2, 3);
+        cluster.tasks.runDue();
+        cluster.append(2, 0, "b");
+        cluster.append(2, 0, "c");
+
+        deleteRecordsAndReconnect(2);
+
+        awaitReplicated(0, 3);
+        assertThat(cluster.replica(1, 0).log().lastStableOffset()).isEqualTo(3);
+        assertThat(cluster.replica(1, 0).log().hasProducer(7)).isFalse();
+    }
+
+    @Test
+    void followerKeepsCommittedProducerStateWhenTruncatingToLeaderLogStartOffset() {
+        createWithOneRecord();
+        cluster.replica(1, 0).append(batch(7, 0, "committed"), AppendOrigin.CLIENT, false);
+        awaitReplicated(0, 2);
+        cluster.unreachable.add(1);
+        cluster.append(1, 0, "diverged");
+        cluster.elect(0, 2, 2, 3);
+        cluster.tasks.runDue();
+        cluster.append(2, 0, "b");
+
+        deleteRecordsAndReconnect(2);
+
+        awaitReplicated(0, 3);
+        assertThat(cluster.replica(1, 0).log().hasProducer(7)).isTrue();
     }
 
     /// Deletes the records before `offset` on broker 2, the leader, and then reconnects broker 1.
