@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.broker.dispatch.FetchAuthorization;
 import dev.odradek.broker.partition.BrokerMeters;
 import dev.odradek.broker.partition.Leadership;
+import dev.odradek.broker.partition.TestLogs;
 import dev.odradek.broker.partition.Traffic;
 import dev.odradek.log.FlushConfig;
 import dev.odradek.log.LogConfig;
+import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.log.segment.SegmentConfig;
 import dev.odradek.sim.DiskCall;
 import dev.odradek.sim.DiskError;
@@ -209,6 +211,22 @@ class ReplicationTest {
 
         assertThat(cluster.replica(3, 0).log().logStartOffset()).isEqualTo(3);
         assertThat(cluster.replica(2, 0).log().logStartOffset()).isEqualTo(3);
+    }
+
+    @Test
+    void laggingFollowerAdoptsLogStartOffsetInsideBatch() {
+        cluster.unreachable.add(3);
+        cluster.create(0, 1, 1, 2);
+        cluster.append(1, 0, "a");
+        cluster.replica(1, 0).append(TestLogs.batch("b", "c", "d"), AppendOrigin.CLIENT, false);
+        cluster.tasks.runForMs(100);
+        assertThat(cluster.replica(1, 0).log().deleteRecordsBefore(3)).isEqualTo(ErrorCode.NONE);
+        cluster.unreachable.clear();
+
+        awaitReplicated(0, 4);
+
+        assertThat(cluster.replica(3, 0).log().firstSegmentBaseOffset()).isEqualTo(1);
+        assertThat(cluster.replica(3, 0).log().logStartOffset()).isEqualTo(3);
     }
 
     @Test
