@@ -235,11 +235,30 @@ final class SharePartition implements PartitionListener {
                                 switch (settlement(records).acknowledge(member, acknowledgements)) {
                                     case Rejected(var error, var reason) ->
                                             () -> callback.onResult(error, reason);
-                                    case Accepted(StateChange change) -> store(change, callback);
+                                    case Accepted(StateChange change) ->
+                                            needsStartOffsetWrite(records, acknowledgements)
+                                                    ? write(change, callback)
+                                                    : store(change, callback);
                                 };
                     };
         }
         followUp.run();
+    }
+
+    /// Whether an acknowledged record precedes the start offset in memory, but not the stored one.
+    /// Such a record has no state to change, so only a stored start offset keeps the next leader
+    /// from delivering it. Its deletion is not enough: a crash can move the log start offset back.
+    @GuardedBy("this")
+    private boolean needsStartOffsetWrite(
+            InFlightRecords records, List<Acknowledgement> acknowledgements) {
+        long storedStart = verifier.stored().startOffset();
+        for (Acknowledgement each : acknowledgements) {
+            long first = Math.max(each.firstOffset(), storedStart);
+            if (first <= each.lastOffset() && first < records.startOffset()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /// Releases the records that a member has acquired, and calls back once the change is written.
@@ -261,6 +280,12 @@ final class SharePartition implements PartitionListener {
         if (change.isEmpty()) {
             return () -> callback.onResult(ErrorCode.NONE, null);
         }
+        return write(change, callback);
+    }
+
+    /// Like [#store], but also writes an empty change, which stores only the start offset.
+    @GuardedBy("this")
+    private Runnable write(StateChange change, Callback callback) {
         writer.add(change, callback);
         Write write = nextWrite();
         return () -> send(write);

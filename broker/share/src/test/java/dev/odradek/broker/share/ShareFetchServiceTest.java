@@ -645,6 +645,52 @@ class ShareFetchServiceTest {
         assertThat(error(late.response())).isEqualTo(ErrorCode.NONE);
     }
 
+    /// Returns a member that has acquired offset 0, which was then deleted and skipped.
+    private ShareMember memberWithDeletedRecord() {
+        append(batch("a"));
+        append(batch("b"));
+        ShareMember member = member("m1");
+        complete(member.fetch(fetchRequest(1, 500)));
+        partition.deleteRecordsBefore(2, _ -> {});
+        complete(member.fetch(fetchRequest(10, 0)));
+        return member;
+    }
+
+    @Test
+    void storesStartOffsetBeforeConfirmingAcknowledgementOfDeletedRecord() {
+        ShareMember member = memberWithDeletedRecord();
+        holdsResponses = true;
+
+        var late = member.acknowledge(0, 0, ACCEPT);
+        tasks.runDue();
+        assertThat(late.isDone()).isFalse();
+        held.remove().run();
+
+        assertThat(error(late.response())).isEqualTo(ErrorCode.NONE);
+        assertThat(states.written().getLast().startOffset()).isEqualTo(2);
+
+        var repeated = member.acknowledge(0, 0, ACCEPT);
+        tasks.runDue();
+        assertThat(error(repeated.response())).isEqualTo(ErrorCode.NONE);
+        assertThat(held).isEmpty();
+    }
+
+    @Test
+    void acknowledgementOfDeletedRecordFailsUntilStartOffsetIsStored() {
+        ShareMember member = memberWithDeletedRecord();
+        coordinatorError = ErrorCode.NOT_COORDINATOR;
+
+        var failed = member.acknowledge(0, 0, ACCEPT);
+        tasks.runDue();
+        coordinatorError = ErrorCode.NONE;
+        var repeated = member.acknowledge(0, 0, ACCEPT);
+        tasks.runDue();
+
+        assertThat(error(failed.response())).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+        assertThat(error(repeated.response())).isEqualTo(ErrorCode.NONE);
+        assertThat(states.written().getLast().startOffset()).isEqualTo(2);
+    }
+
     @Test
     void fetchThatFindsAllRecordsDeletedReleasesItsTurn() {
         append(batch("a"));
