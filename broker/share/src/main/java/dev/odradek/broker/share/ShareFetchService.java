@@ -12,6 +12,7 @@ import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.broker.share.Acknowledgements.Result;
 import dev.odradek.broker.share.ShareSession.PartitionId;
+import dev.odradek.log.ReleasableRecords;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.ShareAcknowledgeRequest;
 import dev.odradek.wire.message.ShareAcknowledgeResponse;
@@ -192,7 +193,8 @@ public final class ShareFetchService {
         private final Set<PartitionId> unreported;
         private final Consumer<ShareFetchResponse> callback;
         private @Nullable List<Result> acknowledged;
-        private @Nullable Map<PartitionId, PartitionData> found;
+        // Read from another thread only after the event loop has shut down.
+        private volatile @Nullable Map<PartitionId, PartitionData> found;
         private @Nullable Runnable cancelFetch;
 
         PendingResponse(
@@ -259,8 +261,21 @@ public final class ShareFetchService {
             TaskQueue loop = client.loop();
             if (loop.isOwner()) {
                 onAcknowledged(results);
-            } else {
-                loop.execute(() -> onAcknowledged(results));
+            } else if (!loop.tryExecute(() -> onAcknowledged(results))) {
+                // The event loop has shut down, and the connection with it.
+                releaseRecords();
+            }
+        }
+
+        private void releaseRecords() {
+            Map<PartitionId, PartitionData> unsent = found;
+            if (unsent == null) {
+                return;
+            }
+            for (PartitionData each : unsent.values()) {
+                if (each.records() instanceof ReleasableRecords records) {
+                    records.release();
+                }
             }
         }
 

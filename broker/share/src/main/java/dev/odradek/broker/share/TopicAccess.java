@@ -22,7 +22,7 @@ final class TopicAccess {
     /// Authorizes the topics of `partitions`.
     ///
     /// @param callback called on `loop`; before this method returns, unless a blocking authorizer
-    ///   has to be consulted
+    ///   has to be consulted. Never called if `loop` shuts down in the meantime
     static void authorize(
             FetchAuthorization authorization,
             List<PartitionId> partitions,
@@ -42,7 +42,7 @@ final class TopicAccess {
                         partitions.stream().map(TopicAccess::key).toList(),
                         false,
                         () ->
-                                loop.execute(() ->
+                                loop.tryExecute(() ->
                                         authorize(authorization, partitions, loop, callback)));
                 return;
             }

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.disk.ColdReads;
 import dev.odradek.base.measure.Metrics;
+import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.config.ShareFetchConfig;
 import dev.odradek.broker.dispatch.FetchAuthorization;
 import dev.odradek.broker.dispatch.FetchKey;
@@ -804,6 +805,65 @@ class ShareFetchServiceTest {
 
         assertThat(acquired(fetch.response())).isEmpty();
         assertThat(service.partitions()).isZero();
+    }
+
+    @Test
+    void dropsFetchWhoseEventLoopClosesDuringAuthorization() {
+        TaskQueue loop = tasks.queue("closing-loop", 100);
+        var fetch =
+                new ShareMember("m1", service, loop)
+                        .with(new DeferredAuthorization(ErrorCode.NONE, held::add))
+                        .fetch(fetchRequest(10, 500));
+        tasks.runDue();
+
+        loop.close();
+        held.remove().run();
+
+        assertThat(fetch.isDone()).isFalse();
+    }
+
+    @Test
+    void continuesWritingStateAfterEventLoopOfFetchCloses() {
+        append(batch("a", "b"));
+        append(batch("c"));
+        TaskQueue loop = tasks.queue("closing-loop", 100);
+        var closing = new ShareMember("m1", service, loop);
+        ShareMember other = member("m2");
+        complete(closing.fetch(fetchRequest(2, 500)));
+        complete(other.fetch(fetchRequest(1, 500)));
+        holdsResponses = true;
+        var fetch = closing.fetch(fetchRequest(10, 0), ShareMember.batch(0, 1, ACCEPT));
+        tasks.runDue();
+        var queued = other.acknowledge(2, 2, ACCEPT);
+        tasks.runDue();
+
+        loop.close();
+        held.remove().run();
+        held.remove().run();
+
+        assertThat(fetch.isDone()).isFalse();
+        assertThat(error(queued.response())).isEqualTo(ErrorCode.NONE);
+    }
+
+    @Test
+    void releasesFetchedRecordsIfEventLoopClosesDuringStateWrite(@TempDir Path path) {
+        var remote = new FakeRemoteReader();
+        logs.close();
+        logs = new TestLogs(path);
+        partition = logs.tiered(0, 10, remote);
+        remote.arrive(batch("a"), batch("b"));
+        TaskQueue loop = tasks.queue("closing-loop", 100);
+        var member = new ShareMember("m1", service, loop);
+        complete(member.fetch(fetchRequest(1, 500)));
+        holdsResponses = true;
+        member.fetch(fetchRequest(1, 500), ShareMember.batch(0, 0, ACCEPT));
+        tasks.runDue();
+        assertThat(remote.held).isOne();
+
+        loop.close();
+        held.remove().run();
+
+        assertThat(remote.held).isZero();
     }
 
     @Test
