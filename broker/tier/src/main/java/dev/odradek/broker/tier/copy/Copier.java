@@ -81,9 +81,16 @@ final class Copier {
                 long missingBytes = lagBytes < 0 ? Long.MAX_VALUE : lagBytes - now.newerBytes();
                 term.alarm().afterBytes(missingBytes);
                 term.alarm().atTime(last.reason().dueMs());
-                yield missingBytes > 0 && context.clock().wallMs() < last.reason().dueMs();
+                yield missingBytes > 0 && isTooRecent(last.reason().dueMs(), now.config());
             }
         };
+    }
+
+    /// Whether the segment is younger than the copy lag. After the clock is set back, its timestamp
+    /// may be in the future, which makes it due.
+    private boolean isTooRecent(long dueMs, TieringConfig config) {
+        long nowMs = context.clock().wallMs();
+        return nowMs < dueMs && (config.copyLagMs() < 0 || dueMs - config.copyLagMs() <= nowMs);
     }
 
     private void lease() {

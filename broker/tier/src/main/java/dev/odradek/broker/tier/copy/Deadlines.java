@@ -6,7 +6,8 @@ import java.util.Comparator;
 import java.util.TreeSet;
 
 /// Runs tasks at wall-clock times, with one timer for all partitions. The timer fires at least once
-/// per task interval while a deadline is pending, so it notices a jump of the clock.
+/// per task interval while a deadline is pending, so it notices a jump of the clock. If the clock
+/// was set back, all tasks run early, so that their owners can compute the deadlines again.
 @OwnedBy("the tier queue")
 final class Deadlines {
     record Deadline(long atMs, long sequence, Runnable task) {}
@@ -20,6 +21,8 @@ final class Deadlines {
     private long sequence;
     // The monotonic time of the earliest timer that is known to be scheduled.
     private long timerAtMs = Long.MAX_VALUE;
+    // The highest wall-clock time seen since the timer last fired.
+    private long latestMs;
 
     Deadlines(TierQueue queue, Clock clock, CopySettings settings) {
         this.queue = queue;
@@ -28,6 +31,7 @@ final class Deadlines {
     }
 
     /// @param atMs the time in epoch ms
+    /// @param task must not call this method directly
     Deadline add(long atMs, Runnable task) {
         var deadline = new Deadline(atMs, sequence++, task);
         pending.add(deadline);
@@ -43,8 +47,9 @@ final class Deadlines {
         if (pending.isEmpty()) {
             return;
         }
-        long delayMs =
-                Math.clamp(pending.first().atMs() - clock.wallMs(), 1, settings.intervalMs());
+        long nowMs = clock.wallMs();
+        latestMs = Math.max(latestMs, nowMs);
+        long delayMs = Math.clamp(pending.first().atMs() - nowMs, 1, settings.intervalMs());
         long atMs = clock.monotonicMs() + delayMs;
         if (atMs < timerAtMs) {
             timerAtMs = atMs;
@@ -58,7 +63,9 @@ final class Deadlines {
         }
         timerAtMs = Long.MAX_VALUE;
         long nowMs = clock.wallMs();
-        while (!pending.isEmpty() && pending.first().atMs() <= nowMs) {
+        boolean wasSetBack = nowMs < latestMs;
+        latestMs = nowMs;
+        while (!pending.isEmpty() && (wasSetBack || pending.first().atMs() <= nowMs)) {
             pending.removeFirst().task().run();
         }
         scheduleTimer();

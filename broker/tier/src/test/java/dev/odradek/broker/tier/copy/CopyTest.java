@@ -69,6 +69,34 @@ class CopyTest {
         broker.assertRemote("0-9");
     }
 
+    /// The segment's timestamp is then in the future, which makes it due.
+    @Test
+    void stopsWaitingForTheCopyLagWhenTheClockIsSetBack() {
+        broker.configure("remote.copy.lag.ms", 60_000);
+        broker.addSegments(1);
+        broker.run();
+        broker.assertRemote();
+
+        broker.clock.skewWallMs(-3_600_000);
+        broker.run();
+
+        broker.assertRemote("0-9");
+    }
+
+    @Test
+    void keepsWaitingForTheCopyLagWhenTheClockIsSetBackSlightly() {
+        broker.configure("remote.copy.lag.ms", 60_000);
+        broker.addSegments(1);
+        broker.tasks.runForMs(30_000);
+
+        broker.clock.skewWallMs(-10_000);
+        broker.tasks.runForMs(39_000);
+        broker.assertRemote();
+        broker.run();
+
+        broker.assertRemote("0-9");
+    }
+
     @Test
     void waitsForTheCopyLagSize() {
         broker.configure("remote.copy.lag.ms", 3_600_000);
