@@ -158,7 +158,9 @@ public final class LogMaintenance {
             if (!isUsable() || state.health.isFrozen()) {
                 return 0;
             }
-            return state.isTiered() ? tieredRetention().apply() : trimmer.applyRetention();
+            return state.isTiered()
+                    ? tieredRetention().apply()
+                    : trimmer.applyRetention(startCheckpoint);
         } catch (IOException e) {
             throw state.health.failed("retention", e);
         } finally {

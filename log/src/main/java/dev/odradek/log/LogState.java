@@ -182,6 +182,13 @@ final class LogState {
         return config.tiering().enabled();
     }
 
+    /// Whether the next startup may take offsets below the first segment for remote records. This
+    /// includes a log that is not tiered now, because tiering may be enabled while the node is
+    /// down.
+    boolean mayLoadAsTiered() {
+        return isTiered() || environment.loadsAsTiered().test(topicPartition.topic());
+    }
+
     boolean hasRemoteRecords() {
         return isTiered() && startOffset < segments.first().baseOffset();
     }

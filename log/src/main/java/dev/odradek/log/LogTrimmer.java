@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,17 +43,32 @@ final class LogTrimmer {
     /// Appends continue while the directory is synced.
     ///
     /// @return the number of deleted segments
-    int applyRetention() throws IOException {
+    int applyRetention(LogStartCheckpoint startCheckpoint) throws IOException {
+        LongConsumer secureStart =
+                offset -> {
+                    if (state.mayLoadAsTiered()) {
+                        // After a crash, an older log start offset would claim that the records are
+                        // remote.
+                        advanceStart(offset);
+                        startCheckpoint.writeIfPossible();
+                    }
+                };
         RetentionConfig config = state.config.retention();
         long nowMs = environment.clock().wallMs();
         var retention = new Retention(state.startOffset, state.highWatermark);
-        int count = deleteOldest(retention::beforeStart);
+        int count = deleteOldest(retention::beforeStart, secureStart);
         if (config.enabled()) {
             count +=
-                    deleteOldest(all ->
-                            retention.bySize(
-                                    all, config.retentionBytes(), state.segments.sizeBytes()));
-            count += deleteOldest(all -> retention.byTime(all, config.retentionMs(), nowMs));
+                    deleteOldest(
+                            all ->
+                                    retention.bySize(
+                                            all,
+                                            config.retentionBytes(),
+                                            state.segments.sizeBytes()),
+                            secureStart);
+            count +=
+                    deleteOldest(
+                            all -> retention.byTime(all, config.retentionMs(), nowMs), secureStart);
         }
         return count;
     }
@@ -78,6 +94,15 @@ final class LogTrimmer {
     /// caller holds the segments lock.
     int deleteOldest(Function<List<Retention.Candidate>, Retention.Selection> rule)
             throws IOException {
+        return deleteOldest(rule, _ -> {});
+    }
+
+    /// @param beforeRemoval receives the base offset of the first remaining segment; called without
+    ///   the write lock
+    private int deleteOldest(
+            Function<List<Retention.Candidate>, Retention.Selection> rule,
+            LongConsumer beforeRemoval)
+            throws IOException {
         Retention.Selection selection;
         boolean deletesAll;
         state.lock.lock();
@@ -93,12 +118,13 @@ final class LogTrimmer {
         if (selection.count() == 0) {
             return 0;
         }
-        if (deletesAll
-                || flush.checkpointOffset() < state.segments.get(selection.count()).baseOffset()) {
+        long keptFrom = state.segments.get(selection.count()).baseOffset();
+        if (deletesAll || flush.checkpointOffset() < keptFrom) {
             // The first remaining segment was rolled after the last flush. Only its file name
             // preserves the log's offsets once the other segments are deleted.
             environment.disk().syncDirectory(state.directory);
         }
+        beforeRemoval.accept(keptFrom);
         state.lock.lock();
         try {
             flush.unsyncedRemovals(true);

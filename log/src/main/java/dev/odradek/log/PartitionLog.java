@@ -533,7 +533,7 @@ public final class PartitionLog {
         lowerCheckpoints(startOffset);
         replace(replacement);
         lowerCheckpoints(startOffset);
-        if (state.isTiered()) {
+        if (state.mayLoadAsTiered()) {
             startCheckpoint.writeIfPossible();
         }
     }

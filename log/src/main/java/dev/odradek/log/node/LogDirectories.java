@@ -159,7 +159,8 @@ public final class LogDirectories {
     /// is deleted before [#startMaintenance].
     ///
     /// @param random the source of jitter and unique names; may be used by several threads
-    /// @param topicConfigs returns the config of a topic by name
+    /// @param topicConfigs returns the config with which the logs of a topic are loaded; may be
+    ///   called later, on any thread
     /// @throws LogDirectoryException if no directory is usable, or one belongs to another node; no
     ///   directory stays locked
     public static LogDirectories open(
@@ -203,7 +204,14 @@ public final class LogDirectories {
             Timer flushes) {
         var timers = new LogTimers(tasks);
         var environment =
-                new LogEnvironment(clock, handles, timers, random, settings.producers(), flushes);
+                new LogEnvironment(
+                        clock,
+                        handles,
+                        timers,
+                        random,
+                        settings.producers(),
+                        flushes,
+                        topic -> topicConfigs.apply(topic).tiering().enabled());
         var held = new ArrayList<LogDirectory>();
         boolean opened = false;
         try {

@@ -80,6 +80,7 @@ final class MovingNode {
     void open() {
         tasks = new SimTasks(clock, random.split());
         mount = disk.mount();
+        LogConfig loadedWith = config;
         directories =
                 LogDirectories.open(
                         clock,
@@ -87,7 +88,7 @@ final class MovingNode {
                         new HandleCache(mount, 10_000),
                         random.split(),
                         LogDirectorySettings.defaults(List.of(A, B, C), "cluster", 1),
-                        _ -> config);
+                        _ -> loadedWith);
         directories
                 .moves()
                 .handler(

@@ -28,6 +28,7 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests the two start offsets of a tiered log across restarts, config changes and replica moves.
@@ -117,6 +118,35 @@ final class TieredStartTest {
         assertThat(checkpoint()).isEqualTo(Map.of(MovingNode.ORDERS, 20L));
         tiered.cutPowerAndStart();
         assertThat(tiered.offsets()).containsExactly(20L, 20L, 30L);
+    }
+
+    /// The deleted records were never copied, so they must not count as remote.
+    @ParameterizedTest
+    @CsvSource({
+        "0, DeleteRecords",
+        "5, DeleteRecords",
+        "0, retention",
+        "5, retention",
+        "5, restart"
+    })
+    void logThatBecomesTieredWhileTheNodeIsDownKeepsItsStart(long checkpointed, String deletion) {
+        tiered.configure(TieringConfig.DISABLED);
+        tiered.appendSegments(3);
+        tiered.log().maintenance().flush();
+        tiered.log().deleteRecordsBefore(checkpointed);
+        tiered.node.tasks.runDue();
+        tiered.node.directories.checkpoints().writeLogStarts();
+        switch (deletion) {
+            case "DeleteRecords" -> tiered.log().deleteRecordsBefore(20);
+            case "retention" -> tiered.retention(-1, 1);
+            default -> tiered.log().truncateFullyAndStartAt(20);
+        }
+        tiered.log().maintenance().applyRetention();
+
+        tiered.configureForNextStart(TieredNode.TIERED);
+        tiered.cutPowerAndStart();
+
+        assertThat(tiered.offsets()).startsWith(20L, 20L);
     }
 
     @Test

@@ -97,7 +97,8 @@ public final class QuorumSetup {
                         background(environment),
                         environment.random(),
                         ProducerSettings.defaults(),
-                        environment.flushes()),
+                        environment.flushes(),
+                        _ -> false),
                 config.metadataLogDir(),
                 segmentBytes(config),
                 config.get(QuorumSettings.METADATA_LOG_SEGMENT_MS));
