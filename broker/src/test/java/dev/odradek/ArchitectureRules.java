@@ -46,6 +46,7 @@ record ArchitectureRules(String root) {
                             Map.entry(
                                     "metadata",
                                     List.of("base", "wire", "raft.record", "raft.driver")),
+                            Map.entry("balance", List.of("base", "wire", "metadata")),
                             Map.entry(
                                     "controller",
                                     List.of(
@@ -54,7 +55,8 @@ record ArchitectureRules(String root) {
                                             "raft.record",
                                             "raft.core",
                                             "raft.driver",
-                                            "metadata")),
+                                            "metadata",
+                                            "balance")),
                             Map.entry("groups", List.of("base", "wire")),
                             Map.entry(
                                     "broker",
@@ -64,12 +66,13 @@ record ArchitectureRules(String root) {
                                             "log",
                                             "raft",
                                             "metadata",
+                                            "balance",
                                             "controller",
                                             "groups"))));
 
     /// Areas without side effects. Time, randomness and responses are passed in as arguments.
     private static final List<String> PURE =
-            List.of("raft.core", "raft.record", "metadata", "controller", "groups");
+            List.of("raft.core", "raft.record", "metadata", "balance", "controller", "groups");
 
     /// Areas that run under simulation, and must therefore do all their I/O through `base`.
     private static final List<String> SIMULATED =
@@ -77,6 +80,7 @@ record ArchitectureRules(String root) {
                     "log",
                     "raft",
                     "metadata",
+                    "balance",
                     "controller",
                     "groups",
                     "broker.partition",
@@ -271,7 +275,7 @@ record ArchitectureRules(String root) {
 
     private ArchRule onlyStoreUsesLog() {
         return noClasses()
-                .that(resideIn(List.of("raft", "metadata", "controller")))
+                .that(resideIn(List.of("raft", "metadata", "balance", "controller")))
                 .and(not(resideIn(List.of("raft.store"))))
                 .should()
                 .dependOnClassesThat(resideIn(List.of("log")))
@@ -304,7 +308,14 @@ record ArchitectureRules(String root) {
     private List<ArchRule> loggingRules() {
         return List.of(
                 noClasses()
-                        .that(resideIn(List.of("raft.core", "raft.record", "metadata", "groups")))
+                        .that(
+                                resideIn(
+                                        List.of(
+                                                "raft.core",
+                                                "raft.record",
+                                                "metadata",
+                                                "balance",
+                                                "groups")))
                         .should()
                         .dependOnClassesThat(
                                 resideInAnyPackage("org.slf4j..", "java.util.logging.."))

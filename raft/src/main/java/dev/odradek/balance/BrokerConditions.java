@@ -1,0 +1,15 @@
+package dev.odradek.balance;
+
+import java.util.SortedMap;
+import java.util.SortedSet;
+
+/// The controller's observations of brokers that are not part of the metadata image.
+///
+/// @param fencedSinceMs the monotonic time since which this node has seen each broker fenced
+/// @param slow the brokers that must not receive replicas or leaderships, although they are active
+/// @param paced the brokers that pace reassignments and follow directory moves, that is, those that
+///   run this release of Odradek
+public record BrokerConditions(
+        SortedMap<Integer, Long> fencedSinceMs,
+        SortedSet<Integer> slow,
+        SortedSet<Integer> paced) {}

@@ -1,0 +1,35 @@
+package dev.odradek.balance;
+
+import dev.odradek.wire.codec.Uuid;
+import java.util.List;
+
+/// One change to one partition.
+///
+/// @param partitionEpoch the epoch that the move was planned for; the move is void in any other
+/// @param bytes the estimated number of bytes to copy, or -1 if the size is unknown
+/// @param reason a sentence for the operator
+public record Move(
+        String topic,
+        PartitionId partition,
+        int partitionEpoch,
+        Change change,
+        Goal goal,
+        long bytes,
+        String reason) {
+
+    /// The effect of a move.
+    public sealed interface Change {}
+
+    /// Changes the replica list, and so possibly the preferred leader. A list with the same brokers
+    /// in a new order copies nothing. If the partition is being reassigned, this replaces the
+    /// target.
+    public record Replicas(List<Integer> from, List<Integer> to) implements Change {
+        public Replicas {
+            from = List.copyOf(from);
+            to = List.copyOf(to);
+        }
+    }
+
+    /// Moves a replica to another log directory of its broker.
+    public record Directory(int brokerId, Uuid from, Uuid to) implements Change {}
+}

@@ -1,0 +1,18 @@
+package dev.odradek.balance;
+
+import dev.odradek.metadata.ClusterImage;
+import java.util.SortedMap;
+
+/// Everything that a plan depends on.
+///
+/// @param loads the figures by broker ID; goals that need missing figures go by replica counts, or
+///   wait
+/// @param memory [Plan#memory()] of the previous plan, or [PlannerMemory#EMPTY]
+/// @param nowMs the controller's monotonic time
+public record PlanInput(
+        ClusterImage image,
+        SortedMap<Integer, BrokerLoad> loads,
+        BrokerConditions conditions,
+        BalancerSettings settings,
+        PlannerMemory memory,
+        long nowMs) {}
