@@ -8,6 +8,7 @@ import dev.odradek.controller.spi.ApiError;
 import dev.odradek.controller.spi.ControllerContext;
 import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.raft.record.VersionedRecord;
+import dev.odradek.wire.PrivateTag;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.BrokerHeartbeatRequest;
 import dev.odradek.wire.message.BrokerHeartbeatResponse;
@@ -35,9 +36,15 @@ public final class BrokerControl {
     private static final byte SHUT_DOWN = 1;
 
     private final BrokerSessions sessions;
+    private final HeartbeatHandlers handlers = new HeartbeatHandlers();
 
     public BrokerControl(BrokerSessions sessions) {
         this.sessions = sessions;
+    }
+
+    /// Passes a tagged field of later heartbeats to `handler`. Call it once for each tag.
+    public void extendHeartbeats(PrivateTag tag, HeartbeatHandler handler) {
+        handlers.add(tag, handler);
     }
 
     /// Handles a heartbeat, which carries the broker's metadata offset and its desired state.
@@ -96,6 +103,7 @@ public final class BrokerControl {
                                 change(broker).cordonedLogDirs(new ArrayList<>(cordoned)), 3));
             }
         }
+        response.unknownTaggedFields(handlers.handle(view.image(), request, nowMs));
         return Decision.of(
                 records,
                 response.isCaughtUp(isCaughtUp)

@@ -9,6 +9,7 @@ import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ImageDelta;
 import dev.odradek.metadata.MetadataVersion;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.PrivateTag;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.BrokerHeartbeatRequest;
 import dev.odradek.wire.message.BrokerHeartbeatResponse;
@@ -95,6 +96,7 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
     private boolean wantsFence;
     private final RateLimitedLog warnOnce = RateLimitedLog.once(log);
     private long heartbeats;
+    private final HeartbeatExtensions extensions = new HeartbeatExtensions();
     private ErrorCode lastHeartbeatError = ErrorCode.NONE;
     private List<Uuid> registeredDirectories = List.of();
     private final Set<Uuid> offlineDirectories = new LinkedHashSet<>();
@@ -208,6 +210,17 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
         });
     }
 
+    /// Adds a tagged field to later heartbeats. May be called on any thread, once for each tag.
+    public void extendHeartbeats(PrivateTag tag, HeartbeatExtension extension) {
+        queue.execute(() -> extensions.add(tag, extension));
+    }
+
+    /// Sends a heartbeat immediately if the broker is running, so that a [HeartbeatExtension] does
+    /// not have to wait for the next regular one. May be called on any thread.
+    public void heartbeatNow() {
+        queue.tryExecute(this::sendHeartbeatIfRunning);
+    }
+
     /// Updates the registration, because the advertised listeners have changed. May be called on
     /// any thread.
     public void listenersChanged() {
@@ -318,7 +331,8 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
                         .currentMetadataOffset(metadata.appliedOffset())
                         .wantFence(!ready || wantsFence || awaitsListeners)
                         .wantShutDown(state == State.CONTROLLED_SHUTDOWN)
-                        .offlineLogDirs(offline);
+                        .offlineLogDirs(offline)
+                        .unknownTaggedFields(extensions.requestFields());
         // The list of cordoned directories is complete only once the dynamic settings have been
         // applied.
         if (ready && level.isCordonedLogDirsSupported()) {
@@ -331,6 +345,7 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
     private void onHeartbeat(long number, List<Uuid> offline, BrokerHeartbeatResponse response) {
         if (response.errorCode() == ErrorCode.NONE.code()) {
             acknowledgedOffline.addAll(offline);
+            extensions.onResponse(number, response.unknownTaggedFields());
         }
         if (number != heartbeats) {
             // A later heartbeat is in flight, and its response schedules the next one.

@@ -2,6 +2,7 @@ package dev.odradek.broker.replica.usage;
 
 import dev.odradek.broker.replica.usage.TrafficHistory.Sample;
 import dev.odradek.broker.replica.usage.UsageReport.Remote;
+import dev.odradek.wire.PrivateTag;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.MalformedMessageException;
 import dev.odradek.wire.codec.MessageReader;
@@ -20,12 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// does not know (KIP-482), and Odradek adds this one to a response only if the request has it, so
 /// other clients never see it. Sample times travel as ages, which makes them independent of the
 /// clocks of both nodes.
-///
-/// A later release may append data to either field; any other change needs a new tag.
 public final class UsageTag {
-    /// The letters "OD". Kafka numbers its tags from 0.
-    static final int TAG = 0x4F44;
-
     /// Bounds the work for a chart. An hour has about 360 samples.
     static final int SAMPLES_MAX = 1_000;
 
@@ -45,21 +41,16 @@ public final class UsageTag {
 
     /// Returns the tagged fields of a request.
     public static List<RawTaggedField> request(Scope scope) {
-        return List.of(
-                new RawTaggedField(TAG, new byte[] {(byte) (scope == Scope.TOPICS ? 1 : 0)}));
+        return List.of(PrivateTag.USAGE.field(new byte[] {(byte) (scope == Scope.TOPICS ? 1 : 0)}));
     }
 
     /// Returns the scope that a request asks for, or null if it asks for no report.
     static @Nullable Scope requested(List<RawTaggedField> fields) {
-        RawTaggedField field = find(fields);
-        if (field == null || field.data().length == 0) {
+        byte[] field = PrivateTag.USAGE.find(fields);
+        if (field == null || field.length == 0) {
             return null;
         }
-        return field.data()[0] == 0 ? Scope.NODE : Scope.TOPICS;
-    }
-
-    private static @Nullable RawTaggedField find(List<RawTaggedField> fields) {
-        return fields.stream().filter(each -> each.tag() == TAG).findFirst().orElse(null);
+        return field[0] == 0 ? Scope.NODE : Scope.TOPICS;
     }
 
     /// Returns the tagged fields of a response. The topics are omitted if the receiver would reject
@@ -91,7 +82,7 @@ public final class UsageTag {
         if (buffer.writerIndex() > MessageReader.UNKNOWN_TAG_BYTES_MAX) {
             buffer.writerIndex(topicsAt).writeBoolean(false);
         }
-        return List.of(new RawTaggedField(TAG, ByteBufUtil.getBytes(buffer)));
+        return List.of(PrivateTag.USAGE.field(ByteBufUtil.getBytes(buffer)));
     }
 
     private static void writeTopics(MessageWriter writer, UsageReport.Topics topics) {
@@ -123,11 +114,11 @@ public final class UsageTag {
     /// @param nowMs the receiver's monotonic time
     /// @throws MalformedMessageException if the report is damaged
     public static @Nullable UsageReport read(List<RawTaggedField> fields, long nowMs) {
-        RawTaggedField field = find(fields);
+        byte[] field = PrivateTag.USAGE.find(fields);
         if (field == null) {
             return null;
         }
-        var reader = new MessageReader(Unpooled.wrappedBuffer(field.data()));
+        var reader = new MessageReader(Unpooled.wrappedBuffer(field));
         return new UsageReport(
                 reader.readLong(),
                 reader.readLong(),

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.odradek.broker.replica.usage.TrafficHistory.Sample;
 import dev.odradek.broker.replica.usage.UsageReport.Remote;
 import dev.odradek.broker.replica.usage.UsageTag.Scope;
+import dev.odradek.wire.PrivateTag;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.MalformedMessageException;
 import dev.odradek.wire.codec.RawTaggedField;
@@ -92,6 +93,6 @@ class UsageTagTest {
     }
 
     private static List<RawTaggedField> field(byte[] data) {
-        return List.of(new RawTaggedField(UsageTag.TAG, data));
+        return List.of(PrivateTag.USAGE.field(data));
     }
 }

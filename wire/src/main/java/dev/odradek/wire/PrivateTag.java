@@ -1,0 +1,44 @@
+package dev.odradek.wire;
+
+import dev.odradek.wire.codec.RawTaggedField;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The tagged fields that Odradek adds to Kafka's messages, in ascending order. Kafka skips tagged
+/// fields that it does not know (KIP-482), and numbers its own from 0. These start at the letters
+/// "OD".
+///
+/// A later release may append data to a field; any other change needs a new tag.
+public enum PrivateTag {
+    /// DescribeLogDirs: a node's traffic, for the console.
+    USAGE(0x4F44),
+    /// BrokerHeartbeat: the load figures for the balancer.
+    LOAD(0x4F45),
+    /// BrokerHeartbeat: the replication partners that are overdue.
+    SILENT_PARTNERS(0x4F46),
+    /// BrokerHeartbeat: fetch and flush latencies, and stalled log directories.
+    SLOWNESS(0x4F47),
+    /// BrokerHeartbeat: the replica moves between log directories that the balancer orders.
+    DIRECTORY_MOVES(0x4F48);
+
+    private final int number;
+
+    PrivateTag(int number) {
+        this.number = number;
+    }
+
+    /// Returns a field with this tag, which takes ownership of `data`.
+    public RawTaggedField field(byte[] data) {
+        return new RawTaggedField(number, data);
+    }
+
+    /// Returns the data of the field with this tag, or null if there is none.
+    public byte @Nullable [] find(List<RawTaggedField> fields) {
+        for (RawTaggedField field : fields) {
+            if (field.tag() == number) {
+                return field.data();
+            }
+        }
+        return null;
+    }
+}
