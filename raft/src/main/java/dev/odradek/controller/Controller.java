@@ -4,6 +4,7 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
+import dev.odradek.controller.balance.BalancerStatus;
 import dev.odradek.controller.broker.BrokerSessions;
 import dev.odradek.controller.decision.ClusterHistory;
 import dev.odradek.controller.decision.ClusterView;
@@ -145,6 +146,11 @@ public final class Controller implements QuorumListener {
     /// this node is active. May be called from any thread.
     public Map<Integer, Long> heartbeats() {
         return isActive() ? sessions.heartbeatTimes() : Map.of();
+    }
+
+    /// Returns the state of the balancer. May be called from any thread.
+    public BalancerStatus balancerStatus() {
+        return controls.balancer.status();
     }
 
     /// Returns the controller's metrics. May be called from any thread.

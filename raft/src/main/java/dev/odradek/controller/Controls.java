@@ -1,5 +1,6 @@
 package dev.odradek.controller;
 
+import dev.odradek.controller.balance.BalanceControl;
 import dev.odradek.controller.broker.BrokerControl;
 import dev.odradek.controller.broker.BrokerSessions;
 import dev.odradek.controller.broker.ProducerIdControl;
@@ -29,6 +30,7 @@ final class Controls {
     final TopicDeletion deletion;
     final PartitionControl partitions = new PartitionControl();
     final ReassignmentControl reassignments = new ReassignmentControl();
+    final BalanceControl balancer = new BalanceControl();
     final FeatureControl features;
     final QuotaControl quotas;
     final ScramControl scram = new ScramControl();

@@ -1,7 +1,10 @@
 package dev.odradek.controller;
 
+import dev.odradek.balance.BalancerMode;
+import dev.odradek.balance.BalancerSettings;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.controller.spi.ApiError;
+import dev.odradek.controller.spi.BalancerConfig;
 import dev.odradek.controller.spi.ConfigPolicy;
 import dev.odradek.controller.spi.ConfigRules;
 import dev.odradek.controller.spi.ControllerContext;
@@ -48,10 +51,12 @@ import dev.odradek.wire.metadata.FeatureLevelRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -416,6 +421,13 @@ public final class TestCluster {
         return call(Apis.INCREMENTAL_ALTER_CONFIGS, request).responses().getFirst().errorCode();
     }
 
+    /// Sets `odradek.balancer.<name>` for the cluster.
+    public TestCluster balancer(String name, Object value) {
+        alterConfig(
+                ConfigResource.Type.BROKER, "", "odradek.balancer." + name, 0, value.toString());
+        return this;
+    }
+
     /// Sends an AlterPartition request from the leader that adds all replicas to the ISR.
     public AlterPartitionResponse expandIsr(Uuid topicId, int id, PartitionRegistration partition) {
         var requested =
@@ -520,7 +532,8 @@ public final class TestCluster {
         }
     }
 
-    /// Config rules for three settings. The value `bad` is always invalid.
+    /// Config rules for three settings and those of the balancer. The value `bad` is always
+    /// invalid.
     static final class TestConfigs implements ConfigRules {
         int minIsr = 1;
 
@@ -564,6 +577,30 @@ public final class TestCluster {
         public List<EffectiveConfig> topicConfigs(
                 ConfigsImage configs, Map<String, String> overrides) {
             return List.of(new EffectiveConfig("cleanup.policy", "delete", (byte) 5, false));
+        }
+
+        @Override
+        public BalancerConfig balancer(ConfigsImage configs) {
+            var set = new HashMap<String, String>();
+            configs.of(ConfigResource.ALL_BROKERS)
+                    .forEach(
+                            (name, value) -> set.put(name.replace("odradek.balancer.", ""), value));
+            var drain = new TreeSet<Integer>();
+            set.getOrDefault("drain", "")
+                    .replace(',', '\n')
+                    .lines()
+                    .forEach(id -> drain.add(Integer.valueOf(id)));
+            return new BalancerConfig(
+                    new BalancerSettings(
+                            BalancerMode.valueOf(
+                                    set.getOrDefault("mode", "off").toUpperCase(Locale.ROOT)),
+                            drain,
+                            topic -> topic.matches(set.getOrDefault("exclude", "")),
+                            Long.parseLong(set.getOrDefault("dead.ms", "1800000")),
+                            Integer.parseInt(set.getOrDefault("disk.percent", "80")),
+                            Long.parseLong(set.getOrDefault("bytes.per.second", "52428800")),
+                            Long.parseLong(set.getOrDefault("frozen.ms", "1500"))),
+                    List.of());
         }
 
         @Override

@@ -2,6 +2,7 @@ package dev.odradek.controller.decision;
 
 import static dev.odradek.metadata.PartitionRegistration.NO_LEADER;
 
+import dev.odradek.balance.BalancerSettings;
 import dev.odradek.controller.spi.ApiError;
 import dev.odradek.controller.spi.ConfigRules;
 import dev.odradek.metadata.BrokerRegistration;
@@ -33,6 +34,11 @@ public record ClusterView(ClusterImage image, PartitionIndex index, ConfigRules 
 
     public MetadataVersion version() {
         return image.features().metadataVersionOrMinimum();
+    }
+
+    /// Returns the balancer's settings as of this image.
+    public BalancerSettings balancer() {
+        return configs.balancer(image.configs()).settings();
     }
 
     /// Whether the broker is neither fenced nor in controlled shutdown.

@@ -41,6 +41,10 @@ public interface ConfigRules {
     /// Returns all effective configs of a topic that is created with `overrides`, by name.
     List<EffectiveConfig> topicConfigs(ConfigsImage configs, Map<String, String> overrides);
 
+    /// Returns the balancer's settings, from the cluster defaults in `configs` and this node's
+    /// static configuration. The result is cached, so a call is cheap.
+    BalancerConfig balancer(ConfigsImage configs);
+
     /// Returns the `min.insync.replicas` of this node's static configuration, or the default.
     int staticMinInsyncReplicas();
 }

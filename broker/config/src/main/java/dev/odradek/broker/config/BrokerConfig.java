@@ -1,5 +1,6 @@
 package dev.odradek.broker.config;
 
+import dev.odradek.balance.BalancerSettings;
 import dev.odradek.broker.config.file.LocalPath;
 import dev.odradek.broker.config.file.ValueSource;
 import dev.odradek.broker.config.setting.HostPort;
@@ -13,6 +14,7 @@ import dev.odradek.broker.config.table.NodeSettings;
 import dev.odradek.broker.config.table.QuorumSettings;
 import dev.odradek.broker.config.table.SecuritySettings;
 import dev.odradek.broker.config.table.Settings;
+import dev.odradek.controller.spi.BalancerConfig;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -50,8 +52,14 @@ public final class BrokerConfig {
     private final List<String> problems;
     private final DynamicVariables variables;
 
+    /// The cluster defaults as they are stored, including the entries that are not applied.
+    private final Map<String, String> storedDefaults;
+
+    private final BalancerSettings balancer;
+
     private BrokerConfig(
             Map<String, String> givenFile,
+            Map<String, String> storedDefaults,
             Map<String, String> clusterDefaults,
             Map<String, String> brokerOverrides,
             List<String> problems,
@@ -71,6 +79,8 @@ public final class BrokerConfig {
         this.fileListeners = fileListeners == null ? listeners : fileListeners;
         this.problems = List.copyOf(problems);
         this.validator = validator;
+        this.storedDefaults = Map.copyOf(storedDefaults);
+        this.balancer = new BalancerConfigReader(file, storedDefaults, variables).read().settings();
     }
 
     /// Parses and validates the properties from a node's file and command line.
@@ -96,6 +106,7 @@ public final class BrokerConfig {
                         new TreeMap<>(properties),
                         Map.of(),
                         Map.of(),
+                        Map.of(),
                         List.of(),
                         _ -> {},
                         DynamicVariables.NONE,
@@ -112,6 +123,7 @@ public final class BrokerConfig {
     public BrokerConfig withUpdateValidator(Consumer<BrokerConfig> validator) {
         return new BrokerConfig(
                 givenFile,
+                storedDefaults,
                 clusterDefaults,
                 brokerOverrides,
                 problems,
@@ -130,6 +142,7 @@ public final class BrokerConfig {
             Map<String, String> environment, ValueSource.Factory plugins) {
         return new BrokerConfig(
                 givenFile,
+                storedDefaults,
                 clusterDefaults,
                 brokerOverrides,
                 problems,
@@ -186,9 +199,9 @@ public final class BrokerConfig {
         Map<String, String> forAll = DynamicRules.usable(clusterDefaults, false, resolved, found);
         Map<String, String> forThis = DynamicRules.usable(brokerOverrides, true, resolved, found);
         try {
-            return checkedWith(forAll, forThis, resolved, found);
+            return checkedWith(clusterDefaults, forAll, forThis, resolved, found);
         } catch (InvalidSettingException _) {
-            return withoutConflicts(forAll, forThis, resolved, found);
+            return withoutConflicts(clusterDefaults, forAll, forThis, resolved, found);
         }
     }
 
@@ -196,6 +209,7 @@ public final class BrokerConfig {
     /// disable the others: losing a cluster-wide retention setting, for example, could delete
     /// records.
     private BrokerConfig withoutConflicts(
+            Map<String, String> storedDefaults,
             Map<String, String> forAll,
             Map<String, String> forThis,
             DynamicVariables resolved,
@@ -226,7 +240,7 @@ public final class BrokerConfig {
                     });
         }
         found.addAll(conflicts);
-        return checkedWith(acceptedDefaults, acceptedOverrides, resolved, found);
+        return checkedWith(storedDefaults, acceptedDefaults, acceptedOverrides, resolved, found);
     }
 
     /// Returns a copy with all of the given dynamic settings applied.
@@ -236,10 +250,11 @@ public final class BrokerConfig {
             Map<String, String> clusterDefaults,
             Map<String, String> brokerOverrides,
             DynamicVariables resolved) {
-        return checkedWith(clusterDefaults, brokerOverrides, resolved, List.of());
+        return checkedWith(clusterDefaults, clusterDefaults, brokerOverrides, resolved, List.of());
     }
 
     private BrokerConfig checkedWith(
+            Map<String, String> storedDefaults,
             Map<String, String> clusterDefaults,
             Map<String, String> brokerOverrides,
             DynamicVariables resolved,
@@ -247,6 +262,7 @@ public final class BrokerConfig {
         var config =
                 new BrokerConfig(
                         givenFile,
+                        storedDefaults,
                         clusterDefaults,
                         brokerOverrides,
                         problems,
@@ -346,6 +362,17 @@ public final class BrokerConfig {
     /// Whether this node has the controller role.
     public boolean isController() {
         return roles().contains(NodeRole.CONTROLLER);
+    }
+
+    /// The `odradek.balancer.` settings. While a stored value is invalid, the mode is at most
+    /// `advise`.
+    public BalancerSettings balancer() {
+        return balancer;
+    }
+
+    /// Returns the `odradek.balancer.` settings that result from other cluster defaults.
+    public BalancerConfig balancerWith(Map<String, String> storedDefaults) {
+        return new BalancerConfigReader(file, storedDefaults, variables).read();
     }
 
     /// The bound and advertised listeners.

@@ -5,6 +5,7 @@ import dev.odradek.broker.config.setting.Scope;
 import dev.odradek.broker.config.setting.Setting;
 import dev.odradek.broker.config.setting.SettingType;
 import dev.odradek.broker.config.setting.UpdateMode;
+import dev.odradek.broker.config.table.OwnBalancerSettings;
 import dev.odradek.broker.config.table.Settings;
 import java.util.List;
 import java.util.Map;
@@ -72,6 +73,16 @@ public final class DynamicRules {
                 read.put(name, text);
                 return;
             }
+            if (OwnBalancerSettings.contains(name)) {
+                if (forOneBroker) {
+                    problems.add(name + " is ignored: it can be set only for the whole cluster");
+                } else if (setting.tryParse(variables.apply(text)) == null) {
+                    problems.add(BalancerConfigReader.problem(setting, text));
+                } else {
+                    read.put(name, text);
+                }
+                return;
+            }
             StoredValue interpreted = StoredValue.of(setting, variables.apply(text), text);
             Object value = interpreted.value();
             String error =
@@ -121,7 +132,12 @@ public final class DynamicRules {
                 throw new InvalidSettingException(error);
             }
         });
-        if (!forOneBroker) {
+        if (forOneBroker) {
+            rejectMatching(
+                    proposed,
+                    OwnBalancerSettings::contains,
+                    "These configs can be updated only for the whole cluster (--entity-default): ");
+        } else {
             rejectMatching(
                     proposed,
                     DynamicRules::isPerBroker,

@@ -12,6 +12,7 @@ import dev.odradek.broker.config.table.LogSettings;
 import dev.odradek.broker.config.table.Settings;
 import dev.odradek.broker.config.table.StreamsGroupSettings;
 import dev.odradek.controller.spi.ApiError;
+import dev.odradek.controller.spi.BalancerConfig;
 import dev.odradek.controller.spi.ConfigRules;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.ConfigsImage;
@@ -29,6 +30,11 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterConfigRules implements ConfigRules {
     private final Supplier<BrokerConfig> node;
     private final List<String> taskAssignors;
+    private volatile @Nullable ParsedBalancer parsedBalancer;
+
+    /// The balancer's settings, with the values that they were parsed from.
+    private record ParsedBalancer(
+            BrokerConfig node, Map<String, String> stored, BalancerConfig config) {}
 
     /// Creates the rules for a node that has only the built-in task assignor.
     public ClusterConfigRules(Supplier<BrokerConfig> node) {
@@ -227,6 +233,19 @@ public final class ClusterConfigRules implements ConfigRules {
     private static EffectiveConfig effective(
             Setting<?> setting, @Nullable String value, ConfigSource source) {
         return new EffectiveConfig(setting.name(), value, source.code(), setting.isSensitive());
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // Images share the maps that did not change.
+    public BalancerConfig balancer(ConfigsImage configs) {
+        BrokerConfig own = node.get();
+        Map<String, String> stored = configs.of(ConfigResource.ALL_BROKERS);
+        ParsedBalancer parsed = parsedBalancer;
+        if (parsed == null || parsed.node() != own || parsed.stored() != stored) {
+            parsed = new ParsedBalancer(own, stored, own.balancerWith(stored));
+            parsedBalancer = parsed;
+        }
+        return parsed.config();
     }
 
     @Override

@@ -185,6 +185,36 @@ public sealed interface Bounds {
         }
     }
 
+    /// Broker IDs.
+    record BrokerIds() implements Bounds {
+        @Override
+        public boolean accepts(Object value) {
+            return ((List<?>) value)
+                    .stream()
+                            .map(entry -> SettingType.INT.parse(entry.toString()))
+                            .allMatch(id -> id instanceof Integer number && number >= 0);
+        }
+
+        @Override
+        public String rule() {
+            return "containing broker IDs";
+        }
+    }
+
+    /// A [LinearPattern].
+    record Regex() implements Bounds {
+        @Override
+        public boolean accepts(Object value) {
+            return LinearPattern.compile(value.toString()).isPresent();
+        }
+
+        @Override
+        public String rule() {
+            return "a regular expression in RE2 syntax, with repeat counts whose product is at most "
+                    + LinearPattern.REPEATS_MAX;
+        }
+    }
+
     /// `id@host:port` entries.
     record Voters() implements Bounds {
         @Override

@@ -32,6 +32,7 @@ public final class Settings {
                             SslSettings.TABLE,
                             SaslSettings.TABLE,
                             OwnSettings.TABLE,
+                            OwnBalancerSettings.TABLE,
                             SchemaRegistrySettings.TABLE,
                             TopicSettings.TABLE,
                             GroupOverrideSettings.TABLE,
