@@ -96,7 +96,7 @@ public final class FetchService {
             @Nullable ReplicaSelection selection,
             TaskQueue loop,
             Consumer<FetchResponse> onResponse) {
-        int replicaId = version >= 15 ? request.replicaState().replicaId() : request.replicaId();
+        int replicaId = replicaId(request, version);
         if (replicaId < DEBUGGING_CONSUMER || request.maxBytes() < 0) {
             onResponse.accept(new FetchResponse().errorCode(ErrorCode.INVALID_REQUEST.code()));
             return null;
@@ -132,6 +132,12 @@ public final class FetchService {
         var fetch =
                 new FetchInProgress(context, params, reader, coldReads, meters, loop, onResponse);
         return fetch.start() ? null : fetch::cancel;
+    }
+
+    /// Returns the broker ID of the follower that sent the request, or a negative number for other
+    /// fetchers.
+    public static int replicaId(FetchRequest request, short version) {
+        return version >= 15 ? request.replicaState().replicaId() : request.replicaId();
     }
 
     private static ReadBound bound(FetchRequest request, int replicaId) {

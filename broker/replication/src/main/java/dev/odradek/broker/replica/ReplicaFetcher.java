@@ -5,6 +5,8 @@ import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.base.task.TaskQueue;
+import dev.odradek.base.time.Clock;
+import dev.odradek.broker.liveness.FetchObserver;
 import dev.odradek.broker.partition.BrokerMeters;
 import dev.odradek.broker.partition.CommitWaiter;
 import dev.odradek.broker.partition.Partition;
@@ -60,6 +62,8 @@ final class ReplicaFetcher
     private final FetcherSettings settings;
     private final LongSupplier brokerEpoch;
     private final FetcherMeters meters;
+    private final FetchObserver observer;
+    private final Clock clock;
     private final ReplicaFetchSession session;
     private final LeaderOffsetLookup leader;
     private final PausedPartitions paused;
@@ -83,6 +87,8 @@ final class ReplicaFetcher
             FetcherSettings settings,
             LongSupplier brokerEpoch,
             FetcherMeters meters,
+            FetchObserver observer,
+            Clock clock,
             RateLimitedLog remoteFailures) {
         this.leaderId = leaderId;
         this.channel = channel;
@@ -91,6 +97,8 @@ final class ReplicaFetcher
         this.settings = settings;
         this.brokerEpoch = brokerEpoch;
         this.meters = meters;
+        this.observer = observer;
+        this.clock = clock;
         this.session = new ReplicaFetchSession(settings);
         this.leader = new LeaderOffsetLookup(channel, settings);
         this.paused = new PausedPartitions(loop, leader, settings, this);
@@ -194,12 +202,22 @@ final class ReplicaFetcher
         meters.requests().mark(1);
         var request = session.next(epoch);
         long number = session.requests();
+        int waitMs = settings.waitMsMax();
+        long sentMs = clock.monotonicMs();
+        observer.onFetchSent(leaderId, waitMs);
         channel.send(
                 Apis.FETCH,
                 request,
                 settings.timeoutMs(),
                 outcome -> {
                     inFlight--;
+                    if (outcome instanceof PeerOutcome.Responded<FetchResponse> responded) {
+                        observer.onFetchResponse(
+                                leaderId,
+                                waitMs,
+                                clock.monotonicMs() - sentMs,
+                                responded.response());
+                    }
                     if (!closed) {
                         process(outcome, number);
                         leader.send();

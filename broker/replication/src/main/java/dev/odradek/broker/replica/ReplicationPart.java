@@ -3,6 +3,7 @@ package dev.odradek.broker.replica;
 import dev.odradek.base.measure.Metrics;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.config.table.TransactionSettings;
+import dev.odradek.broker.liveness.FetchObservers;
 import dev.odradek.broker.metadata.BrokerLifecycle;
 import dev.odradek.broker.metadata.MetadataPublisher;
 import dev.odradek.broker.node.DirectoryStalls;
@@ -115,6 +116,11 @@ public final class ReplicationPart implements NodePart {
 
     public BrokerMeters meters() {
         return replication.context().meters();
+    }
+
+    /// The observers of the fetches that this broker sends to leaders and serves to followers.
+    public FetchObservers fetchObservers() {
+        return replication.fetchers().observers();
     }
 
     public UsageReporter usage() {

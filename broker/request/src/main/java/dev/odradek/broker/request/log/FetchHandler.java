@@ -6,6 +6,7 @@ import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.fetch.CustomReplicaSelector;
 import dev.odradek.broker.fetch.FetchService;
+import dev.odradek.broker.liveness.FetchObserver;
 import dev.odradek.broker.request.CurrentLeaders;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
@@ -27,6 +28,7 @@ public final class FetchHandler implements RequestHandler<FetchRequest, FetchRes
     private final FetchService fetches;
     private final @Nullable CustomReplicaSelector selector;
     private final CurrentLeaders leaders;
+    private final FetchObserver observer;
     private final BiFunction<RequestContext, FetchRequest, FetchAuthorization> permissions;
 
     /// @param permissions returns the read permissions of a request
@@ -34,10 +36,12 @@ public final class FetchHandler implements RequestHandler<FetchRequest, FetchRes
             FetchService fetches,
             @Nullable CustomReplicaSelector selector,
             CurrentLeaders leaders,
+            FetchObserver observer,
             BiFunction<RequestContext, FetchRequest, FetchAuthorization> permissions) {
         this.fetches = fetches;
         this.selector = selector;
         this.leaders = leaders;
+        this.observer = observer;
         this.permissions = permissions;
     }
 
@@ -57,6 +61,8 @@ public final class FetchHandler implements RequestHandler<FetchRequest, FetchRes
         private final RequestContext context;
         private final Responder<FetchResponse> reply;
         private @Nullable Runnable cancel;
+        // Negative unless the fetch is from a follower.
+        private int followerId;
 
         PendingFetch(RequestContext context, Responder<FetchResponse> reply) {
             this.context = context;
@@ -64,6 +70,10 @@ public final class FetchHandler implements RequestHandler<FetchRequest, FetchRes
         }
 
         void start(FetchRequest request) {
+            followerId = FetchService.replicaId(request, context.apiVersion());
+            if (followerId >= 0) {
+                observer.onFollowerFetch(followerId);
+            }
             cancel =
                     fetches.fetch(
                             request,
@@ -83,6 +93,9 @@ public final class FetchHandler implements RequestHandler<FetchRequest, FetchRes
             }
             if (context.apiVersion() >= FIRST_VERSION_WITH_LEADERS) {
                 addLeaders(context, response);
+            }
+            if (followerId >= 0) {
+                observer.onFollowerResponse(followerId);
             }
             reply.send(response);
         }

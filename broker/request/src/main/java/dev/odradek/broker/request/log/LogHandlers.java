@@ -32,6 +32,7 @@ public record LogHandlers(
                         io.fetches(),
                         io.customSelector(),
                         leaders,
+                        replication.fetchObservers(),
                         authorization.fetchPermissions(Apis.FETCH)),
                 new ListOffsetsHandler(lookup, pools),
                 new OffsetForLeaderEpochHandler(lookup),
