@@ -1,7 +1,10 @@
 package dev.odradek.balance;
 
 import dev.odradek.wire.codec.Uuid;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /// One change to one partition.
 ///
@@ -22,11 +25,19 @@ public record Move(
 
     /// Changes the replica list, and so possibly the preferred leader. A list with the same brokers
     /// in a new order copies nothing. If the partition is being reassigned, this replaces the
-    /// target.
-    public record Replicas(List<Integer> from, List<Integer> to) implements Change {
+    /// target, which is then `from`.
+    ///
+    /// @param directories the log directory for each added broker that is not to choose one itself
+    public record Replicas(List<Integer> from, List<Integer> to, Map<Integer, Uuid> directories)
+            implements Change {
         public Replicas {
             from = List.copyOf(from);
             to = List.copyOf(to);
+            directories = Collections.unmodifiableMap(new TreeMap<>(directories));
+        }
+
+        public Replicas(List<Integer> from, List<Integer> to) {
+            this(from, to, Map.of());
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.odradek.balance;
 
 import dev.odradek.metadata.ClusterImage;
+import java.util.List;
 import java.util.SortedMap;
 
 /// Everything that a plan depends on.
@@ -13,6 +14,19 @@ public record PlanInput(
         ClusterImage image,
         SortedMap<Integer, BrokerLoad> loads,
         BrokerConditions conditions,
+        List<RunningDirectoryMove> directoryMoves,
         BalancerSettings settings,
         PlannerMemory memory,
-        long nowMs) {}
+        long nowMs) {
+
+    /// An input without running directory moves.
+    public PlanInput(
+            ClusterImage image,
+            SortedMap<Integer, BrokerLoad> loads,
+            BrokerConditions conditions,
+            BalancerSettings settings,
+            PlannerMemory memory,
+            long nowMs) {
+        this(image, loads, conditions, List.of(), settings, memory, nowMs);
+    }
+}

@@ -1,25 +1,60 @@
 package dev.odradek.balance;
 
-import java.util.Collections;
+import dev.odradek.wire.codec.Uuid;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import org.pcollections.PSortedMap;
+import org.pcollections.TreePMap;
 
 /// The timers that one plan passes to the next. They are never stored, so a new controller starts
-/// with [#EMPTY].
+/// with [#EMPTY] and waits again.
 ///
 /// @param unevenSinceMs the time since which each goal has been outside its tolerance
 /// @param movedMs the time at which each partition was last moved, within the past hour
-public record PlannerMemory(Map<Goal, Long> unevenSinceMs, Map<PartitionId, Long> movedMs) {
-    public static final PlannerMemory EMPTY = new PlannerMemory(Map.of(), Map.of());
+/// @param heldUntilMs the time before which no goal moves a partition
+/// @param lostSinceMs the time since which each broker has had lost replicas without being fenced,
+///   because it is unregistered or has withdrawn them from a full or stalled directory
+/// @param baselines the disk baseline of each broker
+public record PlannerMemory(
+        Map<Goal, Long> unevenSinceMs,
+        PSortedMap<PartitionId, Long> movedMs,
+        PSortedMap<PartitionId, Long> heldUntilMs,
+        Map<Integer, Long> lostSinceMs,
+        Map<Integer, DiskBaseline> baselines) {
+    public static final PlannerMemory EMPTY =
+            new PlannerMemory(Map.of(), TreePMap.empty(), TreePMap.empty(), Map.of(), Map.of());
+
+    /// The space on a broker's volumes that its replicas do not account for. A replica that has
+    /// moved away stays in the figures, and on the disk, for a while. The planner would take it for
+    /// foreign data and move more, so it keeps using the last value from before the move.
+    ///
+    /// @param foreignBytes by the ID of the volume's first directory
+    /// @param heldUntilMs figures that arrive before this time do not replace the baseline
+    public record DiskBaseline(Map<Uuid, Double> foreignBytes, long measuredMs, long heldUntilMs) {}
 
     /// Returns this memory with the `moves` that the controller started at `nowMs`.
     public PlannerMemory started(List<Move> moves, long nowMs) {
-        if (moves.isEmpty()) {
-            return this;
+        return touched(moves.stream().map(Move::partition).toList(), nowMs);
+    }
+
+    /// Returns this memory with `partitions` moved at `nowMs`, by the balancer or an operator.
+    public PlannerMemory touched(Collection<PartitionId> partitions, long nowMs) {
+        var moved = with(movedMs, partitions, nowMs);
+        return new PlannerMemory(unevenSinceMs, moved, heldUntilMs, lostSinceMs, baselines);
+    }
+
+    /// Returns this memory with `partitions` left alone by every goal before `untilMs`.
+    public PlannerMemory held(Collection<PartitionId> partitions, long untilMs) {
+        var held = with(heldUntilMs, partitions, untilMs);
+        return new PlannerMemory(unevenSinceMs, movedMs, held, lostSinceMs, baselines);
+    }
+
+    private static PSortedMap<PartitionId, Long> with(
+            PSortedMap<PartitionId, Long> times, Collection<PartitionId> partitions, Long timeMs) {
+        for (PartitionId partition : partitions) {
+            times = times.plus(partition, timeMs);
         }
-        var moved = new TreeMap<>(movedMs);
-        moves.forEach(move -> moved.put(move.partition(), nowMs));
-        return new PlannerMemory(unevenSinceMs, Collections.unmodifiableMap(moved));
+        return times;
     }
 }

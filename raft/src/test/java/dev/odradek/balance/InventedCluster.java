@@ -109,6 +109,7 @@ public final class InventedCluster {
     public final SortedMap<Integer, Broker> brokers = new TreeMap<>();
     public final SortedMap<String, List<Partition>> topics = new TreeMap<>();
     public final TreeSet<Integer> drain = new TreeSet<>();
+    public final List<RunningDirectoryMove> directoryMoves = new ArrayList<>();
     public BalancerMode mode = BalancerMode.BALANCE;
     public Predicate<String> isExcluded = _ -> false;
     public int diskPercent = BalancerSettings.DEFAULTS.diskPercent();
@@ -281,7 +282,10 @@ public final class InventedCluster {
         for (Move move : moves) {
             Partition partition = partition(move.topic(), move.partition().index());
             switch (move.change()) {
-                case Move.Replicas(var _, var to) -> reassign(partition, to);
+                case Move.Replicas(var _, var to, var directories) -> {
+                    partition.directories.putAll(directories);
+                    reassign(partition, to);
+                }
                 case Move.Directory(int brokerId, var _, var to) -> {
                     partition.directories.put(brokerId, to);
                     changed(partition);
@@ -294,14 +298,15 @@ public final class InventedCluster {
     /// Starts a reassignment, or replaces the target of a running one.
     public void reassign(Partition partition, List<Integer> target) {
         var original = minus(partition.replicas, partition.adding);
-        partition.removing = minus(partition.replicas, target);
+        partition.removing = minus(original, target);
         partition.replicas = union(target, partition.removing);
         partition.adding = minus(partition.replicas, original);
         for (int brokerId : target) {
             partition.directories.computeIfAbsent(brokerId, this::directoryForNewReplica);
         }
+        partition.directories.keySet().retainAll(partition.replicas);
         changed(partition);
-        if (partition.removing.containsAll(partition.adding)) {
+        if (partition.adding.isEmpty()) {
             complete(partition);
         }
     }
@@ -333,12 +338,11 @@ public final class InventedCluster {
     /// Completes a reassignment and elects the preferred leader, unless a new replica's broker is
     /// fenced.
     public void complete(Partition partition) {
-        var added = minus(partition.adding, partition.removing);
-        if (added.stream().anyMatch(id -> broker(id).fencedSinceMs != null)) {
+        if (partition.adding.stream().anyMatch(id -> broker(id).fencedSinceMs != null)) {
             return;
         }
         partition.replicas = minus(partition.replicas, partition.removing);
-        partition.isr = union(minus(partition.isr, partition.removing), added);
+        partition.isr = union(minus(partition.isr, partition.removing), partition.adding);
         partition.directories.keySet().retainAll(partition.replicas);
         partition.adding = List.of();
         partition.removing = List.of();
@@ -386,7 +390,8 @@ public final class InventedCluster {
                         diskPercent,
                         defaults.bytesPerSecond(),
                         defaults.frozenMs());
-        return new PlanInput(image(), loads, conditions, settings, memory, nowMs);
+        return new PlanInput(
+                image(), loads, conditions, List.copyOf(directoryMoves), settings, memory, nowMs);
     }
 
     /// Returns exact figures of all unfenced brokers that report any.
