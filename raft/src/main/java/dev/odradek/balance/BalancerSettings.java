@@ -36,4 +36,9 @@ public record BalancerSettings(
     public BalancerSettings {
         drain = Collections.unmodifiableSortedSet(new TreeSet<>(drain));
     }
+
+    /// Whether a frozen broker is fenced before its session expires.
+    public boolean fencesEarly() {
+        return mode.acts() && frozenMs > 0;
+    }
 }

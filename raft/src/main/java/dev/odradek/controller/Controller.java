@@ -5,6 +5,8 @@ import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
 import dev.odradek.controller.balance.BalancerStatus;
+import dev.odradek.controller.balance.EarlyFenceControl;
+import dev.odradek.controller.balance.EarlyFenceCounts;
 import dev.odradek.controller.broker.BrokerSessions;
 import dev.odradek.controller.decision.ClusterHistory;
 import dev.odradek.controller.decision.ClusterView;
@@ -29,6 +31,7 @@ import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.PrivateTag;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.metadata.BrokerRegistrationChangeRecord;
 import dev.odradek.wire.metadata.NoOpRecord;
@@ -85,6 +88,7 @@ public final class Controller implements QuorumListener {
     private final List<VersionedRecord> bootstrap;
     private final BrokerSessions sessions;
     private final Controls controls;
+    private final EarlyFenceControl earlyFences;
     private final SnapshotTrigger snapshots;
     private final ClusterHistory history = new ClusterHistory();
     private final ArrayDeque<PendingResponse> pending = new ArrayDeque<>();
@@ -130,6 +134,15 @@ public final class Controller implements QuorumListener {
                         random,
                         clock::monotonicMs,
                         clock::wallMs);
+        earlyFences =
+                new EarlyFenceControl(
+                        settings.nodeId(),
+                        queue,
+                        clock,
+                        quorum.contacts(),
+                        () -> new ClusterView(history.newest(), configs),
+                        decision -> run(_ -> decision, _ -> {}, _ -> {}));
+        controls.brokers.extendHeartbeats(PrivateTag.SILENT_PARTNERS, earlyFences);
     }
 
     /// Returns the newest committed image. May be called from any thread.
@@ -151,6 +164,11 @@ public final class Controller implements QuorumListener {
     /// Returns the state of the balancer. May be called from any thread.
     public BalancerStatus balancerStatus() {
         return controls.balancer.status();
+    }
+
+    /// Returns the totals of the early fences. May be called from any thread.
+    public EarlyFenceCounts earlyFenceCounts() {
+        return earlyFences.counts();
     }
 
     /// Returns the controller's metrics. May be called from any thread.
@@ -350,6 +368,7 @@ public final class Controller implements QuorumListener {
             }
         }
         committed = history.committed().image();
+        earlyFences.onCommitted(batch);
         while (!pending.isEmpty() && pending.peek().offset() <= last) {
             runCallback(pending.remove().committed());
         }
@@ -382,6 +401,7 @@ public final class Controller implements QuorumListener {
             deactivate();
             history.replace(state);
             committed = state.image();
+            earlyFences.onSnapshot(committed);
             snapshots.onSnapshot();
         });
     }
@@ -392,6 +412,7 @@ public final class Controller implements QuorumListener {
             deactivate();
             knowsLeader |= leader.isKnown();
             leaderId = leader.leaderId();
+            earlyFences.onLeaderChange(leader);
             if (leader.isKnown()) {
                 meters.recordLeaderChange();
             }
@@ -407,6 +428,7 @@ public final class Controller implements QuorumListener {
         }
         claimedEpoch = STANDBY;
         tasks.stop();
+        earlyFences.deactivate();
         history.discardUncommitted();
         while (!pending.isEmpty()) {
             runCallback(pending.remove().lost());
@@ -426,6 +448,7 @@ public final class Controller implements QuorumListener {
         }
         claimedEpoch = epoch;
         sessions.reset(newest(), clock.monotonicMs());
+        earlyFences.activate(sessions);
         try {
             appendBatch(
                     Activation.records(

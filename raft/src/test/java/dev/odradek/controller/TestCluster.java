@@ -1,5 +1,6 @@
 package dev.odradek.controller;
 
+import dev.odradek.raft.driver.NodeContacts;
 import dev.odradek.balance.BalancerMode;
 import dev.odradek.balance.BalancerSettings;
 import dev.odradek.base.task.TaskQueue;
@@ -79,7 +80,7 @@ public final class TestCluster {
     public final SimClock clock = new SimClock();
     public final SimTasks tasks = new SimTasks(clock, new SplittableRandom(1));
     final TaskQueue queue = tasks.queue("controller", 1000);
-    public final TestLog log = new TestLog();
+    public final TestLog log = new TestLog(new NodeContacts(clock));
     public final TestConfigs configs = new TestConfigs();
     public final Map<Integer, Long> epochs = new HashMap<>();
     public final Controller controller;
@@ -468,6 +469,11 @@ public final class TestCluster {
         public int appends;
         // Offset 0 holds the epoch's leader change record.
         public long end = 1;
+        private final NodeContacts contacts;
+
+        TestLog(NodeContacts contacts) {
+            this.contacts = contacts;
+        }
 
         @Override
         public long append(int inEpoch, List<VersionedRecord> batch) {
@@ -509,6 +515,11 @@ public final class TestCluster {
                 kraftVersion = version;
             }
             done.accept(kraftUpgrade);
+        }
+
+        @Override
+        public NodeContacts contacts() {
+            return contacts;
         }
 
         @Override

@@ -31,8 +31,10 @@ import java.util.List;
 ///
 /// Source: Kafka 4.3.1 BrokerHeartbeatManager, ReplicationControlManager.
 public final class BrokerControl {
-    private static final byte FENCE = 1;
-    private static final byte UNFENCE = -1;
+    // The values of the `fenced` field of a BrokerRegistrationChangeRecord.
+    public static final byte FENCE = 1;
+    public static final byte UNFENCE = -1;
+
     private static final byte SHUT_DOWN = 1;
 
     private final BrokerSessions sessions;
@@ -199,8 +201,8 @@ public final class BrokerControl {
                 p -> p.isr().contains(id));
     }
 
-    /// Removes the broker from all ISRs, then fences it.
-    private static List<VersionedRecord> fence(ClusterView view, BrokerRegistration broker) {
+    /// Removes the broker from all ISRs, then fences it. Its session is not affected.
+    public static List<VersionedRecord> fence(ClusterView view, BrokerRegistration broker) {
         var records = removeFromIsrs(view, broker.id());
         if (!broker.fenced()) {
             records.add(VersionedRecord.of(change(broker).fenced(FENCE), 0));

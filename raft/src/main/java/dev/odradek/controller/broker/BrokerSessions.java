@@ -84,6 +84,15 @@ public final class BrokerSessions {
         formerLeader = -1;
     }
 
+    /// Lets the session of a fenced broker last as if its last heartbeat had been at `contactMs`,
+    /// so that no other process can register with its ID in that time.
+    public void hold(int brokerId, long contactMs) {
+        Session session = sessions.get(brokerId);
+        if (session != null) {
+            session.contactMs = Math.max(session.contactMs, contactMs);
+        }
+    }
+
     /// Returns the last heartbeat time of each broker, in milliseconds. May be called from any
     /// thread.
     public Map<Integer, Long> heartbeatTimes() {

@@ -3,6 +3,7 @@ package dev.odradek.controller.spi;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.raft.driver.MetadataAppender;
 import dev.odradek.raft.driver.MetadataQuorum;
+import dev.odradek.raft.driver.NodeContacts;
 import dev.odradek.raft.record.OffsetAndEpoch;
 import dev.odradek.raft.record.VersionedRecord;
 import java.util.List;
@@ -26,6 +27,9 @@ public interface Quorum extends MetadataAppender {
 
     /// The node IDs of the voters.
     Set<Integer> voterIds();
+
+    /// The times of this node's contacts with other nodes.
+    NodeContacts contacts();
 
     /// Writes a snapshot, as [MetadataQuorum#writeSnapshot] does.
     void writeSnapshot(
@@ -67,6 +71,11 @@ public interface Quorum extends MetadataAppender {
                                 upgrade ->
                                         done.accept(
                                                 new ApiError(upgrade.error(), upgrade.message())));
+            }
+
+            @Override
+            public NodeContacts contacts() {
+                return quorum.contacts();
             }
 
             @Override

@@ -110,19 +110,22 @@ final class InboundRequests {
         if (!named || p.partition() != PARTITION) {
             return null;
         }
-        int replicaId =
-                request.replicaState().replicaId() >= 0
-                        ? request.replicaState().replicaId()
-                        : request.replicaId();
         return new RaftEvent.FetchRequested(
                 replyTo,
-                new ReplicaKey(replicaId, p.replicaDirectoryId()),
+                new ReplicaKey(replicaId(request), p.replicaDirectoryId()),
                 p.currentLeaderEpoch(),
                 p.fetchOffset(),
                 p.lastFetchedEpoch(),
                 p.highWatermark(),
                 request.maxWaitMs(),
                 request.maxBytes());
+    }
+
+    /// Returns the sender's node ID, whose field depends on the request's version.
+    static int replicaId(FetchRequest request) {
+        return request.replicaState().replicaId() >= 0
+                ? request.replicaState().replicaId()
+                : request.replicaId();
     }
 
     static RaftEvent.@Nullable SnapshotRequested snapshot(

@@ -151,6 +151,12 @@ public final class MetadataQuorum implements MetadataAppender, AutoCloseable {
         return loop.meters();
     }
 
+    /// Returns the times of this replica's contacts with other nodes. May be called from any
+    /// thread.
+    public NodeContacts contacts() {
+        return loop.contacts();
+    }
+
     /// Returns the load metrics of the quorum's task queue.
     public QueueLoad load() {
         return load;

@@ -48,6 +48,7 @@ final class QuorumLoop {
     private final OutboundRequests outbound;
     private final LeaderlessWarning leaderless;
     private final QuorumMeters meters;
+    private final NodeContacts contacts;
     private final ArrayDeque<RaftEvent> pending = new ArrayDeque<>();
     private long epochStartOffset = -1;
     private @Nullable ScheduledTask tick;
@@ -92,6 +93,7 @@ final class QuorumLoop {
         this.outbound = new OutboundRequests(config.clusterId(), config.core().local());
         this.leader = new KnownLeader(LeaderAndEpoch.unknown(core.epoch()), List.of());
         this.meters = new QuorumMeters(clock);
+        this.contacts = new NodeContacts(clock);
         this.leaderless = new LeaderlessWarning(queue, core.voters()::last, log::warn);
         this.voters = core.voters().last();
         this.kraftVersion = core.voters().lastKraftVersion();
@@ -125,6 +127,10 @@ final class QuorumLoop {
 
     QuorumMeters meters() {
         return meters;
+    }
+
+    NodeContacts contacts() {
+        return contacts;
     }
 
     /// Schedules a write of the accumulated records.
@@ -356,7 +362,11 @@ final class QuorumLoop {
                         queue.offer(() ->
                                 run(() -> {
                                     leaderless.recordOutcome(e.to(), e.endpoints(), outcome);
-                                    step(InboundResponses.event(e, outcome));
+                                    RaftEvent event = InboundResponses.event(e, outcome);
+                                    if (!(event instanceof RaftEvent.RequestFailed)) {
+                                        contacts.onMessage(e.to());
+                                    }
+                                    step(event);
                                 })));
     }
 

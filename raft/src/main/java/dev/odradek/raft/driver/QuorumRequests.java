@@ -91,7 +91,8 @@ public final class QuorumRequests {
                 number -> InboundRequests.fetch(number, request),
                 result -> responses.fetch(result, origin),
                 error -> new FetchResponse().errorCode(error.code()),
-                onDone);
+                loop.contacts()
+                        .onFetch(InboundRequests.replicaId(request), request.maxWaitMs(), onDone));
     }
 
     /// Handles a snapshot fetch. The returned bytes are in a heap buffer that needs no release.
@@ -112,7 +113,7 @@ public final class QuorumRequests {
                 number -> InboundRequests.snapshot(number, request, store),
                 result -> responses.fetchSnapshot(result, origin),
                 QuorumRequests::snapshotError,
-                onDone);
+                loop.contacts().onFetch(request.replicaId(), 0, onDone));
     }
 
     private static FetchSnapshotResponse snapshotError(ErrorCode error) {

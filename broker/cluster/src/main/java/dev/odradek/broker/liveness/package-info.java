@@ -1,8 +1,8 @@
-/// Lets the active controller detect that a broker process has exited, long before the broker's
-/// session expires.
+/// Lets the active controller detect that a broker process has exited or is frozen, long before the
+/// broker's session expires. The controller's node probes for exits, and each broker watches its
+/// replication partners.
 ///
-/// May be called from any thread. Each probe connection is confined to the event loop on which it
-/// was opened.
+/// Each probe connection is confined to the event loop on which it was opened.
 @NullMarked
 package dev.odradek.broker.liveness;
 

@@ -5,8 +5,7 @@ import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.base.task.TaskQueue;
-import dev.odradek.base.time.Clock;
-import dev.odradek.broker.liveness.FetchObserver;
+import dev.odradek.broker.liveness.PartnerDeadlines;
 import dev.odradek.broker.partition.BrokerMeters;
 import dev.odradek.broker.partition.CommitWaiter;
 import dev.odradek.broker.partition.Partition;
@@ -62,8 +61,7 @@ final class ReplicaFetcher
     private final FetcherSettings settings;
     private final LongSupplier brokerEpoch;
     private final FetcherMeters meters;
-    private final FetchObserver observer;
-    private final Clock clock;
+    private final PartnerDeadlines deadlines;
     private final ReplicaFetchSession session;
     private final LeaderOffsetLookup leader;
     private final PausedPartitions paused;
@@ -87,8 +85,7 @@ final class ReplicaFetcher
             FetcherSettings settings,
             LongSupplier brokerEpoch,
             FetcherMeters meters,
-            FetchObserver observer,
-            Clock clock,
+            PartnerDeadlines deadlines,
             RateLimitedLog remoteFailures) {
         this.leaderId = leaderId;
         this.channel = channel;
@@ -97,8 +94,7 @@ final class ReplicaFetcher
         this.settings = settings;
         this.brokerEpoch = brokerEpoch;
         this.meters = meters;
-        this.observer = observer;
-        this.clock = clock;
+        this.deadlines = deadlines;
         this.session = new ReplicaFetchSession(settings);
         this.leader = new LeaderOffsetLookup(channel, settings);
         this.paused = new PausedPartitions(loop, leader, settings, this);
@@ -202,21 +198,15 @@ final class ReplicaFetcher
         meters.requests().mark(1);
         var request = session.next(epoch);
         long number = session.requests();
-        int waitMs = settings.waitMsMax();
-        long sentMs = clock.monotonicMs();
-        observer.onFetchSent(leaderId, waitMs);
+        deadlines.expect(leaderId, settings.waitMsMax());
         channel.send(
                 Apis.FETCH,
                 request,
                 settings.timeoutMs(),
                 outcome -> {
                     inFlight--;
-                    if (outcome instanceof PeerOutcome.Responded<FetchResponse> responded) {
-                        observer.onFetchResponse(
-                                leaderId,
-                                waitMs,
-                                clock.monotonicMs() - sentMs,
-                                responded.response());
+                    if (outcome instanceof PeerOutcome.Responded<FetchResponse>) {
+deadlines.settle(leaderId);
                     }
                     if (!closed) {
                         process(outcome, number);

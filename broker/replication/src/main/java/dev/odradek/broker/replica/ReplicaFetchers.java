@@ -4,7 +4,7 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.base.time.Clock;
-import dev.odradek.broker.liveness.FetchObservers;
+import dev.odradek.broker.liveness.PartnerDeadlines;
 import dev.odradek.broker.partition.Leadership;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.ReplicationThrottle;
@@ -39,7 +39,7 @@ public final class ReplicaFetchers implements Replicator {
     private final Map<TopicPartition, Followed> followed = new ConcurrentHashMap<>();
     private final Map<FetcherId, FetcherMeters> meters = new ConcurrentHashMap<>();
     private final RateLimitedLog remoteFailures = RemoteStarts.newFailureLog();
-    private final FetchObservers observers = new FetchObservers();
+    private final PartnerDeadlines deadlines;
     private int perLeader;
 
     /// Opens a dedicated channel for a fetcher.
@@ -99,6 +99,7 @@ public final class ReplicaFetchers implements Replicator {
         this.throttle = throttle;
         this.brokerEpoch = brokerEpoch;
         this.clock = clock;
+        this.deadlines = new PartnerDeadlines(clock);
     }
 
     @Override
@@ -191,17 +192,16 @@ public final class ReplicaFetchers implements Replicator {
                             settings,
                             brokerEpoch,
                             fetcherMeters,
-                            observers,
-                            clock,
+                            deadlines,
                             remoteFailures);
         }
         assignment.fetcher.add(List.copyOf(assignment.added.values()));
         assignment.added.clear();
     }
 
-    /// The observers of replica fetches. May be called on any thread.
-    FetchObservers observers() {
-        return observers;
+    /// The times by which other brokers must respond or fetch. May be called on any thread.
+    PartnerDeadlines partnerDeadlines() {
+        return deadlines;
     }
 
     /// The meters of each fetcher. May be called on any thread.

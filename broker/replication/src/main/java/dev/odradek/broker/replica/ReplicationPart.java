@@ -3,7 +3,8 @@ package dev.odradek.broker.replica;
 import dev.odradek.base.measure.Metrics;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.config.table.TransactionSettings;
-import dev.odradek.broker.liveness.FetchObservers;
+import dev.odradek.broker.liveness.PartnerDeadlines;
+import dev.odradek.broker.liveness.PartnerWatch;
 import dev.odradek.broker.metadata.BrokerLifecycle;
 import dev.odradek.broker.metadata.MetadataPublisher;
 import dev.odradek.broker.node.DirectoryStalls;
@@ -32,6 +33,7 @@ import dev.odradek.broker.replica.usage.UsageReporter;
 import dev.odradek.log.node.LogDirectories;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.wire.PrivateTag;
 import dev.odradek.wire.TopicPartition;
 import java.util.Collection;
 import java.util.List;
@@ -98,6 +100,18 @@ public final class ReplicationPart implements NodePart {
         this.usage =
                 new UsageReporter(node, partitions, replication.context().meters(), directories);
         directories.setListener(new LogDirFailureHandler(node, replicas, lifecycle));
+        lifecycle.extendHeartbeats(PrivateTag.SILENT_PARTNERS, partnerWatch());
+    }
+
+    private PartnerWatch partnerWatch() {
+        return new PartnerWatch(
+                node.lifecycleQueue(),
+                node.clock(),
+                partnerDeadlines(),
+                () -> node.live().current().balancer().fencesEarly(),
+                node::image,
+                new ReplicationPartners(node.nodeId(), partitions, node::image)::contains,
+                lifecycle::heartbeatNow);
     }
 
     /// The partitions with a replica on this broker.
@@ -118,9 +132,9 @@ public final class ReplicationPart implements NodePart {
         return replication.context().meters();
     }
 
-    /// The observers of the fetches that this broker sends to leaders and serves to followers.
-    public FetchObservers fetchObservers() {
-        return replication.fetchers().observers();
+    /// The times by which other brokers must respond or fetch.
+    public PartnerDeadlines partnerDeadlines() {
+        return replication.fetchers().partnerDeadlines();
     }
 
     public UsageReporter usage() {

@@ -3,7 +3,7 @@ package dev.odradek.broker.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.net.PeerAddress;
-import dev.odradek.broker.liveness.FetchObservers;
+import dev.odradek.broker.liveness.PartnerDeadlines;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.ReplicationThrottle;
 import dev.odradek.wire.ErrorCode;
@@ -55,8 +55,7 @@ class ReplicaFetcherTest {
                         new FetcherSettings(2, 1, 500, 1, 10_000_000, 1_000_000, 1_000, 30_000),
                         () -> brokerEpoch,
                         new FetcherMeters("test", new PeerAddress("127.0.0.1", 1), cluster.clock),
-                        new FetchObservers(),
-                        cluster.clock,
+                        new PartnerDeadlines(cluster.clock),
                         RemoteStarts.newFailureLog());
     }
 

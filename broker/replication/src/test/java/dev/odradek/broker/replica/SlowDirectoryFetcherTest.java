@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.HandleCache;
 import dev.odradek.base.net.PeerAddress;
-import dev.odradek.broker.liveness.FetchObservers;
+import dev.odradek.broker.liveness.PartnerDeadlines;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.ReplicaContext;
 import dev.odradek.broker.partition.ReplicationThrottle;
@@ -88,8 +88,7 @@ class SlowDirectoryFetcherTest {
                         new FetcherSettings(2, 1, 500, 1, 10_000_000, 1_000_000, 1_000, 30_000),
                         () -> 102,
                         new FetcherMeters("test", new PeerAddress("127.0.0.1", 1), clock),
-                        new FetchObservers(),
-                        clock,
+                        new PartnerDeadlines(clock),
                         RemoteStarts.newFailureLog());
     }
 

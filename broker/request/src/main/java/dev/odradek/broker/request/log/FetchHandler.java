@@ -6,7 +6,7 @@ import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.fetch.CustomReplicaSelector;
 import dev.odradek.broker.fetch.FetchService;
-import dev.odradek.broker.liveness.FetchObserver;
+import dev.odradek.broker.liveness.PartnerDeadlines;
 import dev.odradek.broker.request.CurrentLeaders;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
@@ -28,7 +28,7 @@ public final class FetchHandler implements RequestHandler<FetchRequest, FetchRes
     private final FetchService fetches;
     private final @Nullable CustomReplicaSelector selector;
     private final CurrentLeaders leaders;
-    private final FetchObserver observer;
+    private final PartnerDeadlines deadlines;
     private final BiFunction<RequestContext, FetchRequest, FetchAuthorization> permissions;
 
     /// @param permissions returns the read permissions of a request
@@ -36,12 +36,12 @@ public final class FetchHandler implements RequestHandler<FetchRequest, FetchRes
             FetchService fetches,
             @Nullable CustomReplicaSelector selector,
             CurrentLeaders leaders,
-            FetchObserver observer,
+            PartnerDeadlines deadlines,
             BiFunction<RequestContext, FetchRequest, FetchAuthorization> permissions) {
         this.fetches = fetches;
         this.selector = selector;
         this.leaders = leaders;
-        this.observer = observer;
+        this.deadlines = deadlines;
         this.permissions = permissions;
     }
 
@@ -72,7 +72,7 @@ public final class FetchHandler implements RequestHandler<FetchRequest, FetchRes
         void start(FetchRequest request) {
             followerId = FetchService.replicaId(request, context.apiVersion());
             if (followerId >= 0) {
-                observer.onFollowerFetch(followerId);
+                deadlines.settle(followerId);
             }
             cancel =
                     fetches.fetch(
@@ -95,7 +95,7 @@ public final class FetchHandler implements RequestHandler<FetchRequest, FetchRes
                 addLeaders(context, response);
             }
             if (followerId >= 0) {
-                observer.onFollowerResponse(followerId);
+                deadlines.expect(followerId, 0);
             }
             reply.send(response);
         }

@@ -32,7 +32,7 @@ public record LogHandlers(
                         io.fetches(),
                         io.customSelector(),
                         leaders,
-                        replication.fetchObservers(),
+                        replication.partnerDeadlines(),
                         authorization.fetchPermissions(Apis.FETCH)),
                 new ListOffsetsHandler(lookup, pools),
                 new OffsetForLeaderEpochHandler(lookup),
