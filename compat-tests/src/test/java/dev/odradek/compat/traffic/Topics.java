@@ -1,6 +1,8 @@
 package dev.odradek.compat.traffic;
 
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -16,11 +18,13 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.LogDirDescription;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
@@ -131,6 +135,24 @@ public record Topics(String bootstrap) {
     /// Elects the preferred leader of every partition, including those of the coordinators.
     public void electPreferredLeaders() {
         execute(admin -> admin.electLeaders(ElectionType.PREFERRED, null).partitions());
+    }
+
+    /// Makes a broker the last replica of each partition of the topic, and elects the preferred
+    /// leaders.
+    public void moveLeadersFrom(String topic, int brokerId) {
+        Map<TopicPartition, Optional<NewPartitionReassignment>> reordered = new HashMap<>();
+        for (TopicPartitionInfo partition : partitions(topic)) {
+            List<Integer> replicas =
+                    partition.replicas().stream()
+                            .map(Node::id)
+                            .sorted(Comparator.comparing(id -> id == brokerId))
+                            .toList();
+            reordered.put(
+                    new TopicPartition(topic, partition.partition()),
+                    Optional.of(new NewPartitionReassignment(replicas)));
+        }
+        execute(admin -> admin.alterPartitionReassignments(reordered).all());
+        electPreferredLeaders(topic);
     }
 
     /// Returns the IDs of the brokers that lead a partition of the topic.

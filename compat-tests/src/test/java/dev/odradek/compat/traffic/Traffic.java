@@ -68,7 +68,12 @@ public final class Traffic implements AutoCloseable {
         }
     }
 
-    private Traffic(Cluster cluster, Plan plan, long seed, List<String> groupProtocols) {
+    private Traffic(
+            Cluster cluster,
+            Plan plan,
+            long seed,
+            List<String> groupProtocols,
+            int requestTimeoutMs) {
         this.cluster = cluster;
         this.topics = new Topics(cluster.bootstrap());
         this.topic = plan.topic();
@@ -87,7 +92,7 @@ public final class Traffic implements AutoCloseable {
                             seed,
                             Map.of(
                                     "request.timeout.ms",
-                                    REQUEST_TIMEOUT_MS,
+                                    requestTimeoutMs,
                                     "linger.ms",
                                     plan.lingerMs())));
         }
@@ -102,14 +107,24 @@ public final class Traffic implements AutoCloseable {
 
     /// Creates the topic, starts the clients, and waits for acknowledgments in every partition.
     public static Traffic start(Cluster cluster, Plan plan, long seed) {
-        var traffic = new Traffic(cluster, plan, seed, List.of("classic", "consumer"));
+        var traffic =
+                new Traffic(
+                        cluster, plan, seed, List.of("classic", "consumer"), REQUEST_TIMEOUT_MS);
         traffic.awaitFlow();
         return traffic;
     }
 
     /// As [#start], for a cluster that lacks the consumer group protocol of Kafka 4.
     public static Traffic startWithClassicGroup(Cluster cluster, Plan plan, long seed) {
-        var traffic = new Traffic(cluster, plan, seed, List.of("classic"));
+        var traffic = new Traffic(cluster, plan, seed, List.of("classic"), REQUEST_TIMEOUT_MS);
+        traffic.awaitFlow();
+        return traffic;
+    }
+
+    /// As [#start], without consumer groups and with the producers' `request.timeout.ms`.
+    public static Traffic startWithoutGroups(
+            Cluster cluster, Plan plan, long seed, int requestTimeoutMs) {
+        var traffic = new Traffic(cluster, plan, seed, List.of(), requestTimeoutMs);
         traffic.awaitFlow();
         return traffic;
     }
