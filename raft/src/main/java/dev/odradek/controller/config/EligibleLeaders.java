@@ -40,7 +40,10 @@ final class EligibleLeaders {
         minimums.forEach(delta::replay);
         var after =
                 new ClusterView(
-                        delta.apply(view.image().provenance()), view.index(), view.configs());
+                        delta.apply(view.image().provenance()),
+                        view.index(),
+                        view.configs(),
+                        view.ratings());
         boolean all = false;
         var topics = new ArrayList<TopicImage>();
         for (var resource : delta.configs().keySet()) {

@@ -24,12 +24,21 @@ import java.util.function.Predicate;
 ///
 /// @param image the newest image, which may be uncommitted
 /// @param index the index of the image's partitions
-public record ClusterView(ClusterImage image, PartitionIndex index, ConfigRules configs) {
+/// @param ratings decides among the replicas that an election may choose
+public record ClusterView(
+        ClusterImage image,
+        PartitionIndex index,
+        ConfigRules configs,
+        LeaderFitness.Ratings ratings) {
     private static final String MIN_ISR = "min.insync.replicas";
     private static final String UNCLEAN = "unclean.leader.election.enable";
 
     public ClusterView(ClusterHistory.State state, ConfigRules configs) {
-        this(state.image(), state.partitions(), configs);
+        this(state.image(), state.partitions(), configs, LeaderFitness.Ratings.ALL_HEALTHY);
+    }
+
+    public ClusterView with(LeaderFitness.Ratings other) {
+        return new ClusterView(image, index, configs, other);
     }
 
     public MetadataVersion version() {
@@ -122,15 +131,16 @@ public record ClusterView(ClusterImage image, PartitionIndex index, ConfigRules 
                 };
         var change =
                 new PartitionChange(
-                        topic.id(),
-                        partitionId,
-                        partition,
-                        new PartitionChange.Rules(
-                                version(),
-                                image.features().isElrEnabled(),
-                                rules.minIsr(),
-                                acceptableLeader,
-                                this::defaultDirectory));
+                                topic.id(),
+                                partitionId,
+                                partition,
+                                new PartitionChange.Rules(
+                                        version(),
+                                        image.features().isElrEnabled(),
+                                        rules.minIsr(),
+                                        acceptableLeader,
+                                        this::defaultDirectory))
+                        .ratings(ratings);
         return rules.isUncleanElectionEnabled()
                 ? change.election(PartitionChange.Election.UNCLEAN)
                 : change;

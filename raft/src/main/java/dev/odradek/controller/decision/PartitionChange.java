@@ -29,6 +29,9 @@ public final class PartitionChange {
         PREFERRED,
         /// Elects any in-sync replica, but only if the current leader cannot continue.
         ONLINE,
+        /// Like `ONLINE`, but also replaces the current leader by a replica with a better
+        /// [LeaderFitness].
+        FITTEST,
         /// Like `ONLINE`, but falls back to any live replica, which may lose records.
         UNCLEAN
     }
@@ -61,6 +64,7 @@ public final class PartitionChange {
     private LeaderRecoveryState recoveryState;
     private Election election = Election.ONLINE;
     private int uncleanShutdownBroker = NO_LEADER;
+    private LeaderFitness.Ratings ratings = LeaderFitness.Ratings.ALL_HEALTHY;
 
     PartitionChange(Uuid topicId, int partitionId, PartitionRegistration current, Rules rules) {
         this.topicId = topicId;
@@ -98,6 +102,11 @@ public final class PartitionChange {
 
     public PartitionChange election(Election target) {
         election = target;
+        return this;
+    }
+
+    PartitionChange ratings(LeaderFitness.Ratings target) {
+        ratings = target;
         return this;
     }
 
@@ -228,13 +237,16 @@ public final class PartitionChange {
         if (wantsPreferred && mayLead(replicas.getFirst())) {
             return new ElectionResult(replicas.getFirst(), false);
         }
-        if (mayLead(current.leader())) {
-            return new ElectionResult(current.leader(), false);
-        }
-        for (int replica : replicas) {
-            if (mayLead(replica)) {
-                return new ElectionResult(replica, false);
+        int leader = mayLead(current.leader()) ? current.leader() : NO_LEADER;
+        if (leader == NO_LEADER || election == Election.FITTEST) {
+            for (int replica : replicas) {
+                if (mayLead(replica) && (leader == NO_LEADER || isFitter(replica, leader))) {
+                    leader = replica;
+                }
             }
+        }
+        if (leader != NO_LEADER) {
+            return new ElectionResult(leader, false);
         }
         // The ISR stays empty if the feature is disabled while the partition has no leader.
         if ((rules.isElrEnabled() || current.isr().isEmpty())
@@ -258,6 +270,14 @@ public final class PartitionChange {
     private boolean mayLead(int replica) {
         return (isr.contains(replica) || (isr.isEmpty() && elr.contains(replica)))
                 && rules.acceptableLeader().test(replica);
+    }
+
+    private boolean isFitter(int replica, int other) {
+        return fitness(replica).compareTo(fitness(other)) < 0;
+    }
+
+    private LeaderFitness fitness(int replica) {
+        return ratings.of(replica, topicId, partitionId, current);
     }
 
     /// Bumps the leader epoch if the ISR shrinks and `metadata.version` is older than 3.6-IV0. In

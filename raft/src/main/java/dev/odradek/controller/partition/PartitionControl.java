@@ -2,6 +2,7 @@ package dev.odradek.controller.partition;
 
 import dev.odradek.controller.decision.ClusterView;
 import dev.odradek.controller.decision.Decision;
+import dev.odradek.controller.decision.LeaderFitness;
 import dev.odradek.controller.decision.PartitionChange;
 import dev.odradek.controller.spi.ApiError;
 import dev.odradek.controller.spi.ControllerContext;
@@ -239,18 +240,23 @@ public final class PartitionControl {
         return ApiError.NONE;
     }
 
-    /// Moves leadership back to preferred replicas. The response indicates whether more work
-    /// remains.
+    /// Moves leadership back to preferred replicas that are healthy. The response indicates whether
+    /// more work remains.
     public Decision<Boolean> balance(ClusterView view) {
         return visit(
                 view,
                 view.index().notPreferred(),
-                (topic, id, partition) ->
-                        partition.leader() == partition.preferredLeader()
-                                ? Optional.empty()
-                                : view.change(topic, id, partition)
-                                        .election(PartitionChange.Election.PREFERRED)
-                                        .record());
+                (topic, id, partition) -> {
+                    int preferred = partition.preferredLeader();
+                    if (partition.leader() == preferred
+                            || view.ratings().of(preferred, topic.id(), id, partition)
+                                    != LeaderFitness.HEALTHY) {
+                        return Optional.empty();
+                    }
+                    return view.change(topic, id, partition)
+                            .election(PartitionChange.Election.PREFERRED)
+                            .record();
+                });
     }
 
     /// Elects leaders for leaderless partitions, from outside the ISR if the topic allows unclean
