@@ -23,6 +23,7 @@ import dev.odradek.broker.plugin.Plugins;
 import dev.odradek.broker.replica.PartitionIoPart;
 import dev.odradek.broker.replica.ReplicationPart;
 import dev.odradek.broker.replica.local.LogsPart;
+import dev.odradek.broker.replica.slow.SlownessPart;
 import dev.odradek.broker.request.cluster.TopicHandlers;
 import dev.odradek.broker.request.group.GroupHandlers;
 import dev.odradek.broker.request.log.LogHandlers;
@@ -129,6 +130,7 @@ final class BrokerServer {
                         coordinators, // Load the partitions that replication has applied.
                         membership,
                         io,
+                        new SlownessPart(node, membership, replication),
                         tier == null
                                 ? NodeParts.of()
                                 : new TierPart(node, tier, membership, replication),

@@ -701,6 +701,12 @@ public final class LogDirectories {
         return ids;
     }
 
+    /// Returns the ID of a directory, or null if it is offline or has no ID.
+    public @Nullable Uuid directoryId(Path path) {
+        LogDirectory directory = placement.online(path);
+        return directory == null ? null : directory.id();
+    }
+
     /// Returns the ID of the directory that contains a log.
     ///
     /// @return null if the directory has no ID

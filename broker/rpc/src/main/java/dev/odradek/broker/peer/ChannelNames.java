@@ -36,6 +36,9 @@ public final class ChannelNames {
     /// Offset lookups and fetches that measure consumer lag.
     public static final String CONSUMER_LAG = "consumer-lag";
 
+    /// Empty fetches that measure how fast other brokers respond.
+    public static final String LATENCY_PROBE = "latency-probe";
+
     /// Console queries for state that only another broker has.
     public static final String CONSOLE = "console";
 
