@@ -98,6 +98,25 @@ public final class LogSlice implements LogRead, FileRecords {
         return new BatchFileScan(lease().file(), position, position + sizeBytes, chunkBytes);
     }
 
+    /// Returns the slice without an incomplete last batch. The result replaces this slice, which
+    /// must not be empty, and is released in its place.
+    public LogSlice wholeBatches() throws IOException {
+        int end = position + sizeBytes;
+        try (BatchFileScan scan = scan(BatchFileScan.LOOKUP_CHUNK_BYTES)) {
+            while (scan.next()) {
+                end = scan.nextPosition();
+            }
+        }
+        return new LogSlice(
+                lease,
+                position,
+                end - position,
+                segmentBaseOffset,
+                offsets,
+                abortedTransactions,
+                false);
+    }
+
     /// Copies the slice to `target` at its writer index, and advances that index.
     public void readInto(ByteBuf target) throws IOException {
         if (sizeBytes == 0) {

@@ -69,6 +69,13 @@ public record PartitionRegistration(
         return !removingReplicas.isEmpty() || !addingReplicas.isEmpty();
     }
 
+    /// Whether a reassignment is adding a replica on the broker, and it is not in the ISR yet.
+    public boolean isJoining(int brokerId) {
+        return !addingReplicas.isEmpty()
+                && addingReplicas.contains(brokerId)
+                && !isr.contains(brokerId);
+    }
+
     /// Returns the directory of a replica: MIGRATING if it is not known, or null if `brokerId` is
     /// not a replica.
     public @Nullable Uuid directory(int brokerId) {

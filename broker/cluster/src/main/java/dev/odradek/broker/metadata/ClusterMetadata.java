@@ -181,6 +181,11 @@ public final class ClusterMetadata implements AutoCloseable {
         queue.execute(task);
     }
 
+    /// Like [#betweenImages], but drops the task if the node is shutting down.
+    public void tryBetweenImages(Runnable task) {
+        var _ = queue.tryExecute(task);
+    }
+
     /// Returns a future that completes when this node has applied everything that it currently
     /// knows to be committed.
     public CompletableFuture<Void> appliedAllCommitted() {

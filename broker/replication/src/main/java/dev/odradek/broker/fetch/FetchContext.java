@@ -113,13 +113,22 @@ sealed interface FetchContext {
     ///
     /// @param source the partition that was read, or null if this broker does not host it
     /// @param remote set if the records are not available from remote storage yet
+    /// @param paceMs for a paced replica, the time after which to read again, or 0 if it got
+    ///   records
     record PartitionRead(
             SessionPartition partition,
             PartitionData data,
             @Nullable Partition source,
-            RemoteRead.@Nullable Waiting remote) {
+            RemoteRead.@Nullable Waiting remote,
+            int paceMs) {
+        static final int NOT_PACED = -1;
+
         PartitionRead(SessionPartition partition, PartitionData data, @Nullable Partition source) {
-            this(partition, data, source, null);
+            this(partition, data, source, null, NOT_PACED);
+        }
+
+        PartitionRead paced(int waitMs) {
+            return new PartitionRead(partition, data, source, remote, waitMs);
         }
 
         boolean hasRecords() {

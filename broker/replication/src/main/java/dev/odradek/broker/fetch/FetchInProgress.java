@@ -77,6 +77,7 @@ final class FetchInProgress implements PartitionListener {
     private boolean completed;
     private @Nullable ColdPass coldPass;
     private @Nullable ScheduledTask diskTimer;
+    private @Nullable ScheduledTask paceTimer;
     private @Nullable RemoteWaits remoteWaits;
     // Log directories in which a read of this fetch has taken longer than DISK_WAIT_MS. Also read
     // by worker threads.
@@ -306,9 +307,20 @@ final class FetchInProgress implements PartitionListener {
             initialWatchCount = context.size();
             meters.waiting().begin(initialWatchCount);
         }
+        awaitPace(reads);
         reads.forEach(PartitionRead::release);
         if (context.changes() != changesSeen || changedSinceRead(reads)) {
             loop.offer(this::wake);
+        }
+    }
+
+    /// Reads again when the pace allows it, if records were withheld from a paced replica.
+    private void awaitPace(List<PartitionRead> reads) {
+        for (PartitionRead read : reads) {
+            if (read.paceMs() > 0) {
+                paceTimer = loop.schedule(read.paceMs(), this::wake);
+                return;
+            }
         }
     }
 
@@ -372,6 +384,10 @@ final class FetchInProgress implements PartitionListener {
         context.unwatch(this);
         watched.forEach(partition -> partition.unwatch(this));
         watched = List.of();
+        if (paceTimer != null) {
+            paceTimer.cancel();
+            paceTimer = null;
+        }
         if (remoteWaits != null) {
             remoteWaits.unwatch();
         }
@@ -396,7 +412,8 @@ final class FetchInProgress implements PartitionListener {
                 : context.isSuperseded() || hasUrgentResult(reads);
     }
 
-    /// Whether the fetcher must act on an error or another result without records.
+    /// Whether the fetcher must act on an error or another result without records, or has paced
+    /// records, which are already counted and would not grow by waiting.
     private boolean hasUrgentResult(PartitionReads reads) {
         int unknown = 0;
         for (PartitionRead read : reads.reads()) {
@@ -406,6 +423,7 @@ final class FetchInProgress implements PartitionListener {
             } else if ((data.errorCode() != 0 && read.remote() == null)
                     || data.divergingEpoch().epoch() >= 0
                     || data.preferredReadReplica() >= 0
+                    || read.paceMs() == 0
                     || followerMustAdvanceLogStart(read)) {
                 return true;
             }

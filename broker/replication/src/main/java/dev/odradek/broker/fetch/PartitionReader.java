@@ -8,6 +8,7 @@ import dev.odradek.broker.partition.FollowerFetch;
 import dev.odradek.broker.partition.Leadership;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
+import dev.odradek.broker.partition.ReassignmentPace;
 import dev.odradek.broker.partition.RemoteRead;
 import dev.odradek.broker.partition.RemoteReader;
 import dev.odradek.broker.partition.ReplicationThrottle;
@@ -25,6 +26,7 @@ import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.FetchResponse;
 import dev.odradek.wire.message.FetchResponse.PartitionData;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -154,6 +156,19 @@ final class PartitionReader {
                 if (replicaError != ErrorCode.NONE) {
                     return failed(requested, replicaError);
                 }
+                ReassignmentPace.Replica paced =
+                        throttle.pace().find(partition, fetcher.replicaId());
+                // Producers may be waiting for a replica that has reached the high watermark.
+                if (paced != null && position.fetchOffset() < partition.log().highWatermark()) {
+                    return readPaced(
+                            paced,
+                            requested,
+                            partition,
+                            params,
+                            bytesMax,
+                            atLeastOneBatch,
+                            isSkipped);
+                }
             } else {
                 int preferred = preferredReplica(partition, params, position.fetchOffset());
                 if (preferred == ReplicaSelection.PENDING) {
@@ -186,6 +201,61 @@ final class PartitionReader {
             bugs.report("reading " + partition.topicPartition(), bug);
             partition.meters().markNow(Traffic.FAILED_FETCH_REQUESTS, 1);
             return failed(requested, ErrorCode.UNKNOWN_SERVER_ERROR);
+        }
+    }
+
+    /// Reads a small part of the backlog of a replica that is being added, if its pace allows.
+    private PartitionRead readPaced(
+            ReassignmentPace.Replica paced,
+            SessionPartition requested,
+            Partition partition,
+            FetchParams params,
+            int bytesMax,
+            boolean atLeastOneBatch,
+            Predicate<Path> isSkipped) {
+        paced.onLeaderAt(partition.log().sizeBytes(), 1);
+        int waitMs = throttle.pace().waitMs();
+        if (waitMs > 0) {
+            return withheld(requested, partition.log().offsets()).paced(waitMs);
+        }
+        int room = Math.min(requested.position().bytesMax(), bytesMax);
+        int limit = Math.min(room, throttle.pace().transferBytesMax());
+        // A batch may exceed the limit of the pace, but not those of the fetcher.
+        PartitionRead read =
+                readAt(
+                        requested.position().fetchOffset(),
+                        requested,
+                        partition,
+                        params,
+                        limit,
+                        atLeastOneBatch || limit < room,
+                        isSkipped.test(partition.log().directory()));
+        if (!read.hasRecords()) {
+            return read;
+        }
+        if (!atLeastOneBatch && read.sizeBytes() > room) {
+            read.release();
+            return withheld(requested, partition.log().offsets());
+        }
+        if (read.data().records() instanceof LogSlice slice && slice.sizeBytes() == limit) {
+            read.data().records(wholeBatches(slice));
+        }
+        paced.onCopied(read.sizeBytes());
+        return read.paced(0);
+    }
+
+    /// Drops an incomplete last batch. The follower would fetch it again, and with small responses
+    /// that waste could exceed what the follower gains on the writes.
+    private static LogSlice wholeBatches(LogSlice slice) {
+        try {
+            return slice.wholeBatches();
+        } catch (IOException e) {
+            // Sending the slice reports the failure, unless it was a concurrent truncation.
+            log.debug("Failed to find the last whole batch of {}, sending all of it", slice, e);
+            return slice;
+        } catch (RuntimeException e) {
+            slice.release();
+            throw e;
         }
     }
 
@@ -353,7 +423,7 @@ final class PartitionReader {
                 waiting.error() == ErrorCode.NONE
                         ? withheld(requested, offsets)
                         : failed(requested, waiting.error());
-        return new PartitionRead(requested, read.data(), null, waiting);
+        return new PartitionRead(requested, read.data(), null, waiting, PartitionRead.NOT_PACED);
     }
 
     /// Returns the error that makes a follower restart from the remote tier (KIP-405). Unlike other

@@ -270,6 +270,12 @@ public final class Partition {
                 && known.addingReplicas().contains(brokerId);
     }
 
+    /// See [PartitionRegistration#isJoining].
+    boolean isJoining(int brokerId) {
+        PartitionRegistration known = registration;
+        return known != null && known.isJoining(brokerId);
+    }
+
     /// Checks that this broker is the leader in the client's epoch, and returns NONE if the client
     /// can be served (KIP-320).
     ///

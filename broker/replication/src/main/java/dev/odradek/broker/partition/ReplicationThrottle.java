@@ -28,11 +28,21 @@ public final class ReplicationThrottle {
     private final LongSupplier bytesPerSecond;
     private final Map<String, Set<Integer>> throttled = new ConcurrentHashMap<>();
     private final RateLimiter rate = new RateLimiter(BURST_MS, DEBT_MS_MAX);
+    private final ReassignmentPace pace;
 
     /// @param bytesPerSecond the current limit; Long.MAX_VALUE for no limit
     public ReplicationThrottle(Clock clock, LongSupplier bytesPerSecond) {
         this.clock = clock;
         this.bytesPerSecond = bytesPerSecond;
+        this.pace =
+                new ReassignmentPace(
+                        clock,
+                        id -> isThrottled(id) && bytesPerSecond.getAsLong() != Long.MAX_VALUE);
+    }
+
+    /// The balancer's pace, which applies to the added replicas that this throttle does not limit.
+    public ReassignmentPace pace() {
+        return pace;
     }
 
     /// Replaces the set of throttled partitions of a topic.

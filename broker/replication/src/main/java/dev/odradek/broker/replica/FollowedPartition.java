@@ -51,6 +51,8 @@ final class FollowedPartition {
     // Whether the leader has checked this log for divergence. From then on, the log holds only
     // records that the leader also has.
     boolean isValidated;
+    // The size of the latest paced records, divided by the number of offsets that they span.
+    double bytesPerOffset;
     int failures;
     // Whether appending the leader's data failed. This field and `lag` may be read by any thread.
     volatile boolean hasFailed;

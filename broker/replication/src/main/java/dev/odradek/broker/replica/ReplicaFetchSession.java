@@ -87,6 +87,16 @@ final class ReplicaFetchSession {
 
     /// Builds the next request.
     PeerChannel.RequestBuilder<FetchRequest> next(long brokerEpoch) {
+        return next(brokerEpoch, settings.bytesMin(), settings.responseBytesMax());
+    }
+
+    /// Builds the next request of a paced fetcher, which must not wait for more than `bytesMax`.
+    PeerChannel.RequestBuilder<FetchRequest> nextPaced(long brokerEpoch, int bytesMax) {
+        return next(brokerEpoch, 1, Math.min(bytesMax, settings.responseBytesMax()));
+    }
+
+    private PeerChannel.RequestBuilder<FetchRequest> next(
+            long brokerEpoch, int bytesMin, int bytesMax) {
         requests++;
         int requestEpoch = epoch;
         int sessionId = id;
@@ -100,8 +110,8 @@ final class ReplicaFetchSession {
             var request =
                     new FetchRequest()
                             .maxWaitMs(waitMsMax)
-                            .minBytes(settings.bytesMin())
-                            .maxBytes(settings.responseBytesMax())
+                            .minBytes(bytesMin)
+                            .maxBytes(bytesMax)
                             .sessionId(sessionId)
                             .sessionEpoch(requestEpoch)
                             .topics(topics)

@@ -58,6 +58,7 @@ final class ReplicaFetcher
     private final PeerChannel channel;
     private final TaskQueue loop;
     private final ReplicationThrottle throttle;
+    private final @Nullable FetchPacer pacer;
     private final FetcherSettings settings;
     private final LongSupplier brokerEpoch;
     private final FetcherMeters meters;
@@ -78,10 +79,12 @@ final class ReplicaFetcher
     private @Nullable ScheduledTask backoffTask;
     private boolean closed;
 
+    /// @param pacer null for a regular fetcher
     ReplicaFetcher(
             int leaderId,
             PeerChannel channel,
             ReplicationThrottle throttle,
+            @Nullable FetchPacer pacer,
             FetcherSettings settings,
             LongSupplier brokerEpoch,
             FetcherMeters meters,
@@ -91,6 +94,7 @@ final class ReplicaFetcher
         this.channel = channel;
         this.loop = channel.loop();
         this.throttle = throttle;
+        this.pacer = pacer;
         this.settings = settings;
         this.brokerEpoch = brokerEpoch;
         this.meters = meters;
@@ -190,13 +194,21 @@ final class ReplicaFetcher
             fetchAfter(UNREGISTERED_BACKOFF_MS);
             return;
         }
+        int paceMs = pacer == null ? 0 : pacer.waitMs();
+        if (paceMs > 0) {
+            fetchAfter(paceMs);
+            return;
+        }
         if (!directories.prepareFetch(partitions.values())) {
             return;
         }
         hasNewPartitions = false;
         inFlight++;
         meters.requests().mark(1);
-        var request = session.next(epoch);
+        var request =
+                pacer == null
+                        ? session.next(epoch)
+                        : session.nextPaced(epoch, pacer.responseBytesMax());
         long number = session.requests();
         deadlines.expect(leaderId, settings.waitMsMax());
         channel.send(
@@ -206,7 +218,7 @@ final class ReplicaFetcher
                 outcome -> {
                     inFlight--;
                     if (outcome instanceof PeerOutcome.Responded<FetchResponse>) {
-deadlines.settle(leaderId);
+                        deadlines.settle(leaderId);
                     }
                     if (!closed) {
                         process(outcome, number);
@@ -453,9 +465,20 @@ deadlines.settle(leaderId);
                 awaitFlush(partition);
             }
             partition.isBehind = partition.endOffset() < data.highWatermark();
-            if (isThrottled(partition)) {
+            if (pacer != null) {
+                pace(pacer, partition, records.readableBytes(), data.highWatermark());
+            } else if (isThrottled(partition)) {
                 paused.pause(partition, THROTTLE_BACKOFF_MS);
             }
+        }
+    }
+
+    private void pace(
+            FetchPacer pacer, FollowedPartition partition, int sizeBytes, long highWatermark) {
+        pacer.onAppended(partition, sizeBytes, highWatermark);
+        if (!partition.isBehind) {
+            exclude(partition);
+            pacer.onCaughtUp(partition);
         }
     }
 

@@ -7,6 +7,7 @@ import dev.odradek.base.time.Clock;
 import dev.odradek.broker.liveness.PartnerDeadlines;
 import dev.odradek.broker.partition.Leadership;
 import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.partition.ReassignmentPace;
 import dev.odradek.broker.partition.ReplicationThrottle;
 import dev.odradek.broker.partition.Replicator;
 import dev.odradek.broker.peer.PeerChannel;
@@ -19,13 +20,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Assigns the partitions that this broker follows to replica fetchers. Each leader gets
-/// `num.replica.fetchers` fetchers, and its partitions are spread across them.
+/// `num.replica.fetchers` fetchers, and its partitions are spread across them. Paced replicas get
+/// one more; see [FetchPacer].
 @OwnedBy("the metadata queue")
 public final class ReplicaFetchers implements Replicator {
     private final FetcherSettings settings;
@@ -34,6 +37,7 @@ public final class ReplicaFetchers implements Replicator {
     private final ReplicationThrottle throttle;
     private final LongSupplier brokerEpoch;
     private final Clock clock;
+    private final Executor metadataQueue;
     private final Map<FetcherId, FetcherAssignment> assignments = new LinkedHashMap<>();
     // These two maps are read by any thread.
     private final Map<TopicPartition, Followed> followed = new ConcurrentHashMap<>();
@@ -49,9 +53,15 @@ public final class ReplicaFetchers implements Replicator {
     }
 
     private record FetcherId(int leaderId, int number) {
+        static final int PACED = -1;
+
+        boolean isPaced() {
+            return number == PACED;
+        }
+
         /// The name of the corresponding fetcher thread in Kafka.
         String threadName() {
-            return "ReplicaFetcherThread-" + number + "-" + leaderId;
+            return "ReplicaFetcherThread-" + (isPaced() ? "paced" : number) + "-" + leaderId;
         }
     }
 
@@ -91,7 +101,8 @@ public final class ReplicaFetchers implements Replicator {
             IntFunction<@Nullable PeerAddress> addresses,
             ReplicationThrottle throttle,
             LongSupplier brokerEpoch,
-            Clock clock) {
+            Clock clock,
+            Executor metadataQueue) {
         this.settings = settings;
         this.perLeader = settings.fetchers();
         this.channels = channels;
@@ -99,6 +110,7 @@ public final class ReplicaFetchers implements Replicator {
         this.throttle = throttle;
         this.brokerEpoch = brokerEpoch;
         this.clock = clock;
+        this.metadataQueue = metadataQueue;
         this.deadlines = new PartnerDeadlines(clock);
     }
 
@@ -113,17 +125,19 @@ public final class ReplicaFetchers implements Replicator {
             remove(id);
             return;
         }
+        boolean isPaced = throttle.pace().find(partition, settings.brokerId()) != null;
         Followed before = followed.get(id);
         if (before != null
+                && before.fetcher().isPaced() == isPaced
                 && before.partition().partition().equals(partition)
                 && before.partition().leaderEpoch() == leadership.epoch()) {
             return;
         }
         remove(id);
+        int number = isPaced ? FetcherId.PACED : Math.floorMod(id.hashCode(), perLeader);
         var now =
                 new Followed(
-                        new FetcherId(
-                                leadership.leaderId(), Math.floorMod(id.hashCode(), perLeader)),
+                        new FetcherId(leadership.leaderId(), number),
                         new FollowedPartition(partition, leadership.epoch()));
         followed.put(id, now);
         FetcherAssignment assignment =
@@ -189,6 +203,7 @@ public final class ReplicaFetchers implements Replicator {
                             id.leaderId(),
                             channels.open(address),
                             throttle,
+                            id.isPaced() ? newPacer() : null,
                             settings,
                             brokerEpoch,
                             fetcherMeters,
@@ -202,6 +217,39 @@ public final class ReplicaFetchers implements Replicator {
     /// The times by which other brokers must respond or fetch. May be called on any thread.
     PartnerDeadlines partnerDeadlines() {
         return deadlines;
+    }
+
+    private FetchPacer newPacer() {
+        return new FetchPacer(
+                throttle.pace(),
+                settings.brokerId(),
+                caughtUp -> metadataQueue.execute(() -> stopPacing(caughtUp)));
+    }
+
+    @SuppressWarnings("ReferenceEquality") // A later instance catches up by itself.
+    private void stopPacing(FollowedPartition caughtUp) {
+        Partition partition = caughtUp.partition();
+        Followed current = followed.get(partition.topicPartition());
+        if (current != null && current.partition() == caughtUp) {
+            ReassignmentPace.Replica paced = throttle.pace().find(partition, settings.brokerId());
+            if (paced != null) {
+                paced.release();
+            }
+            remove(partition.topicPartition());
+            follow(partition);
+            apply();
+        }
+    }
+
+    /// Moves added replicas between paced and regular fetchers, after a change of the balancer's
+    /// mode or of a throttle.
+    void reviewPacing() {
+        followed.values().stream()
+                .map(each -> each.partition().partition())
+                .filter(partition -> partition.isAdding(settings.brokerId()))
+                .toList()
+                .forEach(this::follow);
+        apply();
     }
 
     /// The meters of each fetcher. May be called on any thread.

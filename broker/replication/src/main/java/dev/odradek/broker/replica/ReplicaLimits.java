@@ -1,6 +1,8 @@
 package dev.odradek.broker.replica;
 
+import dev.odradek.balance.BalancerSettings;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /// The replication settings that can be updated dynamically. Each is read when it is needed.
 ///
@@ -9,7 +11,9 @@ import java.util.function.LongSupplier;
 ///   (`leader.replication.throttled.rate`)
 /// @param followerBytesPerSecond the rate limit for fetching throttled partitions
 ///   (`follower.replication.throttled.rate`)
+/// @param balancer decides whether and how fast added replicas are paced
 public record ReplicaLimits(
         LongSupplier lagMsMax,
         LongSupplier leaderBytesPerSecond,
-        LongSupplier followerBytesPerSecond) {}
+        LongSupplier followerBytesPerSecond,
+        Supplier<BalancerSettings> balancer) {}

@@ -1,5 +1,6 @@
 package dev.odradek.broker.replica;
 
+import dev.odradek.balance.BalancerSettings;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
@@ -12,7 +13,9 @@ import dev.odradek.broker.partition.ReplicationThrottle;
 import dev.odradek.broker.partition.Replicator;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ImageDelta;
+import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Replication on this node: the fetchers for the partitions that it follows, and the ISR checks
@@ -32,11 +35,14 @@ public final class Replication implements AutoCloseable {
     private final int brokerId;
     private final ImageBrokerStates brokers;
     private final ReplicationThrottle leaderThrottle;
+    private final ReplicationThrottle followerThrottle;
+    private final Supplier<BalancerSettings> balancer;
     private final ThrottledReplicas throttled;
     private final ReplicaContext context;
     private final ReplicaFetchers fetchers;
 
     /// @param queue must stay open until [#close] has been called
+    /// @param metadataQueue runs tasks on the queue that calls [#onImage]
     /// @param partitions the partitions hosted by this node
     /// @param listener the inter-broker listener name
     /// @param channels opens channels to leaders
@@ -48,6 +54,7 @@ public final class Replication implements AutoCloseable {
             ReplicaLimits limits,
             Clock clock,
             TaskQueue queue,
+            Executor metadataQueue,
             Partitions partitions,
             String listener,
             ReplicaFetchers.Channels channels,
@@ -70,11 +77,18 @@ public final class Replication implements AutoCloseable {
                         new BrokerMeters(clock),
                         remote);
         this.leaderThrottle = new ReplicationThrottle(clock, limits.leaderBytesPerSecond());
-        var followerThrottle = new ReplicationThrottle(clock, limits.followerBytesPerSecond());
+        this.balancer = limits.balancer();
+        this.followerThrottle = new ReplicationThrottle(clock, limits.followerBytesPerSecond());
         this.throttled = new ThrottledReplicas(brokerId, leaderThrottle, followerThrottle);
         this.fetchers =
                 new ReplicaFetchers(
-                        settings, channels, brokers::address, followerThrottle, brokerEpoch, clock);
+                        settings,
+                        channels,
+                        brokers::address,
+                        followerThrottle,
+                        brokerEpoch,
+                        clock,
+                        metadataQueue);
         scheduleFollowerCheck();
     }
 
@@ -113,6 +127,11 @@ public final class Replication implements AutoCloseable {
     public void onImage(ImageDelta delta, ClusterImage image) {
         brokers.onImage(image);
         throttled.onImage(delta, image);
+        leaderThrottle.pace().onImage(image, balancer.get());
+        followerThrottle.pace().onImage(image, balancer.get());
+        if (!delta.configs().isEmpty() && followerThrottle.pace().isActive()) {
+            fetchers.reviewPacing();
+        }
         if (!delta.brokers().isEmpty()) {
             if (!queue.tryExecute(this::checkFollowers)) {
                 // The node is shutting down, so followers no longer need checking.

@@ -32,6 +32,7 @@ final class ReplicationSetup {
                         limits(live),
                         node.clock(),
                         queue,
+                        node.metadata()::tryBetweenImages,
                         partitions,
                         config.listeners().interBroker(),
                         address -> node.peers().open(PURPOSE, address, VersionCap.STABLE),
@@ -59,6 +60,7 @@ final class ReplicationSetup {
         return new ReplicaLimits(
                 () -> live.current().get(ReplicationSettings.REPLICA_LAG_TIME_MAX_MS),
                 () -> live.current().get(EntityQuotaSettings.LEADER_REPLICATION_THROTTLED_RATE),
-                () -> live.current().get(EntityQuotaSettings.FOLLOWER_REPLICATION_THROTTLED_RATE));
+                () -> live.current().get(EntityQuotaSettings.FOLLOWER_REPLICATION_THROTTLED_RATE),
+                () -> live.current().balancer());
     }
 }

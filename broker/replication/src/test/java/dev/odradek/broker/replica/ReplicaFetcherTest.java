@@ -52,6 +52,7 @@ class ReplicaFetcherTest {
                         1,
                         leader,
                         throttle,
+                        null,
                         new FetcherSettings(2, 1, 500, 1, 10_000_000, 1_000_000, 1_000, 30_000),
                         () -> brokerEpoch,
                         new FetcherMeters("test", new PeerAddress("127.0.0.1", 1), cluster.clock),

@@ -1,5 +1,6 @@
 package dev.odradek.broker.replica;
 
+import dev.odradek.balance.BalancerSettings;
 import dev.odradek.base.disk.ColdReads;
 import dev.odradek.base.disk.HandleCache;
 import dev.odradek.base.task.TaskQueue;
@@ -51,6 +52,7 @@ final class ReplicaNode {
 
     long leaderBytesPerSecond = Long.MAX_VALUE;
     long followerBytesPerSecond = Long.MAX_VALUE;
+    BalancerSettings balancer = BalancerSettings.DEFAULTS;
 
     /// The config of logs that are created from now on.
     LogConfig config = LogConfig.defaults();
@@ -74,9 +76,11 @@ final class ReplicaNode {
                         new ReplicaLimits(
                                 () -> LAG_MS,
                                 () -> leaderBytesPerSecond,
-                                () -> followerBytesPerSecond),
+                                () -> followerBytesPerSecond,
+                                () -> balancer),
                         clock,
                         tasks.queue("replication-" + id, 10_000),
+                        metadata::execute,
                         partitions,
                         ReplicaCluster.LISTENER,
                         address -> cluster.channel(this, address),

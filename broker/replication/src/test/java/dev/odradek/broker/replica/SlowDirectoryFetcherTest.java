@@ -85,6 +85,7 @@ class SlowDirectoryFetcherTest {
                         1,
                         leader,
                         new ReplicationThrottle(clock, () -> Long.MAX_VALUE),
+                        null,
                         new FetcherSettings(2, 1, 500, 1, 10_000_000, 1_000_000, 1_000, 30_000),
                         () -> 102,
                         new FetcherMeters("test", new PeerAddress("127.0.0.1", 1), clock),

@@ -1,0 +1,129 @@
+package dev.odradek.broker.partition;
+
+import dev.odradek.balance.BalancerSettings;
+import dev.odradek.base.time.Clock;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.codec.Uuid;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Paces the replicas that reassignments add, while the balancer acts. A broker has one pace for
+/// what it sends as a leader and one for what it fetches.
+///
+/// A replica stays paced after the balancer has stopped acting, because an operator who turns it
+/// off does not want the running reassignments to speed up.
+///
+/// Thread-safe. The monitor is a leaf lock, and is taken only for replicas that are being added.
+public final class ReassignmentPace {
+    /// Waiting callers check again after this time, so that a new rate applies at once.
+    private static final long RECHECK_MS = 100;
+
+    private final Clock clock;
+    private final Predicate<TopicPartition> hasOperatorThrottle;
+    private final Map<Key, Replica> replicas = new HashMap<>();
+    private CopyBudget budget;
+    private boolean balancerActs;
+    private volatile boolean isActive;
+
+    private record Key(Uuid topicId, int partition, int brokerId) {
+        boolean isJoiningIn(ClusterImage image) {
+            PartitionRegistration registration = image.topics().partition(topicId, partition);
+            return registration != null && registration.isJoining(brokerId);
+        }
+    }
+
+    ReassignmentPace(Clock clock, Predicate<TopicPartition> hasOperatorThrottle) {
+        this.clock = clock;
+        this.hasOperatorThrottle = hasOperatorThrottle;
+        this.budget = new CopyBudget(BalancerSettings.DEFAULTS.bytesPerSecond(), clock.nanoTime());
+    }
+
+    /// Applies the settings, and forgets the replicas that are no longer being added.
+    public synchronized void onImage(ClusterImage image, BalancerSettings settings) {
+        if (settings.bytesPerSecond() != budget.baseBytesPerSecond()) {
+            budget = new CopyBudget(settings.bytesPerSecond(), clock.nanoTime());
+        }
+        replicas.keySet().removeIf(key -> !key.isJoiningIn(image));
+        balancerActs = settings.mode().acts();
+        isActive = balancerActs || !replicas.isEmpty();
+    }
+
+    /// Whether any replica can be paced.
+    public boolean isActive() {
+        return isActive;
+    }
+
+    /// Returns the state of the partition's replica on a broker, or null if it is not paced.
+    public @Nullable Replica find(Partition partition, int brokerId) {
+        if (!isActive
+                || !partition.isJoining(brokerId)
+                || hasOperatorThrottle.test(partition.topicPartition())) {
+            return null;
+        }
+        var key = new Key(partition.topicId(), partition.topicPartition().partition(), brokerId);
+        synchronized (this) {
+            Replica replica =
+                    balancerActs
+                            ? replicas.computeIfAbsent(key, _ -> new Replica())
+                            : replicas.get(key);
+            return replica == null || replica.isReleased ? null : replica;
+        }
+    }
+
+    /// Returns 0 if records may be transferred now, or else the time until the next check.
+    public synchronized int waitMs() {
+        return (int) Math.min(RECHECK_MS, budget.waitMs(clock.nanoTime()));
+    }
+
+    /// Returns the size limit of a transfer that starts now. A larger first batch may exceed it.
+    public synchronized int transferBytesMax() {
+        return budget.transferBytesMax(clock.nanoTime());
+    }
+
+    /// A paced replica.
+    public final class Replica {
+        private static final long UNKNOWN = -1;
+
+        private long leaderPosition = UNKNOWN;
+        private long observedMs;
+        private boolean isReleased;
+
+        private Replica() {}
+
+        /// Raises the pace by the growth of the leader's log since the previous call.
+        ///
+        /// @param position the size or an offset of the leader's log
+        /// @param bytesPerUnit converts a difference of positions to bytes
+        public void onLeaderAt(long position, double bytesPerUnit) {
+            synchronized (ReassignmentPace.this) {
+                long nowMs = clock.monotonicMs();
+                // The writes during an outage of either broker are part of the backlog.
+                boolean isRecent =
+                        leaderPosition != UNKNOWN
+                                && nowMs - observedMs < CopyBudget.CREDIT_PERIOD_MS;
+                long growth = isRecent ? Math.max(0, position - leaderPosition) : 0;
+                budget.onWritten(growth * bytesPerUnit, clock.nanoTime());
+                leaderPosition = position;
+                observedMs = nowMs;
+            }
+        }
+
+        /// Counts bytes sent to this replica, or fetched by it.
+        public void onCopied(int sizeBytes) {
+            synchronized (ReassignmentPace.this) {
+                budget.onCopied(sizeBytes, clock.nanoTime());
+            }
+        }
+
+        /// Stops pacing this replica for the rest of its reassignment.
+        public void release() {
+            synchronized (ReassignmentPace.this) {
+                isReleased = true;
+            }
+        }
+    }
+}
