@@ -14,6 +14,8 @@
 #   bin/odradek-simulate.sh --slow FROM COUNT       small clusters with a slow disk, follower or client, which must
 #                                                   delay nothing else
 #   bin/odradek-simulate.sh --tiering FROM COUNT    small clusters with tiered topics and a faulty object store
+#   bin/odradek-simulate.sh --balancer FROM COUNT   small clusters with the balancer on, racks, finite disks, and
+#                                                   machines that join or never return
 #   bin/odradek-simulate.sh --quorum FROM COUNT     only the metadata quorum, which is faster
 #   bin/odradek-simulate.sh --bugs                  searches for all planted bugs, each starting at its recorded seed
 #   bin/odradek-simulate.sh --bugs NAME...          searches for the named bugs
@@ -52,7 +54,7 @@ case ${1:-} in
         bugs=PlantedQuorumBugsTest
         shift
         ;;
-    --transactions | --groups | --shares | --upgrades | --slow | --tiering)
+    --transactions | --groups | --shares | --upgrades | --slow | --tiering | --balancer)
         SIMULATE_OPTS="-D${1#--}=true ${SIMULATE_OPTS:-}"
         shift
         ;;

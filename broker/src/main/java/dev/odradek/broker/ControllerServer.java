@@ -25,6 +25,7 @@ import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.node.NodePart;
 import dev.odradek.broker.plugin.Plugins;
 import dev.odradek.controller.Controller;
+import dev.odradek.controller.balance.BalancerStatus;
 import dev.odradek.controller.spi.ControllerSettings;
 import dev.odradek.controller.spi.MutationQuotas;
 import dev.odradek.controller.spi.Quorum;
@@ -110,6 +111,10 @@ final class ControllerServer implements NodePart {
         } catch (IllegalArgumentException e) {
             return false;
         }
+    }
+
+    BalancerStatus balancerStatus() {
+        return controller.balancerStatus();
     }
 
     /// Returns the in-process channel to this controller.

@@ -14,6 +14,7 @@ import dev.odradek.broker.node.DirectoryStalls;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.plugin.Plugins;
 import dev.odradek.broker.storage.NodeDirectories;
+import dev.odradek.controller.balance.BalancerStatus;
 import dev.odradek.groups.sharestate.ShareStates;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.VersionRange;
@@ -158,6 +159,11 @@ public final class EmbeddedNode {
     /// Returns the node's client of the share coordinators, or null if the node is not a broker.
     public @Nullable ShareStates shareStates() {
         return server.shareStates();
+    }
+
+    /// Returns the state of the balancer, or null if the node is not a controller.
+    public @Nullable BalancerStatus balancerStatus() {
+        return server.balancerStatus();
     }
 
     /// Returns the APIs of the requests that were not sent because another node could not take

@@ -33,6 +33,7 @@ import dev.odradek.broker.request.security.AuthorizerPart;
 import dev.odradek.broker.request.security.CredentialHandlers;
 import dev.odradek.broker.request.security.QuotasPart;
 import dev.odradek.broker.storage.NodeDirectories;
+import dev.odradek.controller.balance.BalancerStatus;
 import dev.odradek.groups.sharestate.ShareStates;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ZkMigration;
@@ -296,6 +297,11 @@ final class Server {
     /// The client of the share coordinators; null if the node is not a broker.
     @Nullable ShareStates shareStates() {
         return broker == null ? null : broker.shareStates();
+    }
+
+    /// The state of the balancer; null if the node is not a controller.
+    @Nullable BalancerStatus balancerStatus() {
+        return controller == null ? null : controller.balancerStatus();
     }
 
     /// See [EmbeddedNode#unsupportedApis].

@@ -56,6 +56,11 @@ public final class FaultSwarm {
         default boolean isFullyReplicated() {
             return false;
         }
+
+        /// Returns false while a crash could leave a partition without a leader for good.
+        default boolean toleratesCrashes() {
+            return true;
+        }
     }
 
     /// Creates a swarm that injects no faults until [#begin] is called.
@@ -150,7 +155,7 @@ public final class FaultSwarm {
     private void inject(FaultKind kind) {
         SimMachine victim = machines.get(random.nextInt(machines.size()));
         awaitingCatchUp &= !nodes.isFullyReplicated();
-        if (awaitingCatchUp && endsProcesses(kind)) {
+        if ((awaitingCatchUp || !nodes.toleratesCrashes()) && endsProcesses(kind)) {
             return;
         }
         notes.accept(kind + " " + victim);

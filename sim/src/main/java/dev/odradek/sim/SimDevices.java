@@ -60,12 +60,15 @@ final class SimDevices {
         }
     }
 
+    /// Returns the device of the innermost directory that contains `path`.
     private @Nullable SimDevice deviceOf(Path path) {
-        for (Map.Entry<Path, SimDevice> each : byDirectory.entrySet()) {
-            if (path.startsWith(each.getKey())) {
-                return each.getValue();
+        Path innermost = null;
+        for (Path directory : byDirectory.keySet()) {
+            if (path.startsWith(directory)
+                    && (innermost == null || directory.startsWith(innermost))) {
+                innermost = directory;
             }
         }
-        return null;
+        return innermost == null ? null : byDirectory.get(innermost);
     }
 }

@@ -8,7 +8,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -40,10 +42,10 @@ public final class SimDisk {
     private final Clock clock;
     private final MetadataJournal journal;
     private final List<Fault> faults = new ArrayList<>();
+    private final SimVolume root = new SimVolume();
+    private final Map<Path, SimVolume> volumes = new LinkedHashMap<>();
     private @Nullable List<String> trace;
     private SimMount mount;
-    private long capacityBytes = UNLIMITED;
-    private long usedBytes;
     private long calls;
     private long crashAtCall = UNLIMITED;
     private boolean crashAfterCall;
@@ -122,11 +124,12 @@ public final class SimDisk {
     public synchronized void cutPower() {
         endProcess("cut power");
         powerCuts++;
-        usedBytes = 0;
+        root.forgetFiles();
+        volumes.values().forEach(SimVolume::forgetFiles);
         for (SimFile file : journal.crash(random)) {
             file.crash(random);
             file.links = 1;
-            usedBytes += file.sizeBytes();
+            file.volume.resize(file.sizeBytes());
         }
     }
 
@@ -217,9 +220,16 @@ public final class SimDisk {
         return reportsFailedWrites;
     }
 
-    /// Limits the total size of all files. A write that does not fit is partial and fails.
+    /// Limits the total size of all files outside of a [#volume]. A write that does not fit is
+    /// partial and fails.
     public synchronized void capacityBytes(long bytes) {
-        capacityBytes = bytes;
+        root.capacityBytes(bytes);
+    }
+
+    /// Returns the file system that is mounted at `directory`, with its own space. The first call
+    /// mounts it, and must precede the creation of files there.
+    public synchronized SimVolume volume(Path directory) {
+        return volumes.computeIfAbsent(directory, _ -> new SimVolume());
     }
 
     /// Permanently flips one bit of a file's content.
@@ -289,9 +299,9 @@ public final class SimDisk {
         return calls;
     }
 
-    /// Returns the total size of all files, in bytes.
+    /// Returns the total size of all files outside of a [#volume], in bytes.
     public synchronized long usedBytes() {
-        return usedBytes;
+        return root.usedBytes();
     }
 
     /// Returns a hash of all calls so far and the data that they wrote.
@@ -380,8 +390,13 @@ public final class SimDisk {
         return journal;
     }
 
-    long capacityBytes() {
-        return capacityBytes;
+    SimVolume volumeOf(Path path) {
+        for (Map.Entry<Path, SimVolume> each : volumes.entrySet()) {
+            if (path.startsWith(each.getKey())) {
+                return each.getValue();
+            }
+        }
+        return root;
     }
 
     /// Called at the start of every disk call.
@@ -400,6 +415,9 @@ public final class SimDisk {
             if (!crashAfterCall) {
                 crash(caller, call, path);
             }
+        }
+        if (call != DiskCall.LOOK && volumeOf(path).isBroken()) {
+            return DiskError.INPUT_OUTPUT;
         }
         for (Fault fault : faults) {
             if (fault.call == call && fault.where.test(path) && --fault.nth == 0) {
@@ -432,15 +450,6 @@ public final class SimDisk {
     int bytesOfWrite(int wanted, @Nullable DiskError error) {
         boolean torn = error != null || (crashAfterCall && random.nextBoolean());
         return torn ? random.nextInt(wanted + 1) : wanted;
-    }
-
-    /// Allocates space, or frees it if `bytes` is negative.
-    ///
-    /// @return the number of bytes allocated
-    long allocate(long bytes) {
-        long taken = Math.min(bytes, Math.max(0, capacityBytes - usedBytes));
-        usedBytes += bytes < 0 ? bytes : taken;
-        return taken;
     }
 
     private void note(DiskCall call, Path path, long detail) {

@@ -29,12 +29,14 @@ final class SimFile extends SimNode {
     // Pages that are not in the page cache.
     private final BitSet evictedPages = new BitSet();
     final FailedWrites failedWrites = new FailedWrites();
+    final SimVolume volume;
     long modifiedMs;
     // The number of live directory entries for this file: 0 or 1.
     int links;
 
-    SimFile(long id) {
+    SimFile(long id, SimVolume volume) {
         super(id);
+        this.volume = volume;
     }
 
     int sizeBytes() {

@@ -86,7 +86,7 @@ final class SimMount implements Disk {
                     }
                     SimFile file = (SimFile) node;
                     if (file == null) {
-                        file = new SimFile(disk.nextId());
+                        file = new SimFile(disk.nextId(), disk.volumeOf(path));
                         file.links = 1;
                         file.modifiedMs = disk.clock().wallMs();
                         disk.journal().set(parent(path), name(path), file);
@@ -192,9 +192,9 @@ final class SimMount implements Disk {
                 });
     }
 
-    private void unlink(SimFile file) {
+    private static void unlink(SimFile file) {
         file.links = 0;
-        disk.allocate(-file.sizeBytes());
+        file.volume.allocate(-file.sizeBytes());
     }
 
     @Override
@@ -284,13 +284,12 @@ final class SimMount implements Disk {
 
     @Override
     public long usableBytes(Path path) throws IOException {
-        return call(
-                DiskCall.LOOK, path, 0, () -> Math.max(0, disk.capacityBytes() - disk.usedBytes()));
+        return call(DiskCall.LOOK, path, 0, () -> disk.volumeOf(path).freeBytes());
     }
 
     @Override
     public long totalBytes(Path path) throws IOException {
-        return call(DiskCall.LOOK, path, 0, disk::capacityBytes);
+        return call(DiskCall.LOOK, path, 0, () -> disk.volumeOf(path).capacityBytes());
     }
 
     @Override

@@ -104,7 +104,7 @@ final class SimOpenFile implements DiskFile {
             int written = disk.bytesOfWrite(bytes.length, error);
             long added = file.links == 0 ? 0 : position + written - file.sizeBytes();
             if (added > 0) {
-                long room = disk.allocate(added);
+                long room = file.volume.allocate(added);
                 if (room < added) {
                     written = (int) Math.max(0, written - (added - room));
                     error = DiskError.NO_SPACE;
@@ -169,7 +169,7 @@ final class SimOpenFile implements DiskFile {
                     int before = file.sizeBytes();
                     file.truncate(sizeBytes);
                     if (file.links > 0) {
-                        disk.allocate(file.sizeBytes() - before);
+                        file.volume.allocate(file.sizeBytes() - before);
                     }
                     file.modifiedMs = disk.clock().wallMs();
                     return true;

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Creates topics and then changes them at random, as an operator would: it adds partitions,
 /// reassigns replicas, elects preferred leaders, alters configs, and creates and deletes temporary
@@ -31,6 +32,7 @@ final class ClusterAdmin {
     private static final int TIMEOUT_MS = 5_000;
     private static final int MAX_PARTITIONS = 6;
     private static final byte TOPIC = 2;
+    private static final byte BROKER = 4;
     private static final byte SET = 0;
     private static final byte PREFERRED = 0;
 
@@ -99,6 +101,28 @@ final class ClusterAdmin {
                                         new CreateTopicsRequest.CreatableTopicConfig()
                                                 .name(key)
                                                 .value(value)));
+        create(topic, partitionCount);
+    }
+
+    /// Creates a topic with the given replicas of each partition, retrying until it succeeds.
+    void createTopic(String name, List<List<Integer>> replicas) {
+        requestedCounts.merge(name, replicas.size(), Math::max);
+        var topic =
+                new CreateTopicsRequest.CreatableTopic()
+                        .name(name)
+                        .numPartitions(-1)
+                        .replicationFactor((short) -1);
+        for (int index = 0; index < replicas.size(); index++) {
+            topic.assignments()
+                    .add(
+                            new CreateTopicsRequest.CreatableReplicaAssignment()
+                                    .partitionIndex(index)
+                                    .brokerIds(replicas.get(index)));
+        }
+        create(topic, replicas.size());
+    }
+
+    private void create(CreateTopicsRequest.CreatableTopic topic, int partitionCount) {
         client.send(
                 client.anyBroker(),
                 Apis.CREATE_TOPICS,
@@ -106,9 +130,9 @@ final class ClusterAdmin {
                 outcome -> {
                     if (outcome instanceof PeerOutcome.Responded<CreateTopicsResponse> responded
                             && exists(responded.response().topics().getFirst().errorCode())) {
-                        onPartitionsCreated(name, partitionCount);
+                        onPartitionsCreated(topic.name(), partitionCount);
                     } else {
-                        later(() -> createTopic(name, partitionCount, configs));
+                        later(() -> create(topic, partitionCount));
                     }
                 });
     }
@@ -161,17 +185,22 @@ final class ClusterAdmin {
             case 4 -> alterMinIsr(name);
             default -> {
                 String other = "passing" + temporaryTopics++;
-                var topic =
-                        new CreateTopicsRequest.CreatableTopic()
-                                .name(other)
-                                .numPartitions(1)
-                                .replicationFactor((short) -1);
-                send(
-                        Apis.CREATE_TOPICS,
-                        new CreateTopicsRequest().timeoutMs(TIMEOUT_MS).topics(List.of(topic)));
+                createEmptyTopic(other, 1);
                 client.loop().schedule(random.nextLong(2_000), () -> deleteTopic(other));
             }
         }
+    }
+
+    /// Requests the creation of a topic that no client uses, once.
+    void createEmptyTopic(String name, int partitionCount) {
+        var topic =
+                new CreateTopicsRequest.CreatableTopic()
+                        .name(name)
+                        .numPartitions(partitionCount)
+                        .replicationFactor((short) -1);
+        send(
+                Apis.CREATE_TOPICS,
+                new CreateTopicsRequest().timeoutMs(TIMEOUT_MS).topics(List.of(topic)));
     }
 
     /// Requests the deletion of a topic, once.
@@ -189,9 +218,18 @@ final class ClusterAdmin {
 
     /// Requests a change of topic configs, once.
     void alter(String name, Map<String, String> configs) {
+        alter(TOPIC, name, configs);
+    }
+
+    /// Requests a change of the configs of all brokers, once.
+    void alterCluster(Map<String, String> configs) {
+        alter(BROKER, "", configs);
+    }
+
+    private void alter(byte resourceType, String name, Map<String, String> configs) {
         var resource =
                 new IncrementalAlterConfigsRequest.AlterConfigsResource()
-                        .resourceType(TOPIC)
+                        .resourceType(resourceType)
                         .resourceName(name);
         new TreeMap<>(configs)
                 .forEach((key, value) ->
@@ -251,12 +289,19 @@ final class ClusterAdmin {
         List<Integer> replicas = new ArrayList<>(plan.brokerIds());
         Collections.shuffle(replicas, new java.util.Random(random.nextLong()));
         int count = Math.min(replicas.size(), 1 + random.nextInt(3));
+        reassign(name, index, List.copyOf(replicas.subList(0, count)));
+    }
+
+    /// Requests a reassignment, once.
+    ///
+    /// @param target null to cancel the reassignment in progress
+    void reassign(String name, int index, @Nullable List<Integer> target) {
         var topic = new AlterPartitionReassignmentsRequest.ReassignableTopic().name(name);
         topic.partitions()
                 .add(
                         new AlterPartitionReassignmentsRequest.ReassignablePartition()
                                 .partitionIndex(index)
-                                .replicas(List.copyOf(replicas.subList(0, count))));
+                                .replicas(target));
         send(
                 Apis.ALTER_PARTITION_REASSIGNMENTS,
                 new AlterPartitionReassignmentsRequest()

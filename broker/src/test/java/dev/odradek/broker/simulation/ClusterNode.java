@@ -10,6 +10,7 @@ import dev.odradek.broker.config.NodeEnvironment;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.plugin.Plugins;
+import dev.odradek.controller.balance.BalancerStatus;
 import dev.odradek.groups.sharestate.ShareStates;
 import dev.odradek.log.checkpoint.MetaProperties;
 import dev.odradek.metadata.ClusterImage;
@@ -41,6 +42,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// One node of the cluster on its own simulated machine, across restarts.
@@ -59,12 +61,15 @@ final class ClusterNode {
     private final TaskQueue operator;
     private final boolean flushes;
     private final Map<Partition, ReplicationLedger.ReplicaObservation> seen = new HashMap<>();
+    private final Map<Path, Uuid> directoryIds = new HashMap<>();
     private @Nullable EmbeddedNode node;
     private ReleaseProfile release = ReleaseProfile.REFERENCE;
     private ReleaseProfile installed = ReleaseProfile.REFERENCE;
     private @Nullable ReleaseChecks releaseChecks;
     private @Nullable SimObjectStore store;
+    private Function<ListenerRole, FrameFilter> observers = _ -> FrameFilter.NONE;
     private RequestMemory memory;
+    private long startedMs;
     private boolean serving;
     private boolean isShuttingDown;
     // True from the time the node may have lost unflushed records until all replicas have caught
@@ -167,6 +172,7 @@ final class ClusterNode {
 
     private void identify(Disk disk, Path directory) throws IOException {
         var directoryId = new Uuid(random.nextLong(), random.nextLong());
+        directoryIds.put(directory, directoryId);
         MetaProperties.of(CLUSTER_ID, id, directoryId).write(disk, directory);
         boolean _ = disk.fileSystemFlush(directory).flush();
     }
@@ -213,6 +219,11 @@ final class ClusterNode {
         machine.allowBlocking();
     }
 
+    /// Shows the frames of each later connection to a filter from `filters`.
+    void observe(Function<ListenerRole, FrameFilter> filters) {
+        observers = filters;
+    }
+
     /// Returns the release of the node's latest process.
     ReleaseProfile release() {
         return release;
@@ -230,7 +241,7 @@ final class ClusterNode {
 
     private FrameFilter newFilter(ListenerRole role) {
         return releaseChecks == null
-                ? FrameFilter.NONE
+                ? observers.apply(role)
                 : new ReleaseFilter(
                         release,
                         role == ListenerRole.BROKER ? Kind.BROKER : Kind.CONTROLLER,
@@ -244,6 +255,7 @@ final class ClusterNode {
 
     void start() {
         release = installed;
+        startedMs = machine.clock().monotonicMs();
         node = null;
         seen.clear();
         memory = new RequestMemory(machine.clock());
@@ -367,6 +379,10 @@ final class ClusterNode {
         return config.logDirs();
     }
 
+    Uuid directoryId(Path directory) {
+        return requireNonNull(directoryIds.get(directory));
+    }
+
     /// Returns the partitions of the broker, or none if it is not running.
     Collection<Partition> partitions() {
         return node == null || !machine.isRunning() ? List.of() : node.partitions();
@@ -375,6 +391,11 @@ final class ClusterNode {
     /// Returns the node's metadata image.
     ClusterImage image() {
         return node == null || !machine.isRunning() ? ClusterImage.EMPTY : node.image();
+    }
+
+    /// Returns null unless the node runs a controller.
+    @Nullable BalancerStatus balancerStatus() {
+        return node == null || !machine.isRunning() ? null : node.balancerStatus();
     }
 
     /// Runs work that calls share coordinators from this broker, on a queue that stops with the
@@ -403,6 +424,15 @@ final class ClusterNode {
     void markCaughtUp() {
         lacksRecords = false;
         hasEmptyDisk = false;
+    }
+
+    /// Returns the monotonic time at which the latest process started.
+    long startedMs() {
+        return startedMs;
+    }
+
+    boolean isShuttingDown() {
+        return isShuttingDown;
     }
 
     boolean isServing() {

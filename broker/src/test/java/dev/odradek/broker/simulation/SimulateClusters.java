@@ -12,13 +12,16 @@ import java.util.logging.Logger;
 /// status 1 if a seed fails. `--hash SEED BROKERS` runs one seed and prints the hash of its trace.
 ///
 /// `-Dtrace=true` prints faults and logs, `-Dslow=true` runs [SlowWorld], `-Dtiering=true` runs
-/// [TierWorld], and [ClientKind] has the properties that select the clients.
+/// [TierWorld], `-Dbalancer=true` runs [BalancerWorld], and [ClientKind] has the properties that
+/// select the clients.
 final class SimulateClusters {
     private static final int MAX_BROKERS = 5;
     private static final boolean SLOW = Boolean.getBoolean("slow");
     private static final boolean TIERING = Boolean.getBoolean("tiering");
+    private static final boolean BALANCER = Boolean.getBoolean("balancer");
     private static final ClientKind KIND = ClientKind.fromSystemProperties();
     private static final TierEvents TIER_EVENTS = new TierEvents();
+    private static final BalancerEvents BALANCER_EVENTS = new BalancerEvents();
 
     private SimulateClusters() {}
 
@@ -37,8 +40,8 @@ final class SimulateClusters {
         var sweep = new SeedSweep(Long.parseLong(args[0]), args[1]);
         boolean passed =
                 sweep.run(seed -> run(seed, maxBrokers), seed -> command(seed, maxBrokers));
-        if (TIERING) {
-            System.out.println("Reached: " + TIER_EVENTS);
+        if (TIERING || BALANCER) {
+            System.out.println("Reached: " + (TIERING ? TIER_EVENTS : BALANCER_EVENTS));
         }
         System.exit(passed ? 0 : 1);
     }
@@ -68,6 +71,9 @@ final class SimulateClusters {
         if (TIERING) {
             return new TierWorld(seed);
         }
+        if (BALANCER) {
+            return new BalancerWorld(seed);
+        }
         return SLOW ? new SlowWorld(seed) : new ClusterWorld(seed, maxBrokers, KIND);
     }
 
@@ -79,10 +85,15 @@ final class SimulateClusters {
         world.run();
         if (world instanceof TierWorld tiered) {
             TIER_EVENTS.add(tiered.events());
+        } else if (world instanceof BalancerWorld balanced) {
+            BALANCER_EVENTS.add(balanced.events());
         }
     }
 
     private static String command(long seed, int maxBrokers) {
+        if (BALANCER) {
+            return "bin/odradek-simulate.sh --balancer %d 1".formatted(seed);
+        }
         return "bin/odradek-simulate.sh %s%d 1 %d"
                 .formatted(
                         SLOW ? "--slow " : TIERING ? "--tiering " : KIND.option(),

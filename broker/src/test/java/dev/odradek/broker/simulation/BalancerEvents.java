@@ -1,0 +1,30 @@
+package dev.odradek.broker.simulation;
+
+/// Counts how often runs have reached the paths of the balancer.
+final class BalancerEvents extends EventCounts<BalancerEvents.Event> {
+    /// The paths that are counted.
+    enum Event {
+        REBUILD_MOVE,
+        DRAIN_MOVE,
+        DISKS_MOVE,
+        RACKS_MOVE,
+        LEADERS_MOVE,
+        REPLICAS_MOVE,
+        DIRECTORY_MOVE,
+        /// The balancer replaced or canceled a reassignment whose target had become unusable.
+        MOVE_REDIRECTED,
+        MOVE_OVERRULED_BY_OPERATOR,
+        MOVE_FINISHED_BY_NEXT_CONTROLLER,
+        /// A broker copied at close to the configured rate.
+        COPY_PACED,
+        EARLY_FENCE,
+        DEMOTION,
+        /// The healed cluster kept a breach that an obstacle explains.
+        OBSTACLE,
+        /// The healed cluster left dead brokers alone because too many of them are gone.
+        REBUILD_BRAKED,
+        BROKER_JOINED,
+        BROKER_LOST,
+        DIRECTORY_FAILED
+    }
+}

@@ -1,0 +1,86 @@
+package dev.odradek.broker.simulation;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import dev.odradek.metadata.BrokerRegistration;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.wire.codec.Uuid;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The conditions of the brokers in a metadata image, as the design of the balancer defines them.
+///
+/// @param fencedSinceMs for each fenced broker, a lower bound of the time since which it is fenced
+record BrokerStates(
+        ClusterImage image,
+        RequestedBalance settings,
+        Map<Integer, Long> fencedSinceMs,
+        long nowMs) {
+    boolean isActive(int id) {
+        return registration(id).isActive();
+    }
+
+    boolean isFenced(int id) {
+        return registration(id).fenced();
+    }
+
+    boolean isDrained(int id) {
+        return settings.drain().contains(id);
+    }
+
+    long fencedMs(int id) {
+        return isFenced(id) ? nowMs - fencedSinceMs.getOrDefault(id, 0L) : -1;
+    }
+
+    boolean isDead(int id) {
+        return fencedMs(id) >= settings.deadMs();
+    }
+
+    boolean isInFailedDirectory(PartitionRegistration partition, int id) {
+        Uuid directory = partition.directory(id);
+        return directory != null && !registration(id).hasOnlineDirectory(directory);
+    }
+
+    /// Whether a replica has to be rebuilt.
+    boolean isLost(PartitionRegistration partition, int id) {
+        return isDead(id) || isInFailedDirectory(partition, id);
+    }
+
+    List<Integer> ids() {
+        return List.copyOf(image.brokers().keySet());
+    }
+
+    String rack(int id) {
+        return requireNonNullElse(registration(id).rack(), "");
+    }
+
+    Set<String> racks(Stream<Integer> ids) {
+        return ids.map(this::rack).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /// Whether so many brokers are gone that a network fault is the likely cause.
+    boolean isMassFailure(IntPredicate isGone) {
+        List<Integer> gone =
+                ids().stream().filter(id -> isGone.test(id) && !isDrained(id)).toList();
+        return 3 * gone.size() > ids().size()
+                || racks(gone.stream()).stream()
+                        .map(rack -> ids().stream().filter(id -> rack(id).equals(rack)).toList())
+                        .anyMatch(members -> members.size() > 1 && gone.containsAll(members));
+    }
+
+    private BrokerRegistration registration(int id) {
+        return requireNonNull(image.broker(id));
+    }
+
+    @Override
+    public String toString() {
+        return settings + ", fenced since " + fencedSinceMs + ", at " + nowMs + " ms";
+    }
+}

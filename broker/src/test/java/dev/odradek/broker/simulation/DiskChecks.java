@@ -1,0 +1,154 @@
+package dev.odradek.broker.simulation;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.simulation.Fleet.Directory;
+import dev.odradek.broker.simulation.MetadataTail.Change;
+import dev.odradek.log.PartitionLog;
+import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.sim.SimVolume;
+import dev.odradek.sim.ViolationException;
+import dev.odradek.wire.TopicPartition;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+
+/// Samples the space of all log directories, and checks that the balancer's moves fit into them.
+/// The balancer decides on reported figures, so a move passes if it fitted at some recent time.
+final class DiskChecks {
+    static final String MOVES_FIT_DISKS = "MovesFitDisks";
+
+    /// The age up to which the balancer may rely on figures.
+    private static final long FIGURES_AGE_MS_MAX = 15_000;
+
+    private final Fleet fleet;
+    private final List<Sample> samples = new ArrayList<>();
+    private final List<Arrival> arrivals = new ArrayList<>();
+
+    private record Space(long capacityBytes, long usedBytes) {
+        long roomBytes(RequestedBalance settings) {
+            return settings.boundBytes(capacityBytes) - usedBytes;
+        }
+    }
+
+    /// @param sizes the committed bytes of the largest replica of each partition
+    private record Sample(
+            long timeMs, Map<Directory, Space> spaces, Map<TopicPartition, Long> sizes) {
+        long sizeBytes(TopicPartition partition) {
+            return sizes.getOrDefault(partition, 0L);
+        }
+
+        long roomBytes(Directory directory, RequestedBalance settings) {
+            return requireNonNull(spaces.get(directory)).roomBytes(settings);
+        }
+    }
+
+    /// The start of a move that adds a replica to a broker.
+    private record Arrival(TopicPartition partition, int brokerId, long timeMs) {}
+
+    DiskChecks(Fleet fleet) {
+        this.fleet = fleet;
+    }
+
+    void sample(long nowMs) {
+        var spaces = new HashMap<Directory, Space>();
+        for (Directory directory : fleet.directories()) {
+            SimVolume volume = directory.volume();
+            spaces.put(directory, new Space(volume.capacityBytes(), volume.usedBytes()));
+        }
+        var sizes = new HashMap<>(samples.isEmpty() ? Map.of() : samples.getLast().sizes());
+        for (ClusterNode node : fleet.presentBrokers()) {
+            for (Partition replica : node.partitions()) {
+                PartitionLog log = replica.log();
+                if (log.highWatermark() == log.logEndOffset()) {
+                    sizes.merge(replica.topicPartition(), log.sizeBytes(), Math::max);
+                }
+            }
+        }
+        samples.add(new Sample(nowMs, spaces, sizes));
+    }
+
+    long sizeBytes(TopicPartition partition) {
+        return samples.getLast().sizeBytes(partition);
+    }
+
+    private List<Sample> recent(long timeMs) {
+        return samples.reversed().stream()
+                .takeWhile(sample -> sample.timeMs() >= timeMs - FIGURES_AGE_MS_MAX)
+                .toList();
+    }
+
+    /// Checks a move of the balancer that adds a replica to a broker, together with the earlier
+    /// moves to that broker.
+    void checkArrival(TopicPartition partition, int brokerId, Change change) {
+        var settings = RequestedBalance.of(change.before());
+        var partitions = Replicas.of(change.after());
+        arrivals.removeIf(each -> {
+            PartitionRegistration now = partitions.get(each.partition());
+            return now == null
+                    || !now.replicas().contains(each.brokerId())
+                    || (each.partition().equals(partition) && each.brokerId() == brokerId);
+        });
+        List<Sample> recent = recent(change.earliestMs());
+        ViolationException.check(
+                recent.stream().anyMatch(sample -> fits(partition, brokerId, sample, settings)),
+                MOVES_FIT_DISKS,
+                "%s with %d bytes is added to broker %d, whose directories have %s bytes left below %d%%, after %s",
+                partition,
+                sizeBytes(partition),
+                brokerId,
+                fleet.directories(brokerId).stream()
+                        .map(each -> samples.getLast().roomBytes(each, settings))
+                        .toList(),
+                settings.diskPercent(),
+                arrivals);
+        arrivals.add(new Arrival(partition, brokerId, change.earliestMs()));
+    }
+
+    private boolean fits(
+            TopicPartition partition, int brokerId, Sample sample, RequestedBalance settings) {
+        LongSummaryStatistics room =
+                fleet.directories(brokerId).stream()
+                        .mapToLong(each -> Math.max(0, sample.roomBytes(each, settings)))
+                        .summaryStatistics();
+        long sizeBytes = sample.sizeBytes(partition);
+        long arrivingBytes =
+                arrivals.stream()
+                        .filter(each ->
+                                each.brokerId() == brokerId && each.timeMs() > sample.timeMs())
+                        .mapToLong(each -> sample.sizeBytes(each.partition()))
+                        .sum();
+        return room.getMax() > 0
+                && room.getMax() >= sizeBytes
+                && room.getSum() >= sizeBytes + arrivingBytes;
+    }
+
+    /// Whether a replica fitted into a directory at some recent time.
+    boolean hadRoom(
+            Directory directory, TopicPartition partition, RequestedBalance settings, long timeMs) {
+        return recent(timeMs).stream()
+                .anyMatch(sample ->
+                        sample.roomBytes(directory, settings) >= sample.sizeBytes(partition));
+    }
+
+    /// Whether a directory of a broker was above the bound at some recent time, or would have been
+    /// with the replicas that are being added to the broker.
+    boolean wasFull(int brokerId, BrokerStates states, long timeMs) {
+        long arrivingBytes =
+                Replicas.of(states.image()).entrySet().stream()
+                        .filter(each -> each.getValue().addingReplicas().contains(brokerId))
+                        .mapToLong(each -> sizeBytes(each.getKey()))
+                        .sum();
+        for (Sample sample : recent(timeMs)) {
+            for (Directory directory : fleet.directories(brokerId)) {
+                if (sample.roomBytes(directory, states.settings()) < arrivingBytes) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+}

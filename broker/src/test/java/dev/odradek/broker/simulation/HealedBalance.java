@@ -1,0 +1,182 @@
+package dev.odradek.broker.simulation;
+
+import dev.odradek.balance.Goal;
+import dev.odradek.balance.Obstacle;
+import dev.odradek.broker.simulation.BalancerEvents.Event;
+import dev.odradek.broker.simulation.Fleet.Directory;
+import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.sim.SimVolume;
+import dev.odradek.sim.ViolationException;
+import dev.odradek.wire.TopicPartition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Checks the state that a cluster must reach once the faults have ended: no more moves, and no
+/// breach of the first four goals without a reported obstacle.
+final class HealedBalance {
+    static final String BALANCER_RESTS = "BalancerRests";
+    static final String HEALED_OR_EXPLAINED = "HealedOrExplained";
+
+    // Longer than the time from one move to the next, which includes a report and a plan.
+    private static final long QUIET_MS = 8_000;
+    // The balancer's figures lag behind, and it may keep some distance from the bound.
+    private static final int MARGIN_PERCENT = 5;
+
+    private final Fleet fleet;
+    private final BalancerLedger ledger;
+    private final BrokerStates states;
+    private final Map<TopicPartition, PartitionRegistration> partitions;
+    private final List<Breach> breaches = new ArrayList<>();
+
+    /// @param hasRemedy whether a move that is plainly allowed would end the breach
+    private record Breach(Goal goal, String subject, boolean hasRemedy) {}
+
+    /// Takes a snapshot of the cluster.
+    HealedBalance(Fleet fleet, BalancerLedger ledger) {
+        this.fleet = fleet;
+        this.ledger = ledger;
+        this.states = ledger.states();
+        this.partitions = Replicas.of(states.image());
+    }
+
+    /// @throws ViolationException if the cluster has not reached the state yet
+    void check(BalancerEvents events) {
+        long quietMs = states.nowMs() - ledger.lastMoveMs();
+        ViolationException.check(
+                quietMs >= QUIET_MS, BALANCER_RESTS, "the last move was %d ms ago", quietMs);
+        checkReplication();
+        if (!states.settings().acts()) {
+            return;
+        }
+        partitions.forEach(this::findBreaches);
+        fleet.directories().forEach(this::findBreach);
+        List<Obstacle> obstacles = obstacles();
+        for (Breach breach : breaches) {
+            ViolationException.check(
+                    !breach.hasRemedy()
+                            && obstacles.stream().anyMatch(each -> explains(each, breach)),
+                    HEALED_OR_EXPLAINED,
+                    "%s remains with %s and the obstacles %s",
+                    breach,
+                    states,
+                    obstacles);
+        }
+        events.count(Event.OBSTACLE, breaches.isEmpty() ? 0 : 1);
+        events.count(Event.REBUILD_BRAKED, states.isMassFailure(states::isDead) ? 1 : 0);
+    }
+
+    private static boolean explains(Obstacle obstacle, Breach breach) {
+        return obstacle.goal() == breach.goal();
+    }
+
+    private void checkReplication() {
+        for (int id : states.ids()) {
+            ViolationException.check(
+                    fleet.isLost(id) ? states.isDead(id) : states.isActive(id),
+                    ClusterWorld.PROGRESS,
+                    "broker %d has not reached its final state: %s",
+                    id,
+                    states);
+        }
+        partitions.forEach((name, partition) -> {
+            List<Integer> missing = Replicas.without(partition.replicas(), partition.isr());
+            ViolationException.check(
+                    partition.hasLeader()
+                            && missing.stream().allMatch(id -> states.isLost(partition, id))
+                            && !(partition.isReassigning() && missing.isEmpty()),
+                    ClusterWorld.PROGRESS,
+                    "%s is not replicated to all live brokers: %s",
+                    name,
+                    partition);
+        });
+    }
+
+    private void findBreaches(TopicPartition name, PartitionRegistration partition) {
+        List<Integer> target = Replicas.target(partition);
+        boolean isBraked = states.isMassFailure(states::isDead);
+        for (int id : target) {
+            String subject = "replica %d of %s in %s".formatted(id, name, partition.replicas());
+            boolean hasRemedy = !partition.isReassigning() && hasReplacement(name, target, id);
+            if (states.isDrained(id) && !states.isLost(partition, id)) {
+                breaches.add(new Breach(Goal.DRAIN, subject, hasRemedy && isWhole(partition)));
+            } else if (states.isLost(partition, id)) {
+                breaches.add(
+                        new Breach(
+                                states.isDrained(id) ? Goal.DRAIN : Goal.REBUILD,
+                                subject,
+                                hasRemedy && !isBraked));
+            }
+        }
+        int reachable =
+                Math.min(
+                        target.size(),
+                        states.racks(states.ids().stream().filter(this::isUsable)).size());
+        if (target.stream().allMatch(this::isUsable)
+                && isWhole(partition)
+                && !states.settings().excludes(name)
+                && states.racks(target.stream()).size() < reachable) {
+            Set<String> racks = states.racks(target.stream());
+            boolean hasRemedy =
+                    candidates(name, target).anyMatch(id -> !racks.contains(states.rack(id)));
+            breaches.add(new Breach(Goal.RACKS, name + " on " + target, hasRemedy && !isBraked));
+        }
+    }
+
+    private static boolean isWhole(PartitionRegistration partition) {
+        return partition.isr().size() == partition.replicas().size();
+    }
+
+    private boolean isUsable(int id) {
+        return states.isActive(id) && !states.isDrained(id);
+    }
+
+    private boolean hasReplacement(TopicPartition name, List<Integer> replicas, int leaving) {
+        Set<String> racks = states.racks(replicas.stream().filter(id -> id != leaving));
+        return candidates(name, replicas)
+                .anyMatch(id ->
+                        states.rack(id).equals(states.rack(leaving))
+                                || !racks.contains(states.rack(id)));
+    }
+
+    /// Returns the brokers that could take a replica with room to spare in each directory.
+    private Stream<Integer> candidates(TopicPartition name, List<Integer> replicas) {
+        long sizeBytes = ledger.sizeBytes(name);
+        return states.ids().stream()
+                .filter(id -> isUsable(id) && !replicas.contains(id))
+                .filter(id ->
+                        fleet.directories(id).stream()
+                                .filter(each -> !each.volume().isBroken())
+                                .allMatch(each ->
+                                        roomBytes(each) > 2 * sizeBytes + marginBytes(each)));
+    }
+
+    private void findBreach(Directory directory) {
+        int id = directory.node().id;
+        if (states.ids().contains(id)
+                && isUsable(id)
+                && !directory.volume().isBroken()
+                && roomBytes(directory) < -marginBytes(directory)) {
+            breaches.add(new Breach(Goal.DISKS, directory.toString(), false));
+        }
+    }
+
+    private long roomBytes(Directory directory) {
+        SimVolume volume = directory.volume();
+        return states.settings().boundBytes(volume.capacityBytes()) - volume.usedBytes();
+    }
+
+    private static long marginBytes(Directory directory) {
+        return directory.volume().capacityBytes() * MARGIN_PERCENT / 100;
+    }
+
+    private List<Obstacle> obstacles() {
+        return fleet.all().stream()
+                .map(ClusterNode::balancerStatus)
+                .filter(status -> status != null && status.isActive())
+                .flatMap(status -> status.obstacles().stream())
+                .toList();
+    }
+}

@@ -1,0 +1,301 @@
+package dev.odradek.broker.simulation;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.odradek.broker.simulation.BalancerEvents.Event;
+import dev.odradek.broker.simulation.MetadataTail.Change;
+import dev.odradek.broker.simulation.MetadataTail.Epoch;
+import dev.odradek.metadata.LeaderRecoveryState;
+import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.sim.ViolationException;
+import dev.odradek.wire.TopicPartition;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Checks each change of a partition's replicas that the operator has not requested.
+final class MoveChecks {
+    static final String MOVES_KEEP_COPIES = "MovesKeepCopies";
+    static final String MOVES_KEEP_RACKS = "MovesKeepRacks";
+    static final String OPERATOR_WINS = "OperatorWins";
+    static final String OFF_MEANS_OFF = "OffMeansOff";
+    static final String NO_EARLY_REBUILD = "NoEarlyRebuild";
+
+    private static final int MOVES_PER_BROKER_MAX = 4;
+    // A plan is computed on a worker, so a broker may be fenced just before its moves start.
+    private static final long PLAN_AGE_MS_MAX = 1_000;
+
+    private final BalancerOperator operator;
+    private final DiskChecks disks;
+    private final BalancerEvents events;
+    // The balancer's moves in progress, with the epoch of the controller that started them.
+    private final Map<TopicPartition, Epoch> running = new TreeMap<>();
+    // The partitions that the present controller has moved since the settings last changed.
+    private final Set<TopicPartition> moved = new HashSet<>();
+    private @Nullable Epoch epoch;
+    private long lastMoveMs;
+    private Consumer<String> notes = _ -> {};
+
+    /// A change of a partition's target by the balancer.
+    private record Move(
+            TopicPartition partition,
+            PartitionRegistration before,
+            PartitionRegistration after,
+            BrokerStates states,
+            Change change) {
+        List<Integer> leaving() {
+            return Replicas.without(Replicas.target(before), Replicas.target(after));
+        }
+
+        List<Integer> joining() {
+            return Replicas.without(after.replicas(), before.replicas());
+        }
+
+        void check(boolean holds, String invariant, String breach) {
+            ViolationException.check(
+                    holds,
+                    invariant,
+                    "the balancer %s: %s changes from %s to %s with %s",
+                    breach,
+                    partition,
+                    before,
+                    after,
+                    states);
+        }
+    }
+
+    MoveChecks(BalancerOperator operator, DiskChecks disks, BalancerEvents events) {
+        this.operator = operator;
+        this.disks = disks;
+        this.events = events;
+    }
+
+    void notes(Consumer<String> lines) {
+        notes = lines;
+    }
+
+    /// Returns the time at which the balancer last started or finished a reassignment.
+    long lastMoveMs() {
+        return lastMoveMs;
+    }
+
+    /// Whether the balancer has started the reassignment of a partition that is in progress.
+    boolean isRunning(TopicPartition partition) {
+        return running.containsKey(partition);
+    }
+
+    void onSettingsChange() {
+        moved.clear();
+    }
+
+    void onPartitionChange(
+            TopicPartition partition,
+            PartitionRegistration before,
+            PartitionRegistration after,
+            BrokerStates states,
+            Change change) {
+        if (!change.epoch().equals(epoch)) {
+            epoch = change.epoch();
+            moved.clear();
+        }
+        var move = new Move(partition, before, after, states, change);
+        if (Replicas.target(before).equals(Replicas.target(after))) {
+            Epoch started = after.isReassigning() ? null : running.remove(partition);
+            if (started != null) {
+                lastMoveMs = change.latestMs();
+                checkCopies(move);
+                events.count(Event.MOVE_FINISHED_BY_NEXT_CONTROLLER, started.equals(epoch) ? 0 : 1);
+            }
+        } else if (operator.hasRequested(partition, before, after)) {
+            events.count(
+                    Event.MOVE_OVERRULED_BY_OPERATOR, running.remove(partition) == null ? 0 : 1);
+        } else {
+            onMove(move);
+        }
+    }
+
+    private void onMove(Move move) {
+        Event reason = reason(move);
+        notes.accept(
+                "%s of %s from %s to %s"
+                        .formatted(
+                                reason,
+                                move.partition(),
+                                Replicas.target(move.before()),
+                                Replicas.target(move.after())));
+        events.count(reason);
+        lastMoveMs = move.change().latestMs();
+        running.remove(move.partition());
+        if (move.after().isReassigning()) {
+            running.put(move.partition(), move.change().epoch());
+        }
+        move.check(move.states().settings().acts(), OFF_MEANS_OFF, "moves although it is off");
+        checkOperator(move, reason);
+        checkCopies(move);
+        checkWaits(move);
+        checkRacks(move);
+        checkCount(move);
+        move.joining().forEach(id -> disks.checkArrival(move.partition(), id, move.change()));
+        if (reason == Event.LEADERS_MOVE || reason == Event.REPLICAS_MOVE) {
+            checkOptional(move);
+        }
+        moved.add(move.partition());
+    }
+
+    /// Returns the most important goal that a move can serve.
+    private Event reason(Move move) {
+        BrokerStates states = move.states();
+        List<Integer> leaving = move.leaving();
+        if (leaving.isEmpty()) {
+            return Replicas.target(move.before()).stream().anyMatch(states::isDrained)
+                    ? Event.DRAIN_MOVE
+                    : Event.LEADERS_MOVE;
+        } else if (leaving.stream().anyMatch(id -> states.isLost(move.before(), id))) {
+            return Event.REBUILD_MOVE;
+        } else if (leaving.stream().anyMatch(states::isDrained)) {
+            return Event.DRAIN_MOVE;
+        } else if (states.racks(Replicas.target(move.after()).stream()).size()
+                > states.racks(Replicas.target(move.before()).stream()).size()) {
+            return Event.RACKS_MOVE;
+        }
+        return leaving.stream().anyMatch(id -> wasFull(move, id))
+                ? Event.DISKS_MOVE
+                : Event.REPLICAS_MOVE;
+    }
+
+    private boolean wasFull(Move move, int brokerId) {
+        return disks.wasFull(brokerId, move.states(), move.change().earliestMs());
+    }
+
+    private void checkOperator(Move move, Event reason) {
+        BrokerStates states = move.states();
+        move.check(
+                !states.settings().excludes(move.partition())
+                        || reason == Event.REBUILD_MOVE
+                        || reason == Event.DRAIN_MOVE
+                        || move.before().isReassigning(),
+                OPERATOR_WINS,
+                "moves an excluded topic");
+        move.check(
+                move.joining().stream().noneMatch(states::isDrained),
+                OPERATOR_WINS,
+                "fills a drained broker");
+        if (move.before().isReassigning()) {
+            events.count(Event.MOVE_REDIRECTED);
+            move.check(
+                    Replicas.target(move.before()).stream()
+                            .anyMatch(id ->
+                                    states.isLost(move.before(), id)
+                                            || states.isDrained(id)
+                                            || wasFull(move, id)),
+                    OPERATOR_WINS,
+                    "changes a reassignment whose target is usable");
+        }
+    }
+
+    private static void checkCopies(Move move) {
+        PartitionRegistration before = move.before();
+        PartitionRegistration after = move.after();
+        move.check(
+                Set.copyOf(Replicas.target(after)).size() >= Replicas.target(before).size(),
+                MOVES_KEEP_COPIES,
+                "lowers the replication factor");
+        move.check(
+                after.isr().size()
+                        >= Replicas.without(before.isr(), before.addingReplicas()).size(),
+                MOVES_KEEP_COPIES,
+                "shrinks the ISR");
+        move.check(
+                after.hasLeader()
+                        ? after.leaderRecoveryState() == LeaderRecoveryState.RECOVERED
+                                || after.leader() == before.leader()
+                        : !before.hasLeader(),
+                MOVES_KEEP_COPIES,
+                "leaves no leader, or elects one uncleanly");
+    }
+
+    private static void checkWaits(Move move) {
+        BrokerStates states = move.states();
+        for (int id : move.leaving()) {
+            if (states.fencedMs(id) > PLAN_AGE_MS_MAX + move.change().uncertaintyMs()
+                    && !states.isDrained(id)
+                    && !states.isInFailedDirectory(move.before(), id)
+                    && !move.before().addingReplicas().contains(id)) {
+                move.check(states.isDead(id), NO_EARLY_REBUILD, "rebuilds before dead.ms");
+                long deadMs =
+                        states.settings().deadMs()
+                                + PLAN_AGE_MS_MAX
+                                + move.change().uncertaintyMs();
+                move.check(
+                        !states.isMassFailure(other -> states.fencedMs(other) > deadMs),
+                        NO_EARLY_REBUILD,
+                        "rebuilds although a rack or a third of the brokers is gone");
+            }
+        }
+    }
+
+    private static void checkRacks(Move move) {
+        BrokerStates states = move.states();
+        PartitionRegistration before = move.before();
+        List<Integer> target = Replicas.target(move.after());
+        if (before.isReassigning() && target.equals(Replicas.original(before))) {
+            return;
+        }
+        Set<String> available =
+                states.racks(
+                        states.ids().stream()
+                                .filter(id -> !states.isDrained(id) && !states.isDead(id)));
+        Set<String> earlier =
+                states.racks(
+                        Replicas.target(before).stream()
+                                .filter(id -> !before.addingReplicas().contains(id))
+                                .filter(id -> !states.isLost(before, id)));
+        earlier.retainAll(available);
+        move.check(
+                states.racks(target.stream().filter(id -> !states.isDead(id))).size()
+                        >= earlier.size(),
+                MOVES_KEEP_RACKS,
+                "lowers the number of live racks");
+    }
+
+    private void checkCount(Move move) {
+        var partitions = Replicas.of(move.change().after());
+        running.keySet().retainAll(partitions.keySet());
+        for (int id : move.joining()) {
+            long count =
+                    running.keySet().stream()
+                            .map(each -> requireNonNull(partitions.get(each)))
+                            .filter(each ->
+                                    each.addingReplicas().contains(id)
+                                            || each.removingReplicas().contains(id))
+                            .count();
+            move.check(
+                    count <= MOVES_PER_BROKER_MAX,
+                    PaceCheck.MOVES_ARE_PACED,
+                    "has " + count + " moves on broker " + id);
+        }
+    }
+
+    /// Checks a move that only evens out the load.
+    private void checkOptional(Move move) {
+        BrokerStates states = move.states();
+        move.check(states.settings().balances(), OFF_MEANS_OFF, "evens out the load in mode heal");
+        move.check(
+                !moved.contains(move.partition()),
+                HealedBalance.BALANCER_RESTS,
+                "moves a partition twice within an hour");
+        long awayMs = PLAN_AGE_MS_MAX + move.change().uncertaintyMs();
+        move.check(
+                states.ids().stream()
+                        .noneMatch(id ->
+                                states.fencedMs(id) > awayMs
+                                        && !states.isDead(id)
+                                        && !states.isDrained(id)),
+                NO_EARLY_REBUILD,
+                "evens out the load while a broker is briefly away");
+    }
+}

@@ -1,0 +1,38 @@
+package dev.odradek.broker.simulation;
+
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.metadata.TopicImage;
+import dev.odradek.wire.TopicPartition;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// Reads the replica lists of partitions.
+final class Replicas {
+    private Replicas() {}
+
+    static SortedMap<TopicPartition, PartitionRegistration> of(ClusterImage image) {
+        var partitions = new TreeMap<TopicPartition, PartitionRegistration>();
+        for (TopicImage topic : image.topics().byName().values()) {
+            topic.partitions()
+                    .forEach((index, partition) ->
+                            partitions.put(new TopicPartition(topic.name(), index), partition));
+        }
+        return partitions;
+    }
+
+    /// Returns the replicas that the partition has once its reassignment, if any, is complete.
+    static List<Integer> target(PartitionRegistration partition) {
+        return without(partition.replicas(), partition.removingReplicas());
+    }
+
+    /// Returns the replicas that the partition has if its reassignment, if any, is canceled.
+    static List<Integer> original(PartitionRegistration partition) {
+        return without(partition.replicas(), partition.addingReplicas());
+    }
+
+    static List<Integer> without(List<Integer> all, List<Integer> some) {
+        return all.stream().filter(id -> !some.contains(id)).toList();
+    }
+}
