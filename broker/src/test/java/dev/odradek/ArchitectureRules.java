@@ -85,6 +85,7 @@ record ArchitectureRules(String root) {
                     "groups",
                     "broker.partition",
                     "broker.fetch",
+                    "broker.load",
                     "broker.share",
                     "broker.tier",
                     "broker.peer",

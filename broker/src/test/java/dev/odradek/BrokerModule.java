@@ -14,7 +14,7 @@ enum BrokerModule {
     SECURITY(List.of("security"), CONFIG, RPC),
     NET(List.of("net"), SECURITY),
     CLUSTER(List.of("metadata", "forward", "liveness", "node"), CONFIG, RPC),
-    REPLICATION(List.of("partition", "fetch", "replica"), CLUSTER),
+    REPLICATION(List.of("partition", "fetch", "replica", "load"), CLUSTER),
     COORDINATOR(List.of("coordinator"), REPLICATION),
     SHARE(List.of("share"), REPLICATION),
     TIER(List.of("tier"), REPLICATION),

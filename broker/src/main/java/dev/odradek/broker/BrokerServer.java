@@ -7,6 +7,7 @@ import dev.odradek.broker.console.ConsolePart;
 import dev.odradek.broker.coordinator.StreamsGroupSupport.StreamsPlugins;
 import dev.odradek.broker.coordinator.cluster.CoordinatorsPart;
 import dev.odradek.broker.dispatch.ListenerRole;
+import dev.odradek.broker.load.LoadPart;
 import dev.odradek.broker.metadata.BrokerLifecycle;
 import dev.odradek.broker.metadata.ClusterMetadata;
 import dev.odradek.broker.metadata.FencedBrokerDisconnector;
@@ -135,6 +136,7 @@ final class BrokerServer {
                                 ? NodeParts.of()
                                 : new TierPart(node, tier, membership, replication),
                         telemetry,
+                        new LoadPart(node, membership, replication),
                         NodePart.subscribing(
                                 new FencedBrokerDisconnector(
                                         node.interBrokerListener(),

@@ -1,6 +1,14 @@
 package dev.odradek.balance;
 
-/// The space of the volume that holds a log directory.
+/// The space of the volume that holds a log directory. Directories on one volume have the same
+/// figures, which must not be added up.
 ///
 /// @param usedBytes includes files that do not belong to the broker
-public record DirectoryLoad(String path, long capacityBytes, long usedBytes) {}
+/// @param volume equal for the directories of a broker that share a volume, or [#UNKNOWN_VOLUME]
+public record DirectoryLoad(String path, long capacityBytes, long usedBytes, int volume) {
+    public static final int UNKNOWN_VOLUME = -1;
+
+    public DirectoryLoad(String path, long capacityBytes, long usedBytes) {
+        this(path, capacityBytes, usedBytes, UNKNOWN_VOLUME);
+    }
+}

@@ -15,6 +15,9 @@ public interface Disk {
     /// The chunk size in which [#rewriteAndForce] reads and rewrites a file.
     int REWRITE_CHUNK_BYTES = 256 * 1024;
 
+    /// The result of [#device] on a disk without device numbers.
+    long UNKNOWN_DEVICE = -1;
+
     /// The mode in which a file is opened.
     enum Access {
         /// Reading; the file must exist.
@@ -187,6 +190,11 @@ public interface Disk {
 
     /// Returns the size in bytes of the file system that contains `path`.
     long totalBytes(Path path) throws IOException;
+
+    /// Returns the device number of the file system that contains `path`, or [#UNKNOWN_DEVICE].
+    default long device(Path path) throws IOException {
+        return UNKNOWN_DEVICE;
+    }
 
     /// Acquires an exclusive lock against other processes.
     ///

@@ -215,6 +215,11 @@ public final class RealDisk implements Disk {
     }
 
     @Override
+    public long device(Path path) throws IOException {
+        return (long) Files.getAttribute(path, "unix:dev");
+    }
+
+    @Override
     public @Nullable DirectoryLock tryLock(Path file) throws IOException {
         var channel = FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.CREATE);
         try {

@@ -192,6 +192,13 @@ public final class WatchedDisk implements Disk {
     }
 
     @Override
+    public long device(Path path) throws IOException {
+        try (var _ = begin(STAT, path)) {
+            return disk.device(path);
+        }
+    }
+
+    @Override
     public @Nullable DirectoryLock tryLock(Path file) throws IOException {
         try (var _ = begin(OPEN, file)) {
             return disk.tryLock(file);

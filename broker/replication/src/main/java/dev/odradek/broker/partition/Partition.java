@@ -72,6 +72,8 @@ public final class Partition {
     private int leaderSinceEpoch;
     // NONE until the partition is closed. The log of a closed partition may never be flushed again.
     private ErrorCode closeError = ErrorCode.NONE;
+    // Null while the balancer is off.
+    private volatile @Nullable PartitionTraffic traffic;
 
     public Partition(ReplicaContext context, PartitionLog log) {
         this.context = context;
@@ -96,6 +98,28 @@ public final class Partition {
     /// The meters of the partition's topic.
     public TopicMeters meters() {
         return meters;
+    }
+
+    /// Counts later appends and reads in `counters`, or stops counting if it is null.
+    public void countTrafficIn(@Nullable PartitionTraffic counters) {
+        traffic = counters;
+    }
+
+    /// Counts the bytes of a response to a consumer or a share consumer for the balancer.
+    public void onConsumerRead(int sizeBytes) {
+        PartitionTraffic counters = traffic;
+        if (counters != null) {
+            counters.onRead(sizeBytes);
+        }
+    }
+
+    /// Records an append in either role. The caller holds the lock.
+    private void onAppend(int sizeBytes) {
+        delayed.onAppend(sizeBytes);
+        PartitionTraffic counters = traffic;
+        if (counters != null) {
+            counters.onAppend(sizeBytes);
+        }
     }
 
     /// The broker's tiered storage.
@@ -404,7 +428,7 @@ public final class Partition {
             }
             if (sizeBytes > 0) {
                 leader.onAppend(writeLock.endOffsetBefore());
-                delayed.onAppend(sizeBytes);
+                onAppend(sizeBytes);
                 completed = commitUpTo(log.logEndOffset(), leading);
             }
             return true;
@@ -860,7 +884,7 @@ public final class Partition {
             lock.lock();
             try {
                 if (log.logEndOffset() > writeLock.endOffsetBefore()) {
-                    delayed.onAppend(sizeBytes);
+                    onAppend(sizeBytes);
                 }
                 completed = delayed.onCommit(committedBefore, log.offsets(), ErrorCode.NONE);
             } finally {

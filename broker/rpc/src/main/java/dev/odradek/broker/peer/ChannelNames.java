@@ -39,6 +39,9 @@ public final class ChannelNames {
     /// Empty fetches that measure how fast other brokers respond.
     public static final String LATENCY_PROBE = "latency-probe";
 
+    /// Polls of the load of brokers that do not report it to the balancer.
+    public static final String LOAD = "load";
+
     /// Console queries for state that only another broker has.
     public static final String CONSOLE = "console";
 
