@@ -4,6 +4,7 @@ import dev.odradek.base.measure.Metrics;
 import dev.odradek.base.net.Peers;
 import dev.odradek.base.task.QueueLoad;
 import dev.odradek.base.task.TaskQueue;
+import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.DelegationTokens;
 import dev.odradek.broker.config.NodeEnvironment;
@@ -41,9 +42,13 @@ import java.util.List;
 final class ControllerServer implements NodePart {
     private static final int QUEUE_CAPACITY = 1_000_000;
 
+    /// A plan that is still being computed is of no use to a node that stops.
+    private static final long PLANNER_CLOSE_TIMEOUT_MS = 100;
+
     private final NodeContext node;
     private final QueueLoad load;
     private final TaskQueue queue;
+    private final WorkerPool planner;
     private final Controller controller;
     private final LeaderElections elections;
 
@@ -60,9 +65,11 @@ final class ControllerServer implements NodePart {
         this.load = new QueueLoad(environment.clock());
         this.queue =
                 environment.tasks().queue("controller-" + config.nodeId(), QUEUE_CAPACITY, load);
+        this.planner = environment.tasks().pool("balancer-" + config.nodeId(), 1);
         this.controller =
                 new Controller(
                         queue,
+                        planner,
                         environment.clock(),
                         Quorum.of(node.metadata().quorum()),
                         settings(node, plugins),
@@ -183,5 +190,6 @@ final class ControllerServer implements NodePart {
     @Override
     public void close(Shutdown shutdown) {
         shutdown.step("the controller", queue::close);
+        shutdown.step("the balancer", () -> planner.close(PLANNER_CLOSE_TIMEOUT_MS));
     }
 }

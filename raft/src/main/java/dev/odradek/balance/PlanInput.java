@@ -19,6 +19,10 @@ public record PlanInput(
         PlannerMemory memory,
         long nowMs) {
 
+    public PlanInput withMemory(PlannerMemory newMemory) {
+        return new PlanInput(image, loads, conditions, directoryMoves, settings, newMemory, nowMs);
+    }
+
     /// An input without running directory moves.
     public PlanInput(
             ClusterImage image,

@@ -2,11 +2,15 @@ package dev.odradek.controller;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.logging.BugLog;
+import dev.odradek.base.task.TaskExecutor;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
+import dev.odradek.controller.balance.BalanceControl;
 import dev.odradek.controller.balance.BalancerStatus;
 import dev.odradek.controller.balance.EarlyFenceControl;
 import dev.odradek.controller.balance.EarlyFenceCounts;
+import dev.odradek.controller.balance.MetadataWriter;
+import dev.odradek.controller.balance.SlowBrokers;
 import dev.odradek.controller.broker.BrokerSessions;
 import dev.odradek.controller.decision.ClusterHistory;
 import dev.odradek.controller.decision.ClusterView;
@@ -87,6 +91,7 @@ public final class Controller implements QuorumListener {
     private final ConfigRules configs;
     private final List<VersionedRecord> bootstrap;
     private final BrokerSessions sessions;
+    private final BalanceControl balancer;
     private final Controls controls;
     private final EarlyFenceControl earlyFences;
     private final SnapshotTrigger snapshots;
@@ -101,11 +106,13 @@ public final class Controller implements QuorumListener {
     private volatile int claimedEpoch = STANDBY;
 
     /// @param queue the queue that owns the controller
+    /// @param planner runs the balancer's planner, which may compute for seconds
     /// @param bootstrap the records with which an empty log begins, as written by formatting
     /// @param mutations the controller mutation quotas of clients
     /// @param random the source of topic IDs and replica placement
     public Controller(
             TaskQueue queue,
+            TaskExecutor planner,
             Clock clock,
             Quorum quorum,
             ControllerSettings settings,
@@ -125,11 +132,20 @@ public final class Controller implements QuorumListener {
         snapshots =
                 new SnapshotTrigger(
                         clock, settings.snapshotAfterBytes(), settings.snapshotAfterMs());
+        balancer =
+                new BalanceControl(
+                        queue,
+                        planner,
+                        clock,
+                        new BalancerWriter(),
+                        new SlowBrokers(),
+                        settings.sessionTimeoutMs());
         controls =
                 new Controls(
                         settings,
                         quorum,
                         sessions,
+                        balancer,
                         mutations,
                         random,
                         clock::monotonicMs,
@@ -140,7 +156,7 @@ public final class Controller implements QuorumListener {
                         queue,
                         clock,
                         quorum.contacts(),
-                        () -> new ClusterView(history.newest(), configs),
+                        this::view,
                         decision -> run(_ -> decision, _ -> {}, _ -> {}));
         controls.brokers.extendHeartbeats(PrivateTag.SILENT_PARTNERS, earlyFences);
     }
@@ -163,7 +179,7 @@ public final class Controller implements QuorumListener {
 
     /// Returns the state of the balancer. May be called from any thread.
     public BalancerStatus balancerStatus() {
-        return controls.balancer.status();
+        return balancer.status();
     }
 
     /// Returns the totals of the early fences. May be called from any thread.
@@ -240,7 +256,7 @@ public final class Controller implements QuorumListener {
             return;
         }
         try {
-            var decision = decide.apply(new ClusterView(history.newest(), configs));
+            var decision = decide.apply(view());
             var prerequisite = decision.prerequisite();
             if (prerequisite != null) {
                 prerequisite.run(
@@ -297,6 +313,7 @@ public final class Controller implements QuorumListener {
         }
         MetadataRecordLevels.check(records, newest().features().metadataVersionOrMinimum());
         int epoch = claimedEpoch;
+        ClusterImage before = newest();
         long last =
                 history.append(
                         quorum.nextAppendOffset(),
@@ -305,6 +322,7 @@ public final class Controller implements QuorumListener {
                         records,
                         () -> quorum.append(epoch, records));
         updateSessions(records, last, newest());
+        balancer.onAppended(before, records);
     }
 
     private void updateSessions(List<VersionedRecord> records, long last, ClusterImage image) {
@@ -369,6 +387,7 @@ public final class Controller implements QuorumListener {
         }
         committed = history.committed().image();
         earlyFences.onCommitted(batch);
+        balancer.onCommitted(committed);
         while (!pending.isEmpty() && pending.peek().offset() <= last) {
             runCallback(pending.remove().committed());
         }
@@ -402,6 +421,7 @@ public final class Controller implements QuorumListener {
             history.replace(state);
             committed = state.image();
             earlyFences.onSnapshot(committed);
+            balancer.onSnapshot(committed);
             snapshots.onSnapshot();
         });
     }
@@ -430,6 +450,7 @@ public final class Controller implements QuorumListener {
         tasks.stop();
         earlyFences.deactivate();
         history.discardUncommitted();
+        balancer.onActive(false);
         while (!pending.isEmpty()) {
             runCallback(pending.remove().lost());
         }
@@ -452,7 +473,7 @@ public final class Controller implements QuorumListener {
         try {
             appendBatch(
                     Activation.records(
-                            new ClusterView(history.newest(), configs),
+                            view(),
                             bootstrap,
                             settings.supportedFeatures(),
                             history.isInTransaction()));
@@ -469,6 +490,7 @@ public final class Controller implements QuorumListener {
             quorum.resign(epoch);
             return;
         }
+        balancer.onActive(true);
         tasks.add(
                 0,
                 this::sessionCheckMs,
@@ -540,5 +562,23 @@ public final class Controller implements QuorumListener {
 
     private ClusterImage newest() {
         return history.newest().image();
+    }
+
+    private ClusterView view() {
+        return new ClusterView(history.newest(), configs);
+    }
+
+    private final class BalancerWriter implements MetadataWriter {
+        @Override
+        public ClusterView view() {
+            return Controller.this.view();
+        }
+
+        @Override
+        public boolean append(List<VersionedRecord> records) {
+            long end = newest().provenance().offset();
+            run(_ -> Decision.atomic(records, true), _ -> {}, _ -> {});
+            return newest().provenance().offset() > end;
+        }
     }
 }

@@ -30,7 +30,6 @@ final class Controls {
     final TopicDeletion deletion;
     final PartitionControl partitions = new PartitionControl();
     final ReassignmentControl reassignments = new ReassignmentControl();
-    final BalanceControl balancer = new BalanceControl();
     final FeatureControl features;
     final QuotaControl quotas;
     final ScramControl scram = new ScramControl();
@@ -47,6 +46,7 @@ final class Controls {
             ControllerSettings settings,
             Quorum quorum,
             BrokerSessions sessions,
+            BalanceControl balancer,
             MutationQuotas mutations,
             RandomGenerator random,
             LongSupplier nowMs,
@@ -57,7 +57,7 @@ final class Controls {
         registrations = new RegistrationControl(settings, sessions);
         brokers = new BrokerControl(sessions);
         configs = new ConfigControl(settings.configPolicy());
-        topics = new TopicControl(settings, configs, mutations, random);
+        topics = new TopicControl(settings, configs, mutations, balancer::avoidedBrokers, random);
         deletion = new TopicDeletion(settings, mutations);
         features = new FeatureControl(settings, quorum);
         quotas = new QuotaControl(settings);

@@ -76,6 +76,13 @@ public record PartitionRegistration(
                 && !isr.contains(brokerId);
     }
 
+    /// Returns the replicas that remain when the ongoing reassignment, if any, has completed.
+    public List<Integer> targetReplicas() {
+        return removingReplicas.isEmpty()
+                ? replicas
+                : replicas.stream().filter(id -> !removingReplicas.contains(id)).toList();
+    }
+
     /// Returns the directory of a replica: MIGRATING if it is not known, or null if `brokerId` is
     /// not a replica.
     public @Nullable Uuid directory(int brokerId) {

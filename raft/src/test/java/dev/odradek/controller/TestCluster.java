@@ -1,6 +1,5 @@
 package dev.odradek.controller;
 
-import dev.odradek.raft.driver.NodeContacts;
 import dev.odradek.balance.BalancerMode;
 import dev.odradek.balance.BalancerSettings;
 import dev.odradek.base.task.TaskQueue;
@@ -24,6 +23,7 @@ import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TokenSecret;
 import dev.odradek.raft.driver.CommittedBatch;
 import dev.odradek.raft.driver.LeaderAndEpoch;
+import dev.odradek.raft.driver.NodeContacts;
 import dev.odradek.raft.driver.NotLeaderException;
 import dev.odradek.raft.record.OffsetAndEpoch;
 import dev.odradek.raft.record.VersionedRecord;
@@ -55,6 +55,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -84,6 +85,10 @@ public final class TestCluster {
     public final TestConfigs configs = new TestConfigs();
     public final Map<Integer, Long> epochs = new HashMap<>();
     public final Controller controller;
+
+    /// While not null, receives the balancer's planning tasks, which otherwise run at once.
+    public @Nullable Queue<Runnable> heldPlans;
+
     boolean autoCommit = true;
     TopicPolicy topicPolicy = TopicPolicy.NONE;
     ConfigPolicy configPolicy = ConfigPolicy.NONE;
@@ -102,6 +107,7 @@ public final class TestCluster {
         controller =
                 new Controller(
                         queue,
+                        this::plan,
                         clock,
                         log,
                         new ControllerSettings(
@@ -126,6 +132,14 @@ public final class TestCluster {
                         mutations,
                         new SplittableRandom(7));
         lead(1);
+    }
+
+    private void plan(Runnable task) {
+        if (heldPlans == null) {
+            task.run();
+        } else {
+            heldPlans.add(task);
+        }
     }
 
     /// Returns a new cluster at the latest metadata version with its default features. The
@@ -546,6 +560,7 @@ public final class TestCluster {
     /// Config rules for three settings and those of the balancer. The value `bad` is always
     /// invalid.
     static final class TestConfigs implements ConfigRules {
+        private final Map<Map<String, String>, BalancerConfig> balancers = new HashMap<>();
         int minIsr = 1;
 
         @Override
@@ -592,10 +607,13 @@ public final class TestCluster {
 
         @Override
         public BalancerConfig balancer(ConfigsImage configs) {
+            return balancers.computeIfAbsent(
+                    configs.of(ConfigResource.ALL_BROKERS), TestConfigs::parseBalancer);
+        }
+
+        private static BalancerConfig parseBalancer(Map<String, String> stored) {
             var set = new HashMap<String, String>();
-            configs.of(ConfigResource.ALL_BROKERS)
-                    .forEach(
-                            (name, value) -> set.put(name.replace("odradek.balancer.", ""), value));
+            stored.forEach((name, value) -> set.put(name.replace("odradek.balancer.", ""), value));
             var drain = new TreeSet<Integer>();
             set.getOrDefault("drain", "")
                     .replace(',', '\n')

@@ -1,18 +1,182 @@
 package dev.odradek.controller.balance;
 
+import dev.odradek.balance.BalancerMode;
 import dev.odradek.balance.BalancerSettings;
 import dev.odradek.base.check.OwnedBy;
+import dev.odradek.base.logging.BugLog;
+import dev.odradek.base.task.TaskExecutor;
+import dev.odradek.base.task.TaskQueue;
+import dev.odradek.base.time.Clock;
+import dev.odradek.controller.decision.ClusterView;
+import dev.odradek.controller.spi.BalancerConfig;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.raft.record.VersionedRecord;
+import java.util.LinkedHashSet;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// Plans on a worker, and starts the moves of each plan.
+/// The balancer's place in the controller. It runs a [BalancerLoop] while this node is the active
+/// controller and the mode is not `off`. Otherwise it only times fenced brokers.
+///
+/// The notification methods never throw, so a bug in the balancer cannot stop the controller.
 @OwnedBy("the controller's queue")
 public final class BalanceControl {
-    private final BalancerStatus status =
-            BalancerStatus.idle(
-                    false, BalancerSettings.DEFAULTS, List.of(), BalancerStatus.Counters.ZERO);
+    static final Logger LOG = LoggerFactory.getLogger(BalanceControl.class);
+    static final BugLog BUGS = new BugLog(LOG);
+
+    private final TaskQueue queue;
+    private final TaskExecutor worker;
+    private final Clock clock;
+    private final MetadataWriter metadata;
+    private final long sessionTimeoutMs;
+    private final Observations observations;
+    private final MoveLedger ledger = new MoveLedger();
+    private BalancerConfig config = BalancerConfig.DEFAULTS;
+    private boolean isActive;
+    private long activeSinceMs;
+    private @Nullable BalancerLoop loop;
+    private volatile BalancerStatus status =
+            BalancerStatus.idle(false, config.settings(), List.of(), BalancerStatus.Counters.ZERO);
+
+    /// @param worker runs the planner, one plan at a time
+    /// @param sessionTimeoutMs `broker.session.timeout.ms`
+    public BalanceControl(
+            TaskQueue queue,
+            TaskExecutor worker,
+            Clock clock,
+            MetadataWriter metadata,
+            SlowBrokers slow,
+            long sessionTimeoutMs) {
+        this.queue = queue;
+        this.worker = worker;
+        this.clock = clock;
+        this.metadata = metadata;
+        this.sessionTimeoutMs = sessionTimeoutMs;
+        observations = new Observations(new FencedTimes(), slow, new DirectoryMoveOrders());
+    }
 
     /// Returns the latest status. May be called from any thread.
     public BalancerStatus status() {
         return status;
+    }
+
+    /// Notifies the balancer that this node has become, or has ceased to be, the active controller.
+    public void onActive(boolean isActive) {
+        this.isActive = isActive;
+        activeSinceMs = clock.monotonicMs();
+        BUGS.run(
+                "starting or stopping the balancer",
+                () -> {
+                    observations.directoryMoves().clear();
+                    reconfigure();
+                });
+    }
+
+    /// Notifies the balancer of a batch that this node has appended.
+    ///
+    /// @param before the image without the batch
+    public void onAppended(ClusterImage before, List<VersionedRecord> records) {
+        BUGS.run(
+                "passing new records to the balancer",
+                () -> {
+                    observations.fenced().forgetUnfenced(metadata.view().image());
+                    reconfigureIfChanged();
+                    if (loop != null) {
+                        loop.onAppended(before, records);
+                    }
+                });
+    }
+
+    /// Notifies the balancer of a committed batch, on an active or a standby controller.
+    public void onCommitted(ClusterImage committed) {
+        BUGS.run(
+                "passing committed records to the balancer",
+                () -> {
+                    observations.fenced().onCommitted(committed, clock.monotonicMs());
+                    reconfigureIfChanged();
+                });
+    }
+
+    /// Notifies the balancer that a snapshot has replaced the metadata.
+    public void onSnapshot(ClusterImage committed) {
+        observations.fenced().clear();
+        onCommitted(committed);
+    }
+
+    /// Returns the brokers that new partitions should avoid, the least unsuitable first: slow,
+    /// full, drained and dead ones. Empty unless the balancer acts.
+    public List<Integer> avoidedBrokers(ClusterView view) {
+        BalancerSettings settings = view.balancer();
+        if (!settings.mode().acts()) {
+            return List.of();
+        }
+        var avoided = new LinkedHashSet<>(observations.slow().brokers());
+        status.brokers().stream()
+                .filter(BalancerStatus.Broker::isFull)
+                .forEach(broker -> avoided.addLast(broker.id()));
+        settings.drain().forEach(avoided::addLast);
+        long nowMs = clock.monotonicMs();
+        observations
+                .fenced()
+                .snapshot(view.image(), nowMs)
+                .forEach((id, sinceMs) -> {
+                    if (avoided.contains(id) || nowMs - sinceMs >= settings.deadMs()) {
+                        avoided.addLast(id);
+                    }
+                });
+        return List.copyOf(avoided);
+    }
+
+    private BalancerConfig currentConfig() {
+        ClusterView view = metadata.view();
+        return view.configs().balancer(view.image().configs());
+    }
+
+    @SuppressWarnings("ReferenceEquality") // The config is cached until it is parsed again.
+    private void reconfigureIfChanged() {
+        if (currentConfig() != config) {
+            reconfigure();
+        }
+    }
+
+    private void reconfigure() {
+        BalancerMode was = loop == null ? BalancerMode.OFF : config.settings().mode();
+        config = currentConfig();
+        BalancerMode mode = isActive ? config.settings().mode() : BalancerMode.OFF;
+        if (isActive && mode != was) {
+            LOG.info("The balancer's mode is now {}", MoveLedger.lowerCase(mode));
+        }
+        if (!mode.acts()) {
+            observations.directoryMoves().withdraw();
+        }
+        if (loop != null && mode == BalancerMode.OFF) {
+            loop.close();
+            loop = null;
+            ledger.clear();
+        } else if (loop != null) {
+            loop.discardPlans();
+        } else if (mode != BalancerMode.OFF) {
+            var schedule = new PlanSchedule(clock.monotonicMs(), activeSinceMs + sessionTimeoutMs);
+            loop =
+                    new BalancerLoop(
+                            queue,
+                            worker,
+                            clock,
+                            metadata,
+                            observations,
+                            ledger,
+                            schedule,
+                            this::publish);
+        }
+        publish();
+    }
+
+    private void publish() {
+        var idle =
+                BalancerStatus.idle(
+                        isActive, config.settings(), config.problems(), ledger.counters());
+        status = loop == null ? idle : loop.describe(idle);
     }
 }

@@ -6,7 +6,9 @@ import dev.odradek.balance.Goal;
 import dev.odradek.balance.Move;
 import dev.odradek.balance.Obstacle;
 import dev.odradek.balance.PartitionId;
+import dev.odradek.wire.codec.Uuid;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The state of the balancer as of its latest plan. Immutable. The plan and the figures are empty
@@ -16,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// @param problems the reasons why the balancer as a whole cannot act, such as an invalid setting;
 ///   each needs the operator
 /// @param planned the moves that have not started, in their order; a partition appears at most once
-/// @param running the reassignments in progress, the operator's too, and the balancer's replica
-///   moves between directories
+/// @param running the reassignments in progress, the operator's too, and the replica moves between
+///   directories
 /// @param brokers the registered brokers, ordered by ID
 /// @param plannedMs the time of the state that the plan is based on, or -1 if there is no plan
 /// @param planDurationMs how long planning took
@@ -94,13 +96,9 @@ public record BalancerStatus(
             long sizeBytes,
             long bytesInPerSecond,
             long bytesOutPerSecond,
-            List<DirectoryLoad> directories,
+            Map<Uuid, DirectoryLoad> directories,
             boolean isPolled,
-            long reportedMs) {
-        public Load {
-            directories = List.copyOf(directories);
-        }
-    }
+            long reportedMs) {}
 
     /// Totals since this process started.
     ///

@@ -50,6 +50,12 @@ public record ClusterView(
         return configs.balancer(image.configs()).settings();
     }
 
+    /// Whether the balancer acts, and is to empty the broker.
+    public boolean isDraining(int brokerId) {
+        BalancerSettings settings = balancer();
+        return settings.mode().acts() && settings.drain().contains(brokerId);
+    }
+
     /// Whether the broker is neither fenced nor in controlled shutdown.
     public boolean isActive(int brokerId) {
         BrokerRegistration broker = image.broker(brokerId);

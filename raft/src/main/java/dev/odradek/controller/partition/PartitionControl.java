@@ -240,8 +240,8 @@ public final class PartitionControl {
         return ApiError.NONE;
     }
 
-    /// Moves leadership back to preferred replicas that are healthy. The response indicates whether
-    /// more work remains.
+    /// Moves leadership back to preferred replicas that are healthy and not being drained. The
+    /// response indicates whether more work remains.
     public Decision<Boolean> balance(ClusterView view) {
         return visit(
                 view,
@@ -249,6 +249,7 @@ public final class PartitionControl {
                 (topic, id, partition) -> {
                     int preferred = partition.preferredLeader();
                     if (partition.leader() == preferred
+                            || view.isDraining(preferred)
                             || view.ratings().of(preferred, topic.id(), id, partition)
                                     != LeaderFitness.HEALTHY) {
                         return Optional.empty();

@@ -122,6 +122,28 @@ public final class ReassignmentControl {
         return ApiError.NONE;
     }
 
+    /// Returns the change that starts a reassignment to `target` for the balancer, which has
+    /// validated it.
+    ///
+    /// Unlike an operator's request, it removes at once the replicas that an earlier reassignment
+    /// was still copying and `target` omits. Their disk may be full, and Kafka's controller would
+    /// never complete a reassignment that both adds and removes a broker. For the same reason, an
+    /// omitted replica that has caught up is no longer listed as being added.
+    public static PartitionChange redirect(
+            ClusterView view,
+            TopicImage topic,
+            int id,
+            PartitionRegistration partition,
+            List<Integer> target) {
+        var omitted = minus(partition.addingReplicas(), target);
+        var abandoned = minus(minus(omitted, partition.isr()), partition.elr());
+        var removing = minus(minus(partition.replicas(), target), abandoned);
+        var replicas = new ArrayList<>(target);
+        replicas.addAll(removing);
+        var adding = minus(target, minus(partition.replicas(), partition.addingReplicas()));
+        return view.change(topic, id, partition).replicas(replicas, removing, adding);
+    }
+
     private static List<Integer> minus(List<Integer> all, Collection<Integer> some) {
         return all.stream().filter(b -> !some.contains(b)).distinct().sorted().toList();
     }

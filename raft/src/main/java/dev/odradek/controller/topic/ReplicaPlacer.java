@@ -4,6 +4,7 @@ import dev.odradek.metadata.BrokerRegistration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
@@ -31,9 +32,13 @@ final class ReplicaPlacer {
     /// uncordoned log directory. A broker that has completed its shutdown is treated like any other
     /// fenced broker.
     ///
+    /// @param avoided the IDs of the brokers to use only if too few others remain, in this order
     /// @param replicationFactor the requested replication factor, which this method validates
     Placement place(
-            Collection<BrokerRegistration> brokers, int partitionCount, int replicationFactor) {
+            Collection<BrokerRegistration> brokers,
+            List<Integer> avoided,
+            int partitionCount,
+            int replicationFactor) {
         var usable =
                 brokers.stream()
                         .filter(b -> !b.isShuttingDown() && b.hasUncordonedDirectory())
@@ -58,12 +63,30 @@ final class ReplicaPlacer {
                             + " broker(s) are registered or some brokers have all their log"
                             + " directories cordoned.");
         }
-        var racks = new Racks(usable);
+        var racks = new Racks(avoiding(usable, avoided, replicationFactor));
         var placed = new ArrayList<List<Integer>>(partitionCount);
         for (int i = 0; i < partitionCount; i++) {
             placed.add(racks.next(replicationFactor));
         }
         return new Placement.Placed(placed);
+    }
+
+    /// Returns `usable` without the avoided brokers, except those that are needed to reach the
+    /// replication factor and to have a leader.
+    private static List<BrokerRegistration> avoiding(
+            List<BrokerRegistration> usable, List<Integer> avoided, int replicationFactor) {
+        var chosen = new ArrayList<>(usable);
+        chosen.removeIf(broker -> avoided.contains(broker.id()));
+        var reserve = new ArrayList<>(usable);
+        reserve.removeIf(broker -> !avoided.contains(broker.id()));
+        reserve.sort(Comparator.comparingInt(broker -> avoided.indexOf(broker.id())));
+        for (var broker : reserve) {
+            if (chosen.size() < replicationFactor
+                    || (!broker.fenced() && chosen.stream().allMatch(BrokerRegistration::fenced))) {
+                chosen.add(broker);
+            }
+        }
+        return chosen;
     }
 
     /// A ring of brokers in which each round starts one position after the previous one.

@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
@@ -55,17 +56,22 @@ public final class TopicControl {
     private final ControllerSettings settings;
     private final ConfigControl configControl;
     private final MutationQuotas quotas;
+    private final Function<ClusterView, List<Integer>> avoidedBrokers;
     private final ReplicaPlacer placer;
     private final Uuids uuids;
 
+    /// @param avoidedBrokers returns the brokers on which partitions are placed only if too few
+    ///   others remain, in this order
     public TopicControl(
             ControllerSettings settings,
             ConfigControl configControl,
             MutationQuotas quotas,
+            Function<ClusterView, List<Integer>> avoidedBrokers,
             RandomGenerator random) {
         this.settings = settings;
         this.configControl = configControl;
         this.quotas = quotas;
+        this.avoidedBrokers = avoidedBrokers;
         this.placer = new ReplicaPlacer(random);
         this.uuids = new Uuids(random);
     }
@@ -334,7 +340,7 @@ public final class TopicControl {
                 topic.replicationFactor() == -1
                         ? settings.defaultReplicationFactor()
                         : topic.replicationFactor();
-        return switch (placer.place(view.image().brokers().values(), count, factor)) {
+        return switch (place(view, count, factor)) {
             case ReplicaPlacer.Placement.Impossible(var reason) ->
                     new ApiError(
                             ErrorCode.INVALID_REPLICATION_FACTOR,
@@ -526,7 +532,7 @@ public final class TopicControl {
         int factor = topic.partitions().firstEntry().getValue().replicas().size();
         List<List<Integer>> placed = new ArrayList<>();
         if (assignments == null) {
-            switch (placer.place(view.image().brokers().values(), additional, factor)) {
+            switch (place(view, additional, factor)) {
                 case ReplicaPlacer.Placement.Impossible(var reason) -> {
                     return new ApiError(ErrorCode.INVALID_REPLICATION_FACTOR, reason);
                 }
@@ -554,5 +560,10 @@ public final class TopicControl {
         }
         records.addAll(added);
         return ApiError.NONE;
+    }
+
+    private ReplicaPlacer.Placement place(ClusterView view, int count, int factor) {
+        return placer.place(
+                view.image().brokers().values(), avoidedBrokers.apply(view), count, factor);
     }
 }

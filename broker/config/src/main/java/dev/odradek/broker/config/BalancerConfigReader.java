@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /// Reads the balancer's settings from the properties file and the stored cluster defaults.
 ///
@@ -41,7 +42,11 @@ final class BalancerConfigReader {
         var mode = BalancerMode.valueOf(get(OwnBalancerSettings.MODE).toUpperCase(Locale.ROOT));
         var drain = new TreeSet<Integer>();
         get(OwnBalancerSettings.DRAIN).forEach(id -> drain.add(Integer.valueOf(id.trim())));
-        var isExcluded = LinearPattern.compile(get(OwnBalancerSettings.EXCLUDE)).orElseThrow();
+        String exclude = get(OwnBalancerSettings.EXCLUDE);
+        Predicate<String> isExcluded =
+                exclude.isEmpty()
+                        ? BalancerSettings.DEFAULTS.isExcluded()
+                        : LinearPattern.compile(exclude).orElseThrow()::matches;
         long deadMs = get(OwnBalancerSettings.DEAD_MS);
         int diskPercent = get(OwnBalancerSettings.DISK_PERCENT);
         long bytesPerSecond = get(OwnBalancerSettings.BYTES_PER_SECOND);

@@ -205,13 +205,13 @@ public sealed interface Bounds {
     record Regex() implements Bounds {
         @Override
         public boolean accepts(Object value) {
-            return LinearPattern.compile(value.toString()).isPresent();
+            // The default is empty, so the library is not loaded at startup.
+            return value.equals("") || LinearPattern.compile(value.toString()).isPresent();
         }
 
         @Override
         public String rule() {
-            return "a regular expression in RE2 syntax, with repeat counts whose product is at most "
-                    + LinearPattern.REPEATS_MAX;
+            return "a regular expression in RE2 syntax without large nested repetitions";
         }
     }
 

@@ -1,31 +1,47 @@
 package dev.odradek.broker.config.setting;
 
+import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import java.util.Optional;
-import java.util.function.Predicate;
 
-/// A regular expression in a setting. It has RE2 syntax, so that matching takes linear time.
+/// Compiles regular expressions from users. They have RE2 syntax, so that matching takes linear
+/// time.
 public final class LinearPattern {
-    /// RE2/J expands counted repeats when it compiles, so nested ones could exhaust the heap.
-    static final int REPEATS_MAX = 1_000;
+    /// The maximum product of a pattern's repetition counts. RE2/J compiles `x{n}` to `n` copies of
+    /// `x` and has no limit of its own, so nested repetitions could exhaust the heap.
+    private static final long REPETITIONS_MAX = 10_000;
+
+    /// Matches a repetition count, and captures the end of a group before it and its upper bound.
+    private static final Pattern COUNT =
+            Pattern.compile("((?:\\)|\\\\E)?)\\{(?:\\d+,)?(\\d+),?\\}");
 
     private LinearPattern() {}
 
-    /// Returns a test of whole texts, or empty if the expression is invalid. An empty expression
-    /// matches nothing.
-    public static Optional<Predicate<String>> compile(String regex) {
-        return regex.isEmpty() ? Optional.of(_ -> false) : Re2.compile(regex);
+    /// Returns the pattern, or empty if it is invalid or too large.
+    public static Optional<Pattern> compile(String regex) {
+        try {
+            return isTooRepetitive(regex) ? Optional.empty() : Optional.of(Pattern.compile(regex));
+        } catch (PatternSyntaxException | StackOverflowError _) {
+            // RE2/J recurses over nested groups.
+            return Optional.empty();
+        }
     }
 
-    /// Loaded only if an expression is set, which keeps the library out of a node's startup.
-    private static final class Re2 {
-        static Optional<Predicate<String>> compile(String regex) {
-            try {
-                return Optional.of(Pattern.compile(regex)::matches);
-            } catch (PatternSyntaxException | StackOverflowError _) {
-                return Optional.empty();
+    /// Whether compiling might make too many copies of a part of the pattern. Only a repeated group
+    /// can contain other repetitions.
+    public static boolean isTooRepetitive(String regex) {
+        double ofGroups = 1;
+        double ofAtom = 1;
+        Matcher counts = COUNT.matcher(regex);
+        while (counts.find()) {
+            double count = Math.max(1, Double.parseDouble(counts.group(2)));
+            if (counts.group(1).isEmpty()) {
+                ofAtom = Math.max(ofAtom, count);
+            } else {
+                ofGroups *= count;
             }
         }
+        return ofGroups * ofAtom > REPETITIONS_MAX;
     }
 }

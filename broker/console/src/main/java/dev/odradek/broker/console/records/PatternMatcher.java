@@ -3,6 +3,7 @@ package dev.odradek.broker.console.records;
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
+import dev.odradek.broker.config.setting.LinearPattern;
 import dev.odradek.broker.console.json.ConsoleException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -14,14 +15,6 @@ import java.util.List;
 /// Finds an RE2 pattern in data that is read as UTF-8. RE2 takes linear time, but a large pattern
 /// in a large batch can still take minutes, so matching has a deadline.
 final class PatternMatcher implements ByteMatcher {
-    /// The maximum product of a pattern's repetition counts. RE2/J compiles `x{n}` to `n` copies of
-    /// `x` and has no limit of its own, so nested repetitions could exhaust the heap.
-    private static final long REPETITIONS_MAX = 10_000;
-
-    /// Matches a repetition count, and captures the end of a group before it and its upper bound.
-    private static final Pattern COUNT =
-            Pattern.compile("((?:\\)|\\\\E)?)\\{(?:\\d+,)?(\\d+),?\\}");
-
     private static final int READS_PER_DEADLINE_CHECK = 16 * 1024;
 
     private final CharsetDecoder decoder =
@@ -38,7 +31,7 @@ final class PatternMatcher implements ByteMatcher {
 
     /// @throws ConsoleException if the pattern is invalid
     PatternMatcher(String pattern, boolean matchesCase, Deadline deadline) {
-        if (repetitions(pattern) > REPETITIONS_MAX) {
+        if (LinearPattern.isTooRepetitive(pattern)) {
             throw ConsoleException.badRequest(
                     "The pattern has too many nested repetitions; use * or + instead of counts");
         }
@@ -55,23 +48,6 @@ final class PatternMatcher implements ByteMatcher {
                 RequiredTexts.of(pattern).stream()
                         .map(each -> new TextMatcher(each, matchesCase))
                         .toList();
-    }
-
-    /// Returns an upper bound for the number of copies of any part of the pattern. Only a repeated
-    /// group can contain other repetitions.
-    private static double repetitions(String pattern) {
-        double ofGroups = 1;
-        double ofAtom = 1;
-        Matcher counts = COUNT.matcher(pattern);
-        while (counts.find()) {
-            double count = Math.max(1, Double.parseDouble(counts.group(2)));
-            if (counts.group(1).isEmpty()) {
-                ofAtom = Math.max(ofAtom, count);
-            } else {
-                ofGroups *= count;
-            }
-        }
-        return ofGroups * ofAtom;
     }
 
     /// @throws ConsoleException if the deadline has passed

@@ -1,0 +1,143 @@
+package dev.odradek.controller.balance;
+
+import dev.odradek.balance.Move;
+import dev.odradek.balance.MoveSlots;
+import dev.odradek.balance.PartitionId;
+import dev.odradek.balance.PlanInput;
+import dev.odradek.base.check.OwnedBy;
+import dev.odradek.metadata.ClusterImage;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// The moves of one plan that have not started.
+///
+/// A small partition is copied in far less time than it takes to plan a large cluster. So the
+/// plan's later moves start as soon as slots are free, without waiting for the next plan, if their
+/// targets have room to spare. This goes on while the next plan is computed, which cannot foresee
+/// those moves; its backlog makes up for them.
+@OwnedBy("the controller's queue")
+final class Backlog {
+    /// Bounds the moves that one search for a free slot examines.
+    private static final int WAITING_MAX = 1_000;
+
+    /// With more reassignments than this, which only an operator can start, counting slots would
+    /// take too long. Only the ready moves start then, whose slots the planner has counted.
+    private static final int COUNTED_MAX = 1_000;
+
+    private final PlanInput input;
+
+    /// The partitions that may be occupying slots.
+    private final Set<PartitionId> reassigning = new LinkedHashSet<>();
+
+    /// The bytes, by target broker, of the moves that started while this plan was computed.
+    private final Map<Integer, Long> unforeseenBytes = new HashMap<>();
+
+    /// See [Survey#spareBytes()].
+    private final Map<Integer, Long> spareBytes = new HashMap<>();
+
+    private final List<Move> waiting = new ArrayList<>();
+    private List<Move> ready = List.of();
+    private int nextReady;
+    private boolean countsSlots;
+    private boolean isDiscarded;
+
+    Backlog(PlanInput input) {
+        this.input = input;
+    }
+
+    PlanInput input() {
+        return input;
+    }
+
+    /// Makes [#fill] ignore the plan.
+    void discard() {
+        isDiscarded = true;
+    }
+
+    /// Notes moves of the previous plan that started after [#input()] was taken.
+    void onUnforeseen(List<Move> started) {
+        for (Move move : started) {
+            reassigning.add(move.partition());
+            for (int id : Survey.receivers(move.change())) {
+                unforeseenBytes.merge(id, Math.max(0, move.bytes()), Long::sum);
+            }
+        }
+    }
+
+    /// Adds the moves of the plan for [#input()].
+    void fill(Survey survey) {
+        countsSlots = survey.running().size() <= COUNTED_MAX;
+        if (isDiscarded || (!countsSlots && !reassigning.isEmpty())) {
+            return;
+        }
+        ready = survey.plan().ready();
+        spareBytes.putAll(survey.spareBytes());
+        unforeseenBytes.forEach(this::spend);
+        if (countsSlots) {
+            survey.running().forEach(move -> reassigning.add(move.partition()));
+            survey.plan().later().stream()
+                    .limit(WAITING_MAX)
+                    .filter(move -> move.change() instanceof Move.Replicas)
+                    .forEach(waiting::add);
+        }
+    }
+
+    /// Removes and returns up to `max` moves that have slots and room. A ready move that has lost
+    /// either is left to the next plan.
+    List<Move> take(ClusterImage image, DirectoryMoveOrders directoryMoves, int max) {
+        MoveSlots slots = countsSlots ? slots(image, directoryMoves) : null;
+        var taken = new ArrayList<Move>();
+        while (taken.size() < max && nextReady < ready.size()) {
+            Move move = ready.get(nextReady++);
+            boolean hasRoom =
+                    Survey.receivers(move.change()).stream()
+                            .allMatch(id -> !unforeseenBytes.containsKey(id) || hasRoom(id, 0));
+            if (hasRoom && (slots == null || slots.tryOccupy(move))) {
+                taken.add(move);
+            }
+        }
+        waiting.removeIf(move -> taken.size() < max && tryTake(move, slots) && taken.add(move));
+        taken.forEach(move -> reassigning.add(move.partition()));
+        return taken;
+    }
+
+    private boolean tryTake(Move later, @Nullable MoveSlots slots) {
+        List<Integer> receivers = Survey.receivers(later.change());
+        long bytes = Math.max(0, later.bytes());
+        if (slots == null
+                || !receivers.stream().allMatch(id -> hasRoom(id, bytes))
+                || !slots.tryOccupy(later)) {
+            return false;
+        }
+        receivers.forEach(id -> spend(id, bytes));
+        return true;
+    }
+
+    private MoveSlots slots(ClusterImage image, DirectoryMoveOrders directoryMoves) {
+        var slots = new MoveSlots(image, input.conditions().paced());
+        directoryMoves.running(image).forEach(slots::occupy);
+        for (var ids = reassigning.iterator(); ids.hasNext(); ) {
+            PartitionId id = ids.next();
+            var partition = image.topics().partition(id.topicId(), id.index());
+            if (partition != null && partition.isReassigning()) {
+                slots.occupy(partition);
+            } else {
+                ids.remove();
+            }
+        }
+        return slots;
+    }
+
+    private boolean hasRoom(int brokerId, long bytes) {
+        return spareBytes.getOrDefault(brokerId, Long.MAX_VALUE) >= bytes;
+    }
+
+    private void spend(int brokerId, long bytes) {
+        spareBytes.computeIfPresent(brokerId, (_, spare) -> spare - bytes);
+    }
+}

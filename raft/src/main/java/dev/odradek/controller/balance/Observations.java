@@ -1,0 +1,26 @@
+package dev.odradek.controller.balance;
+
+import dev.odradek.balance.BrokerConditions;
+import dev.odradek.balance.PlanInput;
+import dev.odradek.balance.PlannerMemory;
+import dev.odradek.controller.decision.ClusterView;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// The parts of the controller that know what the metadata image does not. They are owned by the
+/// controller's queue.
+record Observations(FencedTimes fenced, SlowBrokers slow, DirectoryMoveOrders directoryMoves) {
+    /// Returns an immutable snapshot for the planner.
+    PlanInput input(ClusterView view, PlannerMemory memory, long nowMs) {
+        var image = view.image();
+        return new PlanInput(
+                image,
+                new TreeMap<>(),
+                new BrokerConditions(
+                        fenced.snapshot(image, nowMs), slow.brokers(), new TreeSet<>()),
+                directoryMoves.running(image),
+                view.balancer(),
+                memory,
+                nowMs);
+    }
+}
