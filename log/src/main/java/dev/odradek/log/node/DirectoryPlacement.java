@@ -109,6 +109,13 @@ final class DirectoryPlacement {
         }
     }
 
+    /// Like [#prefer], but keeps an existing preference.
+    void preferUnlessPreferred(TopicPartition partition, Path destination) {
+        if (preferredDirectories.size() < MAX_PREFERRED_DIRECTORIES) {
+            preferredDirectories.putIfAbsent(partition, destination);
+        }
+    }
+
     /// Removes the preferred directory of a log.
     void removePreference(TopicPartition partition) {
         preferredDirectories.remove(partition);

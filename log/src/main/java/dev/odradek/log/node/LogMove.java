@@ -60,12 +60,14 @@ final class LogMove {
     private final PartitionLog original;
     private final PartitionLog future;
     private final LogMoves moves;
+    private final MoveBacklog backlog;
     private final RateLimitedLog failures;
     private final ExponentialBackoff awaitingAcceptance =
             new ExponentialBackoff(2 * FOLLOW_MS, FOLLOW_MS_MAX);
     private volatile Stage stage = Stage.COPYING;
     private volatile boolean stopped;
     private boolean aligned;
+    private boolean isPaced;
     private int truncations;
     private LogConfig config;
 
@@ -73,6 +75,7 @@ final class LogMove {
         this.original = original;
         this.future = future;
         this.moves = moves;
+        this.backlog = new MoveBacklog(original, future);
         this.failures = RateLimitedLog.perInterval(log, moves.clock(), 1, ERROR_INTERVAL_MS);
         this.config = original.config();
         future.reconfigure(FutureLogs.config(config));
@@ -107,16 +110,17 @@ final class LogMove {
             return NEVER;
         }
         if (isStalled()) {
+            backlog.reset();
             return RETRY_MS;
         }
-        long pauseMs = moves.pauseMs(0);
+        long pauseMs = pauseMs(0);
         if (pauseMs > 0) {
             return pauseMs;
         }
         try {
             Copied copied = copy();
             if (!copied.caughtUp()) {
-                return moves.pauseMs(copied.bytes());
+                return pauseMs(copied.bytes());
             }
             // Flush now, so that little remains to be flushed during the swap.
             future.maintenance().flush();
@@ -126,8 +130,7 @@ final class LogMove {
                     moves.announce(this);
                     yield FOLLOW_MS;
                 }
-                case ANNOUNCED ->
-                        Math.max(moves.pauseMs(copied.bytes()), awaitingAcceptance.onFailure());
+                case ANNOUNCED -> Math.max(pauseMs(copied.bytes()), awaitingAcceptance.onFailure());
                 case ACCEPTED -> moves.swap(this) ? NEVER : RETRY_MS;
             };
         } catch (LogFailureException e) {
@@ -136,6 +139,14 @@ final class LogMove {
             }
             return stopped ? NEVER : RETRY_MS;
         }
+    }
+
+    private long pauseMs(int copiedBytes) {
+        isPaced |= moves.pacesAll();
+        long pauseMs = moves.pauseMs(copiedBytes);
+        return isPaced
+                ? Math.max(pauseMs, moves.paceMs(backlog.gainedBytes(copiedBytes)))
+                : pauseMs;
     }
 
     /// Records that the controller has accepted the replica's new directory.
@@ -266,6 +277,7 @@ final class LogMove {
 
     /// Truncates the future log to the prefix that it shares with the source log.
     private void align() {
+        backlog.reset();
         long common = commonEnd();
         if (common < Math.max(original.localStartOffset(), future.localStartOffset())
                 || future.logStartOffset() > original.logStartOffset()) {
@@ -279,6 +291,7 @@ final class LogMove {
 
     /// Empties the future log, and starts it at the first local record of the source log.
     private void beginAgain() {
+        backlog.reset();
         long start = original.logStartOffset();
         if (original.tiering().hasRemoteRecords()) {
             // If the configs of the two logs differ, the restart is rejected. The next step then

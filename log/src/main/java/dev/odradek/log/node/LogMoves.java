@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,6 +35,9 @@ public final class LogMoves {
     private static final Logger log = LoggerFactory.getLogger(LogMoves.class);
 
     private static final long PAUSE_MS_MAX = 1_000;
+    private static final int NAME_LENGTH_MAX = 255;
+    // The suffix of a future log's directory name: a dot, 32 hexadecimal digits and "-future".
+    private static final int FUTURE_SUFFIX_LENGTH = 1 + 32 + "-future".length();
 
     private final LogDirectories directories;
     private final DirectoryPlacement placement;
@@ -44,8 +48,10 @@ public final class LogMoves {
     private final LogTimers timers;
     private final MoveQueue queue;
     private final Throttle throttle = new Throttle(Double.MAX_VALUE);
+    private final Throttle pace = new Throttle(Double.MAX_VALUE);
     private final Map<TopicPartition, LogMove> moves = new ConcurrentHashMap<>();
     private volatile @Nullable ReplicaMoveHandler handler;
+    private volatile boolean pacesAll;
 
     LogMoves(
             LogDirectories directories,
@@ -80,6 +86,21 @@ public final class LogMoves {
         throttle.bytesPerSecond(bytesPerSecond);
     }
 
+    /// Sets the balancer's pace: the combined rate, in bytes per second, at which paced moves gain
+    /// on their source logs.
+    ///
+    /// @param all whether to pace every move; a move that has been paced stays so
+    public void pace(boolean all, double bytesPerSecond) {
+        pace.bytesPerSecond(bytesPerSecond);
+        pacesAll = all;
+    }
+
+    /// Whether the name of the partition's future log would be too long for a file system.
+    public static boolean isNameTooLong(TopicPartition partition) {
+        String name = partition.topic() + "-" + partition.partition();
+        return name.length() + FUTURE_SUFFIX_LENGTH > NAME_LENGTH_MAX;
+    }
+
     /// Checks whether a directory can be the destination of a replica move.
     ///
     /// @param destination the absolute path, as given by the client
@@ -96,6 +117,11 @@ public final class LogMoves {
         placement.prefer(partition, Path.of(destination));
     }
 
+    /// Like [#prefer], but keeps an existing preference.
+    public void preferUnlessPreferred(TopicPartition partition, Path destination) {
+        placement.preferUnlessPreferred(partition, destination);
+    }
+
     /// Starts moving a log, and cancels any move of it to another destination. Does nothing more if
     /// the log is already in, or moving to, the destination. Source: Kafka 4.3.1
     /// ReplicaManager.alterReplicaLogDirs.
@@ -104,10 +130,37 @@ public final class LogMoves {
     /// @return NONE, or KAFKA_STORAGE_ERROR if the move cannot start, for example while any
     ///   directory is offline
     public ErrorCode move(TopicPartition partition, String destination) {
+        return moveIf(partition, destination, () -> true);
+    }
+
+    /// Validates and starts a move that yields to all others: does nothing if `source` is already
+    /// moving, or has been moved or deleted.
+    ///
+    /// @return the error that AlterReplicaLogDirs would return
+    public ErrorCode moveUnlessMoving(PartitionLog source, String destination) {
+        TopicPartition partition = source.topicPartition();
+        ErrorCode error =
+                isNameTooLong(partition)
+                        ? ErrorCode.INVALID_TOPIC_EXCEPTION
+                        : validateDestination(destination);
+        if (error != ErrorCode.NONE) {
+            return error;
+        }
+        return moveIf(
+                partition,
+                destination,
+                () -> source.equals(directories.get(partition)) && futures.get(partition) == null);
+    }
+
+    /// @param condition evaluated under the partition's lock
+    private ErrorCode moveIf(
+            TopicPartition partition, String destination, BooleanSupplier condition) {
         try {
             checkNotStalled(partition, Path.of(destination));
             try (var _ = directories.lock(partition)) {
-                begin(partition, Path.of(destination));
+                if (condition.getAsBoolean()) {
+                    begin(partition, Path.of(destination));
+                }
             }
             return ErrorCode.NONE;
         } catch (LogFailureException e) {
@@ -307,6 +360,15 @@ public final class LogMoves {
     /// because the rate may change; the move calls this method again after the pause.
     long pauseMs(int bytes) {
         return Math.min(PAUSE_MS_MAX, throttle.transferred(bytes, clock.nanoTime()));
+    }
+
+    boolean pacesAll() {
+        return pacesAll;
+    }
+
+    /// Like [#pauseMs], for the balancer's pace.
+    long paceMs(int gainedBytes) {
+        return Math.min(PAUSE_MS_MAX, pace.transferred(gainedBytes, clock.nanoTime()));
     }
 
     /// Lowers the checkpointed recovery point after a future log was truncated, so that new records

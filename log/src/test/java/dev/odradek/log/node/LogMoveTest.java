@@ -108,6 +108,41 @@ final class LogMoveTest {
         assertThat(again.logEndOffset()).isEqualTo(44);
     }
 
+    @Test
+    void pacedMoveGainsOnFasterWritesAtItsRate() {
+        startWith(200);
+        long backlogBytes = node.log().sizeBytes();
+        node.directories.moves().pace(true, backlogBytes / 20.0);
+        node.move(B);
+
+        int seconds = 0;
+        for (; seconds < 60 && node.directories.moves().count() > 0; seconds++) {
+            node.append(30);
+            node.tasks.runForMs(1_000);
+        }
+
+        assertThat(seconds).isBetween(18, 26);
+        assertThat(node.logDirectory()).isEqualTo(B);
+    }
+
+    @Test
+    void runningMoveStaysPacedAndLaterOneIsNot() {
+        startWith(200);
+        double rate = node.log().sizeBytes() / 20.0;
+        node.directories.moves().pace(true, rate);
+        node.move(B);
+        node.tasks.runForMs(1_000);
+
+        node.directories.moves().pace(false, rate);
+        node.tasks.runForMs(10_000);
+        assertThat(node.logDirectory()).isEqualTo(A);
+        awaitMove();
+        node.move(A);
+        node.tasks.runForMs(1_000);
+
+        assertThat(node.logDirectory()).isEqualTo(A);
+    }
+
     /// Retries of batches that were acknowledged before the move are recognized as duplicates after
     /// it.
     @Test

@@ -7,9 +7,12 @@ import dev.odradek.balance.PartitionId;
 import dev.odradek.balance.RunningDirectoryMove;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.controller.balance.DirectoryMoveReport.Outcome;
+import dev.odradek.controller.broker.HeartbeatHandler;
 import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.message.BrokerHeartbeatRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -22,9 +25,12 @@ import org.jspecify.annotations.Nullable;
 /// heartbeat lists the moves that are running on the broker, so a new controller needs no stored
 /// state. An order that was lost with the previous controller is planned again.
 @OwnedBy("the controller's queue")
-public final class DirectoryMoveOrders {
+public final class DirectoryMoveOrders implements HeartbeatHandler {
     /// How long a broker gets no orders after one has failed.
     static final long BACKOFF_MS = 60_000;
+
+    /// How long a replica gets no orders after its move was canceled.
+    static final long HOLD_MS = 10 * 60_000;
 
     private final SortedMap<Integer, BrokerMoves> brokers = new TreeMap<>();
 
@@ -32,6 +38,7 @@ public final class DirectoryMoveOrders {
 
     private static final class BrokerMoves {
         final SortedMap<PartitionId, DirectoryMoveOrder> pending = new TreeMap<>();
+        final SortedMap<PartitionId, Long> canceledMs = new TreeMap<>();
         List<RunningDirectoryMove> reported = List.of();
         @Nullable Failure failure;
 
@@ -43,6 +50,26 @@ public final class DirectoryMoveOrders {
             return reported.stream().anyMatch(move -> move.partition().equals(partition));
         }
 
+        /// Detects the ordered moves that have ended or changed without reaching their directory.
+        void findCanceled(ClusterImage image, List<RunningDirectoryMove> running, long nowMs) {
+            canceledMs.values().removeIf(sinceMs -> nowMs - sinceMs >= HOLD_MS);
+            for (RunningDirectoryMove move : reported) {
+                PartitionId id = move.partition();
+                if (move.isOrdered()
+                        && running.stream()
+                                .noneMatch(each -> each.isOrdered() && each.partition().equals(id))
+                        && isInSource(image, move)) {
+                    canceledMs.put(id, nowMs);
+                }
+            }
+        }
+
+        private static boolean isInSource(ClusterImage image, RunningDirectoryMove move) {
+            PartitionRegistration partition =
+                    image.topics().partition(move.partition().topicId(), move.partition().index());
+            return partition != null && move.from().equals(partition.directory(move.brokerId()));
+        }
+
         @Nullable ErrorCode recentError(long nowMs) {
             return failure != null && nowMs - failure.sinceMs() < BACKOFF_MS
                     ? failure.error()
@@ -52,24 +79,37 @@ public final class DirectoryMoveOrders {
 
     /// Orders a move.
     ///
-    /// @return false if the replica is already moving, or the broker has recently failed to start a
-    ///   move
+    /// @return false if the replica is already moving, its move was recently canceled, or the
+    ///   broker has recently failed to start a move
     public boolean start(PartitionId partition, Move.Directory move, long nowMs) {
         BrokerMoves broker = brokers.computeIfAbsent(move.brokerId(), _ -> new BrokerMoves());
-        if (broker.isMoving(partition) || broker.recentError(nowMs) != null) {
+        if (broker.isMoving(partition)
+                || broker.canceledMs.containsKey(partition)
+                || broker.recentError(nowMs) != null) {
             return false;
         }
         broker.pending.put(partition, new DirectoryMoveOrder(partition, move.from(), move.to()));
         return true;
     }
 
-    /// Processes a heartbeat, and returns the orders for its response.
-    public List<DirectoryMoveOrder> onHeartbeat(
-            int brokerId, DirectoryMoveReport report, long nowMs) {
+    @Override
+    public byte @Nullable [] onHeartbeat(
+            ClusterImage image,
+            BrokerHeartbeatRequest request,
+            byte @Nullable [] field,
+            long nowMs) {
+        int brokerId = request.brokerId();
+        DirectoryMoveReport report = DirectoryMoveTag.readReport(brokerId, field);
+        return DirectoryMoveTag.writeOrders(onReport(image, brokerId, report, nowMs));
+    }
+
+    private List<DirectoryMoveOrder> onReport(
+            ClusterImage image, int brokerId, DirectoryMoveReport report, long nowMs) {
         if (report.equals(DirectoryMoveReport.EMPTY) && !brokers.containsKey(brokerId)) {
             return List.of();
         }
         BrokerMoves broker = brokers.computeIfAbsent(brokerId, _ -> new BrokerMoves());
+        broker.findCanceled(image, report.running(), nowMs);
         broker.reported = report.running();
         for (Outcome outcome : report.outcomes()) {
             boolean wasPending =
@@ -103,7 +143,8 @@ public final class DirectoryMoveOrders {
         return List.copyOf(running);
     }
 
-    /// Returns an obstacle for each broker that has recently failed to start a move.
+    /// Returns an obstacle for each broker that has recently failed to start a move, or whose moves
+    /// were canceled.
     public List<Obstacle> obstacles(long nowMs) {
         List<Obstacle> obstacles = new ArrayList<>();
         brokers.forEach((id, broker) -> {
@@ -111,10 +152,23 @@ public final class DirectoryMoveOrders {
             if (error != null) {
                 String explanation =
                         "Broker %s failed to start a replica move between its log directories: %s."
-                                + " Check that none of them is offline, stalled or cordoned. The"
-                                + " move is retried every minute.";
+                                + " Check that none of them is offline, stalled or cordoned, and"
+                                + " that the topic name is shorter than 210 characters. The move is"
+                                + " retried every minute.";
                 obstacles.add(
                         new Obstacle(Goal.DISKS, id, 1, true, explanation.formatted(id, error)));
+            }
+            if (!broker.canceledMs.isEmpty()) {
+                String explanation =
+                        "Replica moves between the log directories of broker %s were canceled."
+                                + " These replicas stay in place for 10 minutes.";
+                obstacles.add(
+                        new Obstacle(
+                                Goal.DISKS,
+                                id,
+                                broker.canceledMs.size(),
+                                false,
+                                explanation.formatted(id)));
             }
         });
         return List.copyOf(obstacles);

@@ -1,7 +1,10 @@
 package dev.odradek.broker.replica;
 
+import dev.odradek.balance.BalancerMode;
+import dev.odradek.balance.BalancerSettings;
 import dev.odradek.base.measure.Metrics;
 import dev.odradek.base.task.TaskQueue;
+import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.config.table.TransactionSettings;
 import dev.odradek.broker.liveness.PartnerDeadlines;
 import dev.odradek.broker.liveness.PartnerWatch;
@@ -17,6 +20,7 @@ import dev.odradek.broker.partition.Partitions;
 import dev.odradek.broker.partition.RemoteTier;
 import dev.odradek.broker.partition.metrics.PartitionGauges;
 import dev.odradek.broker.partition.metrics.TrafficMetrics;
+import dev.odradek.broker.replica.local.AddedReplicaPlacement;
 import dev.odradek.broker.replica.local.CordonedDirectories;
 import dev.odradek.broker.replica.local.DirectoryAssignments;
 import dev.odradek.broker.replica.local.DirectoryHandover;
@@ -25,6 +29,7 @@ import dev.odradek.broker.replica.local.HostedPartitions;
 import dev.odradek.broker.replica.local.LogDirFailureHandler;
 import dev.odradek.broker.replica.local.LogDirectoryMonitor;
 import dev.odradek.broker.replica.local.LogsPart;
+import dev.odradek.broker.replica.local.OrderedMoves;
 import dev.odradek.broker.replica.local.ReplicaApplier;
 import dev.odradek.broker.replica.local.SelfFencing;
 import dev.odradek.broker.replica.local.TopicConfigChanges;
@@ -56,6 +61,7 @@ public final class ReplicationPart implements NodePart {
     private final ReplicaApplier replicas;
     private final LogDirectoryMonitor spaceReview;
     private final UsageReporter usage;
+    private final WorkerPool moveStarter;
 
     public ReplicationPart(
             NodeContext node, LogsPart logs, MembershipPart membership, RemoteTier remote) {
@@ -99,6 +105,16 @@ public final class ReplicationPart implements NodePart {
         this.spaceReview = new LogDirectoryMonitor(queue, node.metadata(), replicas, handover);
         this.usage =
                 new UsageReporter(node, partitions, replication.context().meters(), directories);
+        this.moveStarter = node.tasks().pool("log-move-order", 1);
+        lifecycle.extendHeartbeats(
+                PrivateTag.DIRECTORY_MOVES,
+                new OrderedMoves(
+                        node.nodeId(),
+                        directories,
+                        node::image,
+                        () -> balancer().mode() != BalancerMode.OFF,
+                        node.lifecycleQueue(),
+                        moveStarter));
         directories.setListener(new LogDirFailureHandler(node, replicas, lifecycle));
         lifecycle.extendHeartbeats(PrivateTag.SILENT_PARTNERS, partnerWatch());
     }
@@ -112,6 +128,10 @@ public final class ReplicationPart implements NodePart {
                 node::image,
                 new ReplicationPartners(node.nodeId(), partitions, node::image)::contains,
                 lifecycle::heartbeatNow);
+    }
+
+    private BalancerSettings balancer() {
+        return node.live().current().balancer();
     }
 
     /// The partitions with a replica on this broker.
@@ -184,6 +204,7 @@ public final class ReplicationPart implements NodePart {
         // cordoned directories, and `min.insync.replicas` must be known before it applies the ISR.
         return List.of(
                 new CordonedDirectories(node.live(), logs(), lifecycle::directoriesCordoned),
+                new AddedReplicaPlacement(node.nodeId(), logs(), partitions, this::balancer),
                 replication::onImage,
                 new TopicConfigChanges(node.live(), replicas),
                 replicas);
@@ -221,5 +242,6 @@ public final class ReplicationPart implements NodePart {
     @Override
     public void close(Shutdown shutdown) {
         queue.close();
+        shutdown.step("the start of replica moves", moveStarter::close);
     }
 }

@@ -1,5 +1,6 @@
 package dev.odradek.broker.replica.local;
 
+import dev.odradek.balance.BalancerSettings;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.NodeEnvironment;
 import dev.odradek.broker.config.table.CleanerSettings;
@@ -102,12 +103,17 @@ final class LogSetup {
 
     private static void limitMoves(LogDirectories logs, BrokerConfig config) {
         Integer threads = config.get(LogSettings.NUM_REPLICA_ALTER_LOG_DIRS_THREADS);
+        long throttle =
+                config.get(EntityQuotaSettings.REPLICA_ALTER_LOG_DIRS_IO_MAX_BYTES_PER_SECOND);
+        logs.moves().limits(threads == null ? config.logDirs().size() : threads, (double) throttle);
+        // An operator's throttle replaces the balancer's pace.
+        BalancerSettings balancer = config.balancer();
         logs.moves()
-                .limits(
-                        threads == null ? config.logDirs().size() : threads,
-                        config.get(
-                                EntityQuotaSettings
-                                        .REPLICA_ALTER_LOG_DIRS_IO_MAX_BYTES_PER_SECOND));
+                .pace(
+                        balancer.mode().acts(),
+                        throttle == Long.MAX_VALUE
+                                ? (double) balancer.bytesPerSecond()
+                                : Double.MAX_VALUE);
     }
 
     private static CleanerLimits cleanerLimits(BrokerConfig config) {

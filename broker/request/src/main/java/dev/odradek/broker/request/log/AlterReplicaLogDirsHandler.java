@@ -25,10 +25,6 @@ import java.util.Map;
 /// Source: KIP-113, Kafka 4.3.1 ReplicaManager.alterReplicaLogDirs.
 public final class AlterReplicaLogDirsHandler
         implements RequestHandler<AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse> {
-    private static final int MAX_NAME_LENGTH = 255;
-    // The suffix of a future replica's directory name: a dot, 32 hexadecimal digits and "-future".
-    private static final int FUTURE_SUFFIX_LENGTH = 1 + 32 + "-future".length();
-
     private final LogMoves moves;
     private final PartitionLookup lookup;
     private final WorkerPool workers;
@@ -79,8 +75,7 @@ public final class AlterReplicaLogDirsHandler
     }
 
     private ErrorCode move(TopicPartition id, String path) {
-        int nameChars = (id.topic() + "-" + id.partition()).length() + FUTURE_SUFFIX_LENGTH;
-        if (nameChars > MAX_NAME_LENGTH) {
+        if (LogMoves.isNameTooLong(id)) {
             return ErrorCode.INVALID_TOPIC_EXCEPTION;
         }
         ErrorCode directoryError = moves.validateDestination(path);
