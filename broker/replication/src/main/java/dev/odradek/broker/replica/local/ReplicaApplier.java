@@ -353,6 +353,8 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
                     && DiskFailureKind.of(cause).isTransient()) {
                 pendingCreation.add(id);
                 reportAsLost(id, replica);
+            } else {
+                reportIfUnassigned(id, replica);
             }
         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
             bugs.report("applying metadata to partition " + id, bug);
@@ -365,6 +367,16 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
     private void reportAsLost(TopicPartition id, LocalReplica replica) {
         PartitionRegistration registration = replica.partition();
         if (registration.isr().contains(brokerId) && registration.isr().size() > 1) {
+            assignments.assign(replica.topicId(), id.partition(), DirectoryId.LOST, () -> {});
+        }
+    }
+
+    /// The controller finds the replicas of a failed directory by their assignment. A replica whose
+    /// log could not be created has none, and would count as online forever.
+    private void reportIfUnassigned(TopicPartition id, LocalReplica replica) {
+        PartitionRegistration registration = replica.partition();
+        if (DirectoryId.UNASSIGNED.equals(registration.directory(brokerId))
+                && !registration.isr().equals(List.of(brokerId))) {
             assignments.assign(replica.topicId(), id.partition(), DirectoryId.LOST, () -> {});
         }
     }

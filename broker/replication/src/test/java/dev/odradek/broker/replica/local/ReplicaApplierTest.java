@@ -21,6 +21,7 @@ import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.log.retain.RetentionConfig;
 import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.DirectoryId;
 import dev.odradek.metadata.ImageDelta;
 import dev.odradek.metadata.MetadataVersion;
 import dev.odradek.metadata.Provenance;
@@ -145,6 +146,23 @@ class ReplicaApplierTest {
         assertThat(followed).containsExactly(new TopicPartition("t", 0));
     }
 
+    @Test
+    void reportsUnassignedReplicaAsLostIfItsLogCannotBeCreated() throws IOException {
+        Files.createFile(path.resolve("t-0"));
+
+        apply(
+                level(MetadataVersion.V3_7_IV2),
+                topic("t", FIRST),
+                follower(0, List.of(2))
+                        .directories(List.of(DirectoryId.UNASSIGNED, DirectoryId.UNASSIGNED)));
+        tasks.runDue();
+
+        assertThat(hosted("t", 0)).isNull();
+        assertThat(assigned)
+                .extracting(request -> request.directories().getFirst().id())
+                .containsExactly(DirectoryId.LOST);
+    }
+
     private static Message shuttingDown(long epoch) {
         return new RegisterBrokerRecord()
                 .brokerId(BROKER)
@@ -152,7 +170,7 @@ class ReplicaApplierTest {
                 .inControlledShutdown(true);
     }
 
-    private static Message follower(int index, List<Integer> isr) {
+    private static PartitionRecord follower(int index, List<Integer> isr) {
         return new PartitionRecord()
                 .topicId(FIRST)
                 .partitionId(index)
