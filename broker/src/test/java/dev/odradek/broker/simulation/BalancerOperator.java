@@ -60,6 +60,11 @@ final class BalancerOperator {
                         && after.replicas().equals(Replicas.original(before)));
     }
 
+    /// Whether this operator has asked to cancel a reassignment, after which the balancer waits.
+    boolean hasCanceled(TopicPartition partition) {
+        return canceled.contains(partition);
+    }
+
     void begin() {
         set("mode", plan.isLong() ? "balance" : any(MODES));
         set("dead.ms", random.nextInt(1_000, 9_000));

@@ -163,13 +163,15 @@ final class BalancerWorld implements SimulatedRun {
         workload.becomeSteady();
         awaitPassing(() ->
                 ViolationException.check(
-                        operator.confirmSettings() && cluster.isServing(),
+                        operator.confirmSettings()
+                                && fleet.recoverDirectories()
+                                && cluster.isServing(),
                         ClusterWorld.PROGRESS,
                         "the healed cluster does not start or accept settings"));
         if (plan.isLong()) {
             runFor(LONG_RUN_MS);
         }
-        awaitPassing(() -> new HealedBalance(fleet, ledger).check(events));
+        awaitPassing(() -> new HealedBalance(fleet, ledger, operator).check(events));
     }
 
     private void readEverything() {

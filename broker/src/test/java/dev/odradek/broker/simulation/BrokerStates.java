@@ -66,12 +66,11 @@ record BrokerStates(
     }
 
     /// Whether so many brokers are gone that a network fault is the likely cause.
-    boolean isMassFailure(IntPredicate isGone) {
-        List<Integer> gone =
-                ids().stream().filter(id -> isGone.test(id) && !isDrained(id)).toList();
-        return 3 * gone.size() > ids().size()
+    boolean isMassFailure(List<Integer> brokers, IntPredicate isGone) {
+        List<Integer> gone = brokers.stream().filter(isGone::test).toList();
+        return 3 * gone.size() > brokers.size()
                 || racks(gone.stream()).stream()
-                        .map(rack -> ids().stream().filter(id -> rack(id).equals(rack)).toList())
+                        .map(rack -> brokers.stream().filter(id -> rack(id).equals(rack)).toList())
                         .anyMatch(members -> members.size() > 1 && gone.containsAll(members));
     }
 

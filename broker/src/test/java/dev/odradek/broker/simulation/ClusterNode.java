@@ -50,6 +50,7 @@ final class ClusterNode {
     static final String CLUSTER_ID = "AAAAAAAAAAAAAAAAAAAAAQ";
 
     private static final String DISK_ERROR = "Input/output error";
+    private static final String NO_SPACE = "No space left on device";
     private static final String NO_CONTROLLER = "Could not register with the controller";
     private static final long RESTART_MS = 50;
 
@@ -308,7 +309,7 @@ final class ClusterNode {
             cause = cause.getCause();
         }
         String reason = String.valueOf(cause.getMessage());
-        if (reason.contains(NO_CONTROLLER)) {
+        if (reason.contains(NO_CONTROLLER) || reason.contains(NO_SPACE)) {
             machine.kill();
         } else {
             if (!reason.contains(DISK_ERROR)) {

@@ -1,6 +1,9 @@
 package dev.odradek.broker.simulation;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.odradek.broker.dispatch.ListenerRole;
+import dev.odradek.broker.peer.ChannelNames;
 import dev.odradek.sim.SimClock;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ApiKey;
@@ -116,7 +119,7 @@ final class ContactLog {
                 pending.put(
                         header.correlationId(),
                         new Pending(api, version, senderId, clock.monotonicMs()));
-            } else if (senderId >= 0) {
+            } else if (senderId >= 0 && !isLatencyProbe(header)) {
                 onReplicaFetch(new Link(senderId, nodeId));
             }
         }
@@ -139,6 +142,10 @@ final class ContactLog {
                 }
             }
             return frame;
+        }
+
+        private static boolean isLatencyProbe(RequestHeader header) {
+            return requireNonNull(header.clientId()).contains(ChannelNames.LATENCY_PROBE);
         }
 
         private static boolean isSuccess(Message response) {

@@ -1,5 +1,6 @@
 package dev.odradek.broker.simulation;
 
+import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.sim.FaultSwarm;
 import dev.odradek.sim.SimDevice;
@@ -131,6 +132,25 @@ final class Fleet implements FaultSwarm.Nodes {
     void breakDown(Directory directory) {
         cancelCrashes();
         directory.volume().breakDown();
+    }
+
+    /// Restarts the brokers that have given up a directory although it works, for example because
+    /// it was full.
+    ///
+    /// @return whether there was none
+    boolean recoverDirectories() {
+        List<ClusterNode> impaired =
+                presentBrokers().stream().filter(this::hasGivenUpDirectory).toList();
+        impaired.stream().filter(ClusterNode::isServing).forEach(ClusterNode::restart);
+        return impaired.isEmpty();
+    }
+
+    private boolean hasGivenUpDirectory(ClusterNode node) {
+        BrokerRegistration broker = cluster.image().broker(node.id);
+        return broker != null
+                && directories(node.id).stream()
+                        .anyMatch(each ->
+                                !each.volume().isBroken() && !broker.hasOnlineDirectory(each.id()));
     }
 
     private void cancelCrashes() {

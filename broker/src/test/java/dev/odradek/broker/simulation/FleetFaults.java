@@ -20,6 +20,7 @@ final class FleetFaults {
     private static final long FREEZE_MS_MAX = 9_000;
     private static final long STALL_MS_MAX = 15_000;
     private static final long SLOW_MS = 400;
+    private static final long FREE_BYTES_MIN = 3_000;
     private static final long NANOS_PER_MS = 1_000_000;
 
     private final BalancerPlan plan;
@@ -68,7 +69,7 @@ final class FleetFaults {
     void enlargeFullDisks() {
         for (Directory directory : fleet.directories()) {
             SimVolume volume = directory.volume();
-            if (volume.freeBytes() < volume.capacityBytes() / 25) {
+            if (volume.freeBytes() < FREE_BYTES_MIN) {
                 volume.capacityBytes(volume.capacityBytes() * 9 / 8);
                 notes.accept(directory + " is enlarged to " + volume.capacityBytes());
             }

@@ -4,6 +4,7 @@ import dev.odradek.balance.Goal;
 import dev.odradek.balance.Obstacle;
 import dev.odradek.broker.simulation.BalancerEvents.Event;
 import dev.odradek.broker.simulation.Fleet.Directory;
+import dev.odradek.controller.balance.BalancerStatus;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.sim.SimVolume;
 import dev.odradek.sim.ViolationException;
@@ -27,15 +28,18 @@ final class HealedBalance {
 
     private final Fleet fleet;
     private final BalancerLedger ledger;
+    private final BalancerOperator operator;
     private final BrokerStates states;
     private final Map<TopicPartition, PartitionRegistration> partitions;
     private final List<Breach> breaches = new ArrayList<>();
 
+    /// @param goals the goals whose obstacles can explain the breach
     /// @param hasRemedy whether a move that is plainly allowed would end the breach
-    private record Breach(Goal goal, String subject, boolean hasRemedy) {}
+    private record Breach(Set<Goal> goals, String subject, boolean hasRemedy) {}
 
     /// Takes a snapshot of the cluster.
-    HealedBalance(Fleet fleet, BalancerLedger ledger) {
+    HealedBalance(Fleet fleet, BalancerLedger ledger, BalancerOperator operator) {
+        this.operator = operator;
         this.fleet = fleet;
         this.ledger = ledger;
         this.states = ledger.states();
@@ -53,11 +57,13 @@ final class HealedBalance {
         }
         partitions.forEach(this::findBreaches);
         fleet.directories().forEach(this::findBreach);
-        List<Obstacle> obstacles = obstacles();
+        List<Obstacle> obstacles =
+                statuses().flatMap(status -> status.obstacles().stream()).toList();
         for (Breach breach : breaches) {
             ViolationException.check(
                     !breach.hasRemedy()
-                            && obstacles.stream().anyMatch(each -> explains(each, breach)),
+                            && obstacles.stream()
+                                    .anyMatch(each -> breach.goals().contains(each.goal())),
                     HEALED_OR_EXPLAINED,
                     "%s remains with %s and the obstacles %s",
                     breach,
@@ -65,11 +71,7 @@ final class HealedBalance {
                     obstacles);
         }
         events.count(Event.OBSTACLE, breaches.isEmpty() ? 0 : 1);
-        events.count(Event.REBUILD_BRAKED, states.isMassFailure(states::isDead) ? 1 : 0);
-    }
-
-    private static boolean explains(Obstacle obstacle, Breach breach) {
-        return obstacle.goal() == breach.goal();
+        events.count(Event.REBUILD_BRAKED, mayBeBraked() ? 1 : 0);
     }
 
     private void checkReplication() {
@@ -96,33 +98,59 @@ final class HealedBalance {
 
     private void findBreaches(TopicPartition name, PartitionRegistration partition) {
         List<Integer> target = Replicas.target(partition);
-        boolean isBraked = states.isMassFailure(states::isDead);
         for (int id : target) {
             String subject = "replica %d of %s in %s".formatted(id, name, partition.replicas());
-            boolean hasRemedy = !partition.isReassigning() && hasReplacement(name, target, id);
-            if (states.isDrained(id) && !states.isLost(partition, id)) {
-                breaches.add(new Breach(Goal.DRAIN, subject, hasRemedy && isWhole(partition)));
-            } else if (states.isLost(partition, id)) {
+            if (states.isLost(partition, id)) {
+                boolean isDrained = states.isDrained(id);
                 breaches.add(
                         new Breach(
-                                states.isDrained(id) ? Goal.DRAIN : Goal.REBUILD,
+                                isDrained ? Set.of(Goal.REBUILD, Goal.DRAIN) : Set.of(Goal.REBUILD),
                                 subject,
-                                hasRemedy && !isBraked));
+                                (isDrained || !mayBeBraked())
+                                        && hasReplacement(
+                                                name, partition, id, ledger.sizeBytes(name))));
+            } else if (states.isDrained(id)) {
+                breaches.add(
+                        new Breach(Set.of(Goal.DRAIN, Goal.REBUILD), subject, isDrainPossible()));
             }
         }
-        int reachable =
-                Math.min(
-                        target.size(),
-                        states.racks(states.ids().stream().filter(this::isUsable)).size());
+        Set<String> racks = states.racks(target.stream());
+        Set<String> usable = states.racks(states.ids().stream().filter(this::isUsable));
         if (target.stream().allMatch(this::isUsable)
                 && isWhole(partition)
                 && !states.settings().excludes(name)
-                && states.racks(target.stream()).size() < reachable) {
-            Set<String> racks = states.racks(target.stream());
+                && racks.size() < Math.min(target.size(), usable.size())) {
             boolean hasRemedy =
-                    candidates(name, target).anyMatch(id -> !racks.contains(states.rack(id)));
-            breaches.add(new Breach(Goal.RACKS, name + " on " + target, hasRemedy && !isBraked));
+                    candidates(name, partition, ledger.sizeBytes(name))
+                            .anyMatch(id -> !racks.contains(states.rack(id)));
+            breaches.add(new Breach(Set.of(Goal.RACKS), name + " on " + target, hasRemedy));
         }
+    }
+
+    /// Brokers that were drained before they were lost may or may not count.
+    private boolean mayBeBraked() {
+        List<Integer> remaining =
+                states.ids().stream()
+                        .filter(id -> !(states.isDrained(id) && states.isFenced(id)))
+                        .toList();
+        return states.isMassFailure(states.ids(), states::isFenced)
+                || states.isMassFailure(remaining, states::isFenced);
+    }
+
+    /// A drain that cannot be completed moves nothing, so there must be room for all of it.
+    private boolean isDrainPossible() {
+        List<Integer> drain = states.settings().drain();
+        long totalBytes = partitions.keySet().stream().mapToLong(ledger::sizeBytes).sum();
+        return drain.size() == 1
+                && partitions.entrySet().stream()
+                        .filter(each -> each.getValue().replicas().contains(drain.getFirst()))
+                        .allMatch(each ->
+                                isWhole(each.getValue())
+                                        && hasReplacement(
+                                                each.getKey(),
+                                                each.getValue(),
+                                                drain.getFirst(),
+                                                totalBytes));
     }
 
     private static boolean isWhole(PartitionRegistration partition) {
@@ -133,24 +161,28 @@ final class HealedBalance {
         return states.isActive(id) && !states.isDrained(id);
     }
 
-    private boolean hasReplacement(TopicPartition name, List<Integer> replicas, int leaving) {
-        Set<String> racks = states.racks(replicas.stream().filter(id -> id != leaving));
-        return candidates(name, replicas)
+    private boolean hasReplacement(
+            TopicPartition name, PartitionRegistration partition, int leaving, long sizeBytes) {
+        Set<String> racks = states.racks(partition.replicas().stream().filter(id -> id != leaving));
+        return candidates(name, partition, sizeBytes)
                 .anyMatch(id ->
                         states.rack(id).equals(states.rack(leaving))
                                 || !racks.contains(states.rack(id)));
     }
 
-    /// Returns the brokers that could take a replica with room to spare in each directory.
-    private Stream<Integer> candidates(TopicPartition name, List<Integer> replicas) {
-        long sizeBytes = ledger.sizeBytes(name);
+    /// Returns the brokers that could take a replica now, with room to spare in each directory.
+    private Stream<Integer> candidates(
+            TopicPartition name, PartitionRegistration partition, long sizeBytes) {
+        if (partition.isReassigning() || operator.hasCanceled(name)) {
+            return Stream.empty();
+        }
         return states.ids().stream()
-                .filter(id -> isUsable(id) && !replicas.contains(id))
+                .filter(id ->
+                        isUsable(id) && !isReportedSlow(id) && !partition.replicas().contains(id))
                 .filter(id ->
                         fleet.directories(id).stream()
                                 .filter(each -> !each.volume().isBroken())
-                                .allMatch(each ->
-                                        roomBytes(each) > 2 * sizeBytes + marginBytes(each)));
+                                .allMatch(each -> roomBytes(each) > sizeBytes + marginBytes(each)));
     }
 
     private void findBreach(Directory directory) {
@@ -159,7 +191,7 @@ final class HealedBalance {
                 && isUsable(id)
                 && !directory.volume().isBroken()
                 && roomBytes(directory) < -marginBytes(directory)) {
-            breaches.add(new Breach(Goal.DISKS, directory.toString(), false));
+            breaches.add(new Breach(Set.of(Goal.DISKS), directory.toString(), false));
         }
     }
 
@@ -172,11 +204,16 @@ final class HealedBalance {
         return directory.volume().capacityBytes() * MARGIN_PERCENT / 100;
     }
 
-    private List<Obstacle> obstacles() {
+    /// A broker counts as slow for some minutes after it has recovered.
+    private boolean isReportedSlow(int id) {
+        return statuses()
+                .flatMap(status -> status.brokers().stream())
+                .anyMatch(broker -> broker.id() == id && broker.isSlow());
+    }
+
+    private Stream<BalancerStatus> statuses() {
         return fleet.all().stream()
                 .map(ClusterNode::balancerStatus)
-                .filter(status -> status != null && status.isActive())
-                .flatMap(status -> status.obstacles().stream())
-                .toList();
+                .filter(status -> status != null && status.isActive());
     }
 }

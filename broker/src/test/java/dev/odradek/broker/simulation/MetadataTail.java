@@ -52,11 +52,7 @@ final class MetadataTail {
             ClusterImage after,
             Epoch epoch,
             long earliestMs,
-            long latestMs) {
-        long uncertaintyMs() {
-            return latestMs - earliestMs;
-        }
-    }
+            long latestMs) {}
 
     interface Listener {
         void onChange(Change change);

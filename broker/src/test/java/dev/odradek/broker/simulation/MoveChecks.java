@@ -26,8 +26,6 @@ final class MoveChecks {
     static final String NO_EARLY_REBUILD = "NoEarlyRebuild";
 
     private static final int MOVES_PER_BROKER_MAX = 4;
-    // A plan is computed on a worker, so a broker may be fenced just before its moves start.
-    private static final long PLAN_AGE_MS_MAX = 1_000;
 
     private final BalancerOperator operator;
     private final DiskChecks disks;
@@ -81,11 +79,6 @@ final class MoveChecks {
     /// Returns the time at which the balancer last started or finished a reassignment.
     long lastMoveMs() {
         return lastMoveMs;
-    }
-
-    /// Whether the balancer has started the reassignment of a partition that is in progress.
-    boolean isRunning(TopicPartition partition) {
-        return running.containsKey(partition);
     }
 
     void onSettingsChange() {
@@ -221,17 +214,14 @@ final class MoveChecks {
     private static void checkWaits(Move move) {
         BrokerStates states = move.states();
         for (int id : move.leaving()) {
-            if (states.fencedMs(id) > PLAN_AGE_MS_MAX + move.change().uncertaintyMs()
+            if (states.isFenced(id)
                     && !states.isDrained(id)
-                    && !states.isInFailedDirectory(move.before(), id)
                     && !move.before().addingReplicas().contains(id)) {
                 move.check(states.isDead(id), NO_EARLY_REBUILD, "rebuilds before dead.ms");
-                long deadMs =
-                        states.settings().deadMs()
-                                + PLAN_AGE_MS_MAX
-                                + move.change().uncertaintyMs();
                 move.check(
-                        !states.isMassFailure(other -> states.fencedMs(other) > deadMs),
+                        !states.isMassFailure(
+                                states.ids(),
+                                other -> states.isFenced(other) && !states.isDrained(other)),
                         NO_EARLY_REBUILD,
                         "rebuilds although a rack or a third of the brokers is gone");
             }
@@ -288,13 +278,14 @@ final class MoveChecks {
                 !moved.contains(move.partition()),
                 HealedBalance.BALANCER_RESTS,
                 "moves a partition twice within an hour");
-        long awayMs = PLAN_AGE_MS_MAX + move.change().uncertaintyMs();
+        List<Integer> hosts =
+                Replicas.of(states.image()).values().stream()
+                        .flatMap(each -> each.replicas().stream())
+                        .toList();
         move.check(
-                states.ids().stream()
+                hosts.stream()
                         .noneMatch(id ->
-                                states.fencedMs(id) > awayMs
-                                        && !states.isDead(id)
-                                        && !states.isDrained(id)),
+                                states.isFenced(id) && !states.isDead(id) && !states.isDrained(id)),
                 NO_EARLY_REBUILD,
                 "evens out the load while a broker is briefly away");
     }
