@@ -91,6 +91,7 @@ public final class Controller implements QuorumListener {
     private final ConfigRules configs;
     private final List<VersionedRecord> bootstrap;
     private final BrokerSessions sessions;
+    private final SlowBrokers slowBrokers = new SlowBrokers();
     private final BalanceControl balancer;
     private final Controls controls;
     private final EarlyFenceControl earlyFences;
@@ -138,7 +139,7 @@ public final class Controller implements QuorumListener {
                         planner,
                         clock,
                         new BalancerWriter(),
-                        new SlowBrokers(),
+                        slowBrokers,
                         settings.sessionTimeoutMs());
         controls =
                 new Controls(
@@ -146,6 +147,7 @@ public final class Controller implements QuorumListener {
                         quorum,
                         sessions,
                         balancer,
+                        slowBrokers,
                         mutations,
                         random,
                         clock::monotonicMs,
@@ -565,7 +567,7 @@ public final class Controller implements QuorumListener {
     }
 
     private ClusterView view() {
-        return new ClusterView(history.newest(), configs);
+        return new ClusterView(history.newest(), configs).with(slowBrokers);
     }
 
     private final class BalancerWriter implements MetadataWriter {

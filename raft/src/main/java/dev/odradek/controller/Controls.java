@@ -1,6 +1,7 @@
 package dev.odradek.controller;
 
 import dev.odradek.controller.balance.BalanceControl;
+import dev.odradek.controller.balance.SlowBrokers;
 import dev.odradek.controller.broker.BrokerControl;
 import dev.odradek.controller.broker.BrokerSessions;
 import dev.odradek.controller.broker.ProducerIdControl;
@@ -18,6 +19,7 @@ import dev.odradek.controller.spi.MutationQuotas;
 import dev.odradek.controller.spi.Quorum;
 import dev.odradek.controller.topic.TopicControl;
 import dev.odradek.controller.topic.TopicDeletion;
+import dev.odradek.wire.PrivateTag;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
@@ -30,6 +32,7 @@ final class Controls {
     final TopicDeletion deletion;
     final PartitionControl partitions = new PartitionControl();
     final ReassignmentControl reassignments = new ReassignmentControl();
+    final SlowBrokers slowBrokers;
     final FeatureControl features;
     final QuotaControl quotas;
     final ScramControl scram = new ScramControl();
@@ -47,6 +50,7 @@ final class Controls {
             Quorum quorum,
             BrokerSessions sessions,
             BalanceControl balancer,
+            SlowBrokers slowBrokers,
             MutationQuotas mutations,
             RandomGenerator random,
             LongSupplier nowMs,
@@ -55,7 +59,9 @@ final class Controls {
         this.nowMs = nowMs;
         this.wallMs = wallMs;
         registrations = new RegistrationControl(settings, sessions);
+        this.slowBrokers = slowBrokers;
         brokers = new BrokerControl(sessions);
+        brokers.extendHeartbeats(PrivateTag.SLOWNESS, slowBrokers);
         configs = new ConfigControl(settings.configPolicy());
         topics = new TopicControl(settings, configs, mutations, balancer::avoidedBrokers, random);
         deletion = new TopicDeletion(settings, mutations);

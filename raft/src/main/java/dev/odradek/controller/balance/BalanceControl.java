@@ -32,13 +32,19 @@ public final class BalanceControl {
     private final MetadataWriter metadata;
     private final long sessionTimeoutMs;
     private final Observations observations;
+    private final SlowBrokerLoop slowLoop;
     private final MoveLedger ledger = new MoveLedger();
     private BalancerConfig config = BalancerConfig.DEFAULTS;
     private boolean isActive;
     private long activeSinceMs;
     private @Nullable BalancerLoop loop;
     private volatile BalancerStatus status =
-            BalancerStatus.idle(false, config.settings(), List.of(), BalancerStatus.Counters.ZERO);
+            BalancerStatus.idle(
+                    false,
+                    config.settings(),
+                    List.of(),
+                    BalancerStatus.Counters.ZERO,
+                    SlownessStatus.NONE);
 
     /// @param worker runs the planner, one plan at a time
     /// @param sessionTimeoutMs `broker.session.timeout.ms`
@@ -55,6 +61,7 @@ public final class BalanceControl {
         this.metadata = metadata;
         this.sessionTimeoutMs = sessionTimeoutMs;
         observations = new Observations(new FencedTimes(), slow, new DirectoryMoveOrders());
+        slowLoop = new SlowBrokerLoop(queue, clock, metadata, slow, this::replan, this::publish);
     }
 
     /// Returns the latest status. May be called from any thread.
@@ -148,6 +155,7 @@ public final class BalanceControl {
         if (isActive && mode != was) {
             LOG.info("The balancer's mode is now {}", MoveLedger.lowerCase(mode));
         }
+        slowLoop.setMode(mode);
         if (!mode.acts()) {
             observations.directoryMoves().withdraw();
         }
@@ -173,10 +181,20 @@ public final class BalanceControl {
         publish();
     }
 
+    private void replan() {
+        if (loop != null) {
+            loop.discardPlans();
+        }
+    }
+
     private void publish() {
         var idle =
                 BalancerStatus.idle(
-                        isActive, config.settings(), config.problems(), ledger.counters());
+                        isActive,
+                        config.settings(),
+                        config.problems(),
+                        ledger.counters(),
+                        observations.slow().status());
         status = loop == null ? idle : loop.describe(idle);
     }
 }

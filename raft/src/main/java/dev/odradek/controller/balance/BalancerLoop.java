@@ -261,7 +261,8 @@ final class BalancerLoop {
             problems.add(PLANNER_FAILED);
         }
         if (survey == null) {
-            return BalancerStatus.idle(true, idle.settings(), problems, idle.counters());
+            return BalancerStatus.idle(
+                    true, idle.settings(), problems, idle.counters(), idle.slowness());
         }
         return new BalancerStatus(
                 true,
@@ -272,6 +273,7 @@ final class BalancerLoop {
                 obstacles,
                 survey.brokers(),
                 idle.counters(),
+                idle.slowness(),
                 survey.plannedMs(),
                 survey.durationMs());
     }

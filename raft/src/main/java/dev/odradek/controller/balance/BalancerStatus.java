@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// @param running the reassignments in progress, the operator's too, and the replica moves between
 ///   directories
 /// @param brokers the registered brokers, ordered by ID
+/// @param slowness the slow brokers and stalled log directories, as of the last half second
 /// @param plannedMs the time of the state that the plan is based on, or -1 if there is no plan
 /// @param planDurationMs how long planning took
 public record BalancerStatus(
@@ -32,6 +33,7 @@ public record BalancerStatus(
         List<Obstacle> obstacles,
         List<Broker> brokers,
         Counters counters,
+        SlownessStatus slowness,
         long plannedMs,
         long planDurationMs) {
 
@@ -45,10 +47,14 @@ public record BalancerStatus(
 
     /// Returns a status without a plan.
     public static BalancerStatus idle(
-            boolean isActive, BalancerSettings settings, List<String> problems, Counters counters) {
+            boolean isActive,
+            BalancerSettings settings,
+            List<String> problems,
+            Counters counters,
+            SlownessStatus slowness) {
         return new BalancerStatus(
                 isActive, settings, problems, List.of(), List.of(), List.of(), List.of(), counters,
-                -1, 0);
+                slowness, -1, 0);
     }
 
     /// A move in progress.

@@ -2,6 +2,7 @@ package dev.odradek.controller.balance;
 
 import dev.odradek.balance.SlownessReport;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -46,33 +47,29 @@ final class LatencyOutliers {
                 directories.put(reporter, flush.directory());
             }
         });
-        var symptoms = outliers(confirmed(witnessed), _ -> "Fetches from this broker");
+        var fetchMs = new TreeMap<Integer, Integer>();
+        witnessed.forEach((brokerId, latencies) -> fetchMs.put(brokerId, lowerMedian(latencies)));
+        var symptoms = outliers(fetchMs, _ -> "Fetches from this broker");
+        symptoms.keySet()
+                .removeIf(id -> witnessed.getOrDefault(id, List.of()).size() < WITNESSES_MIN);
         // A slow disk also explains slow fetches, so it is the more useful reason.
         symptoms.putAll(outliers(flushMs, id -> "Flushes in " + directories.get(id)));
         return symptoms;
     }
 
-    private static Map<Integer, Integer> confirmed(Map<Integer, List<Integer>> witnessed) {
-        var confirmed = new TreeMap<Integer, Integer>();
-        witnessed.forEach((brokerId, latencies) -> {
-            if (latencies.size() >= WITNESSES_MIN) {
-                latencies.sort(null);
-                confirmed.put(brokerId, latencies.get((latencies.size() - 1) / 2));
-            }
-        });
-        return confirmed;
+    /// Returns the highest value that more than half of the values reach.
+    private static int lowerMedian(Collection<Integer> values) {
+        return values.stream().sorted().toList().get((values.size() - 1) / 2);
     }
 
     private static SortedMap<Integer, String> outliers(
             Map<Integer, Integer> latencies, IntFunction<String> subject) {
         var symptoms = new TreeMap<Integer, String>();
-        if (latencies.size() < 2) {
+        if (latencies.isEmpty()) {
             return symptoms;
         }
-        // An outlier lies above the median, so this is the upper median of the other brokers. It
-        // also exists in a cluster of two.
-        int medianMs =
-                latencies.values().stream().sorted().toList().get((latencies.size() - 1) / 2);
+        // With two brokers, the lower median is the latency of the faster one.
+        int medianMs = lowerMedian(latencies.values());
         latencies.forEach((brokerId, ms) -> {
             if (ms > SLOW_MS && ms > TIMES_MEDIAN * medianMs) {
                 symptoms.put(

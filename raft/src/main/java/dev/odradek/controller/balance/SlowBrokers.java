@@ -28,9 +28,6 @@ import org.slf4j.LoggerFactory;
 /// away from them. Nothing is stored: a new controller starts again from the next reports.
 @OwnedBy("the controller's queue")
 public final class SlowBrokers implements HeartbeatHandler, LeaderFitness.Ratings {
-    /// The interval at which [#check] must be called while the balancer is on.
-    static final long CHECK_MS = 500;
-
     /// The time that a new controller allows for the first reports.
     static final long FIRST_REPORTS_MS = 10_000;
 
