@@ -32,7 +32,8 @@ class LongScriptTest {
     /// The script runs these simulations with `bin/odradek-simulate.sh` instead.
     private static final Set<String> SIMULATIONS =
             Set.of(
-                    "ClusterSimulationTest",
+                    "BalancerSimulationTest",
+"ClusterSimulationTest",
                     "SlowSimulationTest",
                     "TierSimulationTest",
                     "QuorumSimulationTest");

@@ -18,7 +18,8 @@ final class BalancerEvents extends EventCounts<BalancerEvents.Event> {
         /// A broker copied at close to the configured rate.
         COPY_PACED,
         EARLY_FENCE,
-        DEMOTION,
+        SLOW_BROKER_DEMOTED,
+ STALLED_LEADER_REPLACED,
         /// The healed cluster kept a breach that an obstacle explains.
         OBSTACLE,
         /// The healed cluster left dead brokers alone because too many of them are gone.

@@ -16,6 +16,7 @@ import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.metadata.ConfigRecord;
 import dev.odradek.wire.metadata.PartitionChangeRecord;
+import dev.odradek.wire.metadata.PartitionRecord;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -40,6 +41,7 @@ final class BalancerLedger {
     private final PaceCheck pace;
     private final MoveChecks moves;
     private final FenceChecks fences;
+ private final DemotionChecks demotions;
     private final Map<Integer, Long> fencedSinceMs = new TreeMap<>();
     private final Deque<Change> settingChanges = new ArrayDeque<>();
     private ClusterImage image = ClusterImage.EMPTY;
@@ -68,7 +70,8 @@ final class BalancerLedger {
         this.pace = new PaceCheck(fleet, events);
         this.moves = new MoveChecks(operator, disks, events);
         this.fences = new FenceChecks(plan, fleet, contacts, events);
-        for (ClusterNode node : fleet.all()) {
+        this.demotions = new DemotionChecks(plan, events);
+ for (ClusterNode node : fleet.all()) {
             node.observe(role -> contacts.observer(node.id, role));
             node.machine
                     .disk()
@@ -97,6 +100,10 @@ final class BalancerLedger {
         pace.sample(clock.monotonicMs());
     }
 
+    void onFaultsEnded() {
+        demotions.onFaultsEnded(states());
+    }
+
     BrokerStates states() {
         return states(image, clock.monotonicMs());
     }
@@ -117,9 +124,11 @@ final class BalancerLedger {
     private void onChange(Change change) {
         image = change.after();
         fences.onChange(change);
+ demotions.onChange(change);
         switch (change.record()) {
             case PartitionChangeRecord record -> onPartitionChange(record, change);
-            case ConfigRecord record when record.name().startsWith(RequestedBalance.PREFIX) -> {
+            case PartitionRecord record -> moves.onNewPartition(record.replicas(), states(image, change.latestMs()));
+ case ConfigRecord record when record.name().startsWith(RequestedBalance.PREFIX) -> {
                 notes.accept("committed " + record.name() + "=" + record.value());
                 settingChanges.add(change);
                 moves.onSettingsChange();
@@ -141,30 +150,11 @@ final class BalancerLedger {
         PartitionRegistration before = requireNonNull(topic.partition(record.partitionId()));
         PartitionRegistration after = ImageDelta.changed(before, record);
         BrokerStates states = states(change.before(), change.latestMs());
-        if (Boolean.getBoolean("partitions")) {
-            notes.accept("committed " + partition + " " + after);
-        }
+        notes.accept(
+                "committed %s: replicas %s, adding %s, ISR %s, ELR %s, leader %d"
+                        .formatted(partition, after.replicas(), after.addingReplicas(), after.isr(), after.elr(), after.leader()));
         moves.onPartitionChange(partition, before, after, states, change);
-        if (isDemotion(before, after)) {
-            notes.accept("broker " + before.leader() + " hands over " + partition);
-            events.count(Event.DEMOTION, states.isDrained(before.leader()) ? 0 : 1);
-            ViolationException.check(
-                    states.settings().acts(),
-                    MoveChecks.OFF_MEANS_OFF,
-                    "the leader of %s changes from %s to %s with %s",
-                    partition,
-                    before,
-                    after,
-                    states);
-        }
-    }
-
-    /// Kafka replaces a leader only with the preferred one, or if it leaves the ISR.
-    private static boolean isDemotion(PartitionRegistration before, PartitionRegistration after) {
-        return after.hasLeader()
-                && after.leader() != before.leader()
-                && after.leader() != after.preferredLeader()
-                && after.isr().contains(before.leader());
+        demotions.onPartitionChange(partition, before, after, states);
     }
 
     /// The operator never moves replicas between directories, so each future log is the balancer's.

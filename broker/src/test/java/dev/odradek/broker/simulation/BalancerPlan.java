@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 /// @param isCalm whether the run has only the faults of [FleetFaults], on a good network
 /// @param isLong whether the run outlasts the balancer's waits of five minutes
 /// @param writesNoOps whether an idle controller appends records, which is expensive to simulate
-/// @param faultsMs the duration of the faults
+/// @param slowBroker the broker that is slow while nothing else fails, or [#NO_BROKER]
 record BalancerPlan(
         ClusterPlan cluster,
         int spares,
@@ -27,9 +27,11 @@ record BalancerPlan(
         boolean isCalm,
         boolean isLong,
         boolean writesNoOps,
-        long faultsMs) {
+        int slowBroker) {
+ static final int NO_BROKER = -1;
     static final Path METADATA_DIR = Path.of("/metadata");
     static final int FETCH_BYTES = 2048;
+ static final long SESSION_TIMEOUT_MS = 6_000;
 
     private static final int MIN_ISR = 2;
     private static final int MAX_LAG_MS = 4_000;
@@ -42,6 +44,7 @@ record BalancerPlan(
         boolean isCombined = controllers > 1 || random.nextBoolean();
         int replicas = initial + spares > 3 && random.nextBoolean() ? 3 : 2;
         boolean isCalm = random.nextBoolean();
+ int firstBroker = isCombined ? 1 : controllers + 1;
         return new BalancerPlan(
                 new ClusterPlan(
                         controllers,
@@ -57,7 +60,7 @@ record BalancerPlan(
                 isCalm,
                 isLong,
                 !isLong && random.nextInt(6) == 0,
-                isCalm && random.nextInt(6) == 0 ? 55_000 : 20_000);
+                isCalm && random.nextInt(8) == 0 ? firstBroker + random.nextInt(initial) : NO_BROKER);
     }
 
     List<Integer> initialBrokerIds() {
@@ -76,8 +79,13 @@ record BalancerPlan(
         return id <= cluster.controllers();
     }
 
-    long sessionTimeoutMs() {
-        return 6_000;
+    boolean hasSlowBroker() {
+        return slowBroker != NO_BROKER;
+    }
+
+    /// It takes half a minute to find a broker slow.
+    long faultsMs() {
+        return hasSlowBroker() ? 55_000 : 20_000;
     }
 
     List<Path> logDirPaths() {
@@ -109,7 +117,7 @@ record BalancerPlan(
         if (racks > 0) {
             values.put("broker.rack", "rack" + id % racks);
         }
-        values.put("broker.session.timeout.ms", Long.toString(sessionTimeoutMs()));
+        values.put("broker.session.timeout.ms", Long.toString(SESSION_TIMEOUT_MS));
         values.put("metadata.max.idle.interval.ms", writesNoOps ? "500" : "0");
         values.put("leader.imbalance.check.interval.seconds", "7");
         values.put("replica.fetch.max.bytes", Integer.toString(FETCH_BYTES));

@@ -35,12 +35,13 @@ record BrokerStates(
         return settings.drain().contains(id);
     }
 
-    long fencedMs(int id) {
-        return isFenced(id) ? nowMs - fencedSinceMs.getOrDefault(id, 0L) : -1;
+    /// Whether a broker may receive replicas.
+    boolean isUsable(int id) {
+        return isActive(id) && !isDrained(id);
     }
 
     boolean isDead(int id) {
-        return fencedMs(id) >= settings.deadMs();
+        return isFenced(id) && nowMs - fencedSinceMs.getOrDefault(id, 0L) >= settings.deadMs();
     }
 
     boolean isInFailedDirectory(PartitionRegistration partition, int id) {

@@ -81,7 +81,7 @@ final class FenceChecks {
             return false;
         }
         Epoch epoch = change.epoch();
-        long timeoutMs = plan.sessionTimeoutMs();
+        long timeoutMs = BalancerPlan.SESSION_TIMEOUT_MS;
         // The session of the previous controller's broker may start before the epoch.
         long sessionStartMs = epoch.startMs() - (plan.isVoter(brokerId) ? timeoutMs / 2 : 0);
         long heartbeatMs =

@@ -79,8 +79,9 @@ final class FleetFaults {
     /// Schedules a few events at random times.
     void begin() {
         fleet.spares().forEach(spare -> sometime(() -> join(spare)));
-        if (plan.faultsMs() > 40_000) {
-            queue.schedule(random.nextLong(3_000), this::slowDown);
+        if (plan.hasSlowBroker()) {
+            slowDown(fleet.node(plan.slowBroker()));
+            return;
         }
         List<Runnable> kinds =
                 List.of(
@@ -202,8 +203,7 @@ final class FleetFaults {
     }
 
     /// Slows the disks or the links of a broker for the rest of the faults.
-    private void slowDown() {
-        ClusterNode victim = any(fleet.presentBrokers());
+    private void slowDown(ClusterNode victim) {
         if (random.nextBoolean()) {
             notes.accept("the disks of " + victim + " are slow");
             fleet.directories(victim.id).forEach(each -> each.device().slowDown(0, SLOW_MS));

@@ -115,8 +115,8 @@ final class HealedBalance {
             }
         }
         Set<String> racks = states.racks(target.stream());
-        Set<String> usable = states.racks(states.ids().stream().filter(this::isUsable));
-        if (target.stream().allMatch(this::isUsable)
+        Set<String> usable = states.racks(states.ids().stream().filter(states::isUsable));
+        if (target.stream().allMatch(states::isUsable)
                 && isWhole(partition)
                 && !states.settings().excludes(name)
                 && racks.size() < Math.min(target.size(), usable.size())) {
@@ -157,9 +157,7 @@ final class HealedBalance {
         return partition.isr().size() == partition.replicas().size();
     }
 
-    private boolean isUsable(int id) {
-        return states.isActive(id) && !states.isDrained(id);
-    }
+    
 
     private boolean hasReplacement(
             TopicPartition name, PartitionRegistration partition, int leaving, long sizeBytes) {
@@ -178,7 +176,7 @@ final class HealedBalance {
         }
         return states.ids().stream()
                 .filter(id ->
-                        isUsable(id) && !isReportedSlow(id) && !partition.replicas().contains(id))
+                        states.isUsable(id) && !isReportedSlow(id) && !partition.replicas().contains(id))
                 .filter(id ->
                         fleet.directories(id).stream()
                                 .filter(each -> !each.volume().isBroken())
@@ -188,7 +186,7 @@ final class HealedBalance {
     private void findBreach(Directory directory) {
         int id = directory.node().id;
         if (states.ids().contains(id)
-                && isUsable(id)
+                && states.isUsable(id)
                 && !directory.volume().isBroken()
                 && roomBytes(directory) < -marginBytes(directory)) {
             breaches.add(new Breach(Set.of(Goal.DISKS), directory.toString(), false));

@@ -85,6 +85,17 @@ final class MoveChecks {
         moved.clear();
     }
 
+    /// Checks that a new partition avoids drained brokers if it can.
+    void onNewPartition(List<Integer> replicas, BrokerStates states) {
+        long others = states.ids().stream().filter(states::isUsable).count();
+        ViolationException.check(
+                !states.settings().acts() || others < replicas.size() || replicas.stream().noneMatch(states::isDrained),
+                OPERATOR_WINS,
+                "a new partition is placed on %s with %s",
+                replicas,
+                states);
+    }
+
     void onPartitionChange(
             TopicPartition partition,
             PartitionRegistration before,

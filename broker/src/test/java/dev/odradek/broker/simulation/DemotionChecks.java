@@ -1,0 +1,101 @@
+package dev.odradek.broker.simulation;
+
+import dev.odradek.broker.simulation.BalancerEvents.Event;
+import dev.odradek.broker.simulation.MetadataTail.Change;
+import dev.odradek.broker.simulation.MetadataTail.Epoch;
+import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.sim.ViolationException;
+import dev.odradek.wire.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/// Checks the leader changes that only the balancer makes.
+final class DemotionChecks {
+    static final String ONLY_SLOW_BROKERS_DEMOTED = "OnlySlowBrokersDemoted";
+    static final String SLOW_BROKER_LEADS_NOTHING = "SlowBrokerLeadsNothing";
+
+    private static final long SLOW_AFTER_MS = 30_000;
+    // Allows for the first reports, and for a repeated scan of the broker's partitions.
+    private static final long DEMOTED_AFTER_MS = 50_000;
+
+    private final BalancerPlan plan;
+    private final BalancerEvents events;
+    // The time since which the same controller has been acting without a pause, if it is.
+    private long actingSinceMs = Long.MAX_VALUE;
+    private @Nullable Epoch epoch;
+    private boolean isDemoted;
+    private boolean hasRecovered;
+
+    DemotionChecks(BalancerPlan plan, BalancerEvents events) {
+        this.plan = plan;
+        this.events = events;
+    }
+
+    void onChange(Change change) {
+        boolean acts = RequestedBalance.of(change.after()).acts();
+        if (!acts || !change.epoch().equals(epoch)) {
+            epoch = change.epoch();
+            actingSinceMs = Long.MAX_VALUE;
+            isDemoted = false;
+        }
+        if (acts) {
+            actingSinceMs = Math.min(actingSinceMs, change.latestMs());
+        }
+    }
+
+    /// Kafka replaces a leader only with the preferred one, or if it leaves the ISR.
+    void onPartitionChange(
+            TopicPartition partition,
+            PartitionRegistration before,
+            PartitionRegistration after,
+            BrokerStates states) {
+        if (after.leader() == before.leader() || !after.isr().contains(before.leader())) {
+            return;
+        }
+        String change =
+                "the leader of %s changes from %s to %s with %s"
+                        .formatted(partition, before, after, states);
+        ViolationException.check(
+                !isDemoted || hasRecovered || after.leader() != plan.slowBroker(),
+                SLOW_BROKER_LEADS_NOTHING,
+                "%s",
+                change);
+        if (after.leader() == after.preferredLeader()) {
+            return;
+        }
+        ViolationException.check(states.settings().acts(), MoveChecks.OFF_MEANS_OFF, "%s", change);
+        ViolationException.check(
+                after.isr().equals(before.isr()) || after.replicas().size() != before.replicas().size(),
+                MoveChecks.MOVES_KEEP_COPIES,
+                "%s",
+                change);
+        if (states.isDrained(before.leader())) {
+            return;
+        }
+        events.count(plan.hasSlowBroker() ? Event.SLOW_BROKER_DEMOTED : Event.STALLED_LEADER_REPLACED);
+        if (plan.hasSlowBroker()) {
+            ViolationException.check(
+                    before.leader() == plan.slowBroker() && states.nowMs() >= SLOW_AFTER_MS,
+                    ONLY_SLOW_BROKERS_DEMOTED,
+                    "%s",
+                    change);
+            isDemoted = true;
+        }
+    }
+
+    /// Checks that the slow broker, if there is one, has been demoted by the end of the faults.
+    void onFaultsEnded(BrokerStates states) {
+        hasRecovered = true;
+        if (!plan.hasSlowBroker() || states.nowMs() - DEMOTED_AFTER_MS < actingSinceMs) {
+            return;
+        }
+        Replicas.of(states.image())
+                .forEach((name, partition) ->
+                        ViolationException.check(
+                                partition.leader() != plan.slowBroker() || partition.isr().size() == 1,
+                                SLOW_BROKER_LEADS_NOTHING,
+                                "the slow broker still leads %s: %s with %s",
+                                name,
+                                partition,
+                                states));
+    }
+}
