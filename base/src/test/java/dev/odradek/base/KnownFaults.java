@@ -371,7 +371,25 @@ final class KnownFaults {
                                     "earlier releases of Odradek: lag in time counts records that"
                                             + " no consumer receives; one unresponsive broker delays every"
                                             + " scrape",
-                                    "ConsumerLagsScheduleTest.reportsOnlyTrueLag")));
+                                    "ConsumerLagsScheduleTest.reportsOnlyTrueLag")),
+                    section(
+                            "Balancing",
+                            tested(
+                                    56,
+                                    "Cruise Control #1590, Redpanda #29241: a move fills a log directory, costs a partition a copy or a rack, or copies too fast",
+                                    "BalancerSimulationTest.everySeedKeepsInvariantsAndComesToRest"),
+                            tested(
+                                    57,
+                                    "Redpanda #26282, Strimzi #13063: a balancer acts although it is off, or against the operator's requests",
+                                    "BalancerSimulationTest.everySeedKeepsInvariantsAndComesToRest"),
+                            tested(
+                                    58,
+                                    "Redpanda #5894: live brokers are taken for dead, frozen or slow",
+                                    "BalancerSimulationTest.everySeedKeepsInvariantsAndComesToRest"),
+                            tested(
+                                    59,
+                                    "Redpanda #15270, Cruise Control #1279: moves never end, or a fault is neither repaired nor reported",
+                                    "BalancerSimulationTest.everySeedKeepsInvariantsAndComesToRest")));
 
     private KnownFaults() {}
 

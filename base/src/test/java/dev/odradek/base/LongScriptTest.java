@@ -33,7 +33,7 @@ class LongScriptTest {
     private static final Set<String> SIMULATIONS =
             Set.of(
                     "BalancerSimulationTest",
-"ClusterSimulationTest",
+                    "ClusterSimulationTest",
                     "SlowSimulationTest",
                     "TierSimulationTest",
                     "QuorumSimulationTest");

@@ -308,6 +308,42 @@ class SimDiskTest {
     }
 
     @Test
+    void volumeHasItsOwnSpace() throws IOException {
+        SimDisk disk = prepared(1, MetadataOrder.JOURNALLED);
+        Path directory = Path.of("/other");
+        SimVolume volume = disk.volume(directory);
+        volume.capacityBytes(10);
+        volume.addForeignBytes(4);
+        disk.mount().createDirectories(directory);
+
+        write(disk.mount(), FILE, "not on the volume", 0);
+        write(disk.mount(), directory.resolve("a"), "12345", 0);
+
+        assertThat(disk.mount().totalBytes(directory)).isEqualTo(10);
+        assertThat(disk.mount().usableBytes(directory)).isEqualTo(1);
+        assertThatThrownBy(() -> write(disk.mount(), directory.resolve("b"), "67", 0))
+                .hasMessage("No space left on device");
+        disk.syncFromOtherProcess();
+        disk.cutPower();
+        assertThat(volume.usedBytes()).isEqualTo(10);
+        disk.mount().deleteTree(directory);
+        assertThat(volume.usedBytes()).isEqualTo(4);
+    }
+
+    @Test
+    void brokenVolumeFailsAfterRestartToo() throws IOException {
+        SimDisk disk = prepared(1, MetadataOrder.JOURNALLED);
+        Path directory = Path.of("/other");
+        disk.mount().createDirectories(directory);
+
+        disk.volume(directory).breakDown();
+        disk.kill();
+
+        assertThatThrownBy(() -> disk.mount().list(directory)).hasMessage("Input/output error");
+        write(disk.mount(), FILE, "elsewhere", 0);
+    }
+
+    @Test
     void failsNthMatchingCall() throws IOException {
         SimDisk disk = prepared(1, MetadataOrder.JOURNALLED);
         disk.fail(DiskCall.WRITE, FILE::equals, 2, DiskError.NO_SPACE);

@@ -19,7 +19,7 @@ final class BalancerEvents extends EventCounts<BalancerEvents.Event> {
         COPY_PACED,
         EARLY_FENCE,
         SLOW_BROKER_DEMOTED,
- STALLED_LEADER_REPLACED,
+        STALLED_LEADER_REPLACED,
         /// The healed cluster kept a breach that an obstacle explains.
         OBSTACLE,
         /// The healed cluster left dead brokers alone because too many of them are gone.

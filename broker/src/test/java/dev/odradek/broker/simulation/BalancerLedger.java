@@ -41,7 +41,7 @@ final class BalancerLedger {
     private final PaceCheck pace;
     private final MoveChecks moves;
     private final FenceChecks fences;
- private final DemotionChecks demotions;
+    private final DemotionChecks demotions;
     private final Map<Integer, Long> fencedSinceMs = new TreeMap<>();
     private final Deque<Change> settingChanges = new ArrayDeque<>();
     private ClusterImage image = ClusterImage.EMPTY;
@@ -71,7 +71,7 @@ final class BalancerLedger {
         this.moves = new MoveChecks(operator, disks, events);
         this.fences = new FenceChecks(plan, fleet, contacts, events);
         this.demotions = new DemotionChecks(plan, events);
- for (ClusterNode node : fleet.all()) {
+        for (ClusterNode node : fleet.all()) {
             node.observe(role -> contacts.observer(node.id, role));
             node.machine
                     .disk()
@@ -124,11 +124,12 @@ final class BalancerLedger {
     private void onChange(Change change) {
         image = change.after();
         fences.onChange(change);
- demotions.onChange(change);
+        demotions.onChange(change);
         switch (change.record()) {
             case PartitionChangeRecord record -> onPartitionChange(record, change);
-            case PartitionRecord record -> moves.onNewPartition(record.replicas(), states(image, change.latestMs()));
- case ConfigRecord record when record.name().startsWith(RequestedBalance.PREFIX) -> {
+            case PartitionRecord record ->
+                    moves.onNewPartition(record.replicas(), states(image, change.latestMs()));
+            case ConfigRecord record when record.name().startsWith(RequestedBalance.PREFIX) -> {
                 notes.accept("committed " + record.name() + "=" + record.value());
                 settingChanges.add(change);
                 moves.onSettingsChange();
@@ -152,7 +153,13 @@ final class BalancerLedger {
         BrokerStates states = states(change.before(), change.latestMs());
         notes.accept(
                 "committed %s: replicas %s, adding %s, ISR %s, ELR %s, leader %d"
-                        .formatted(partition, after.replicas(), after.addingReplicas(), after.isr(), after.elr(), after.leader()));
+                        .formatted(
+                                partition,
+                                after.replicas(),
+                                after.addingReplicas(),
+                                after.isr(),
+                                after.elr(),
+                                after.leader()));
         moves.onPartitionChange(partition, before, after, states, change);
         demotions.onPartitionChange(partition, before, after, states);
     }

@@ -28,10 +28,10 @@ record BalancerPlan(
         boolean isLong,
         boolean writesNoOps,
         int slowBroker) {
- static final int NO_BROKER = -1;
+    static final int NO_BROKER = -1;
     static final Path METADATA_DIR = Path.of("/metadata");
     static final int FETCH_BYTES = 2048;
- static final long SESSION_TIMEOUT_MS = 6_000;
+    static final long SESSION_TIMEOUT_MS = 6_000;
 
     private static final int MIN_ISR = 2;
     private static final int MAX_LAG_MS = 4_000;
@@ -44,7 +44,7 @@ record BalancerPlan(
         boolean isCombined = controllers > 1 || random.nextBoolean();
         int replicas = initial + spares > 3 && random.nextBoolean() ? 3 : 2;
         boolean isCalm = random.nextBoolean();
- int firstBroker = isCombined ? 1 : controllers + 1;
+        int firstBroker = isCombined ? 1 : controllers + 1;
         return new BalancerPlan(
                 new ClusterPlan(
                         controllers,
@@ -60,7 +60,9 @@ record BalancerPlan(
                 isCalm,
                 isLong,
                 !isLong && random.nextInt(6) == 0,
-                isCalm && random.nextInt(8) == 0 ? firstBroker + random.nextInt(initial) : NO_BROKER);
+                isCalm && random.nextInt(8) == 0
+                        ? firstBroker + random.nextInt(initial)
+                        : NO_BROKER);
     }
 
     List<Integer> initialBrokerIds() {

@@ -154,7 +154,7 @@ final class BalancerWorld implements SimulatedRun {
         faults.begin();
         swarm.begin();
         runFor(plan.faultsMs());
- ledger.onFaultsEnded();
+        ledger.onFaultsEnded();
     }
 
     private void heal() {

@@ -64,14 +64,16 @@ final class DemotionChecks {
         }
         ViolationException.check(states.settings().acts(), MoveChecks.OFF_MEANS_OFF, "%s", change);
         ViolationException.check(
-                after.isr().equals(before.isr()) || after.replicas().size() != before.replicas().size(),
+                after.isr().equals(before.isr())
+                        || after.replicas().size() != before.replicas().size(),
                 MoveChecks.MOVES_KEEP_COPIES,
                 "%s",
                 change);
         if (states.isDrained(before.leader())) {
             return;
         }
-        events.count(plan.hasSlowBroker() ? Event.SLOW_BROKER_DEMOTED : Event.STALLED_LEADER_REPLACED);
+        events.count(
+                plan.hasSlowBroker() ? Event.SLOW_BROKER_DEMOTED : Event.STALLED_LEADER_REPLACED);
         if (plan.hasSlowBroker()) {
             ViolationException.check(
                     before.leader() == plan.slowBroker() && states.nowMs() >= SLOW_AFTER_MS,
@@ -91,7 +93,8 @@ final class DemotionChecks {
         Replicas.of(states.image())
                 .forEach((name, partition) ->
                         ViolationException.check(
-                                partition.leader() != plan.slowBroker() || partition.isr().size() == 1,
+                                partition.leader() != plan.slowBroker()
+                                        || partition.isr().size() == 1,
                                 SLOW_BROKER_LEADS_NOTHING,
                                 "the slow broker still leads %s: %s with %s",
                                 name,

@@ -157,8 +157,6 @@ final class HealedBalance {
         return partition.isr().size() == partition.replicas().size();
     }
 
-    
-
     private boolean hasReplacement(
             TopicPartition name, PartitionRegistration partition, int leaving, long sizeBytes) {
         Set<String> racks = states.racks(partition.replicas().stream().filter(id -> id != leaving));
@@ -176,7 +174,9 @@ final class HealedBalance {
         }
         return states.ids().stream()
                 .filter(id ->
-                        states.isUsable(id) && !isReportedSlow(id) && !partition.replicas().contains(id))
+                        states.isUsable(id)
+                                && !isReportedSlow(id)
+                                && !partition.replicas().contains(id))
                 .filter(id ->
                         fleet.directories(id).stream()
                                 .filter(each -> !each.volume().isBroken())

@@ -89,7 +89,9 @@ final class MoveChecks {
     void onNewPartition(List<Integer> replicas, BrokerStates states) {
         long others = states.ids().stream().filter(states::isUsable).count();
         ViolationException.check(
-                !states.settings().acts() || others < replicas.size() || replicas.stream().noneMatch(states::isDrained),
+                !states.settings().acts()
+                        || others < replicas.size()
+                        || replicas.stream().noneMatch(states::isDrained),
                 OPERATOR_WINS,
                 "a new partition is placed on %s with %s",
                 replicas,
