@@ -88,6 +88,8 @@ final class NodeCore {
         connections.settingListeners().forEach(live::onChange);
         live.onChange(plugins::settings);
         this.metadata = openMetadata(config, environment, directories, onStorageLost);
+        applyFastFailover(config);
+        live.onChange(this::applyFastFailover);
         this.metadataSpace =
                 new DirectorySpace(
                         environment.disk(), environment.tasks(), config.metadataLogDir());
@@ -138,6 +140,11 @@ final class NodeCore {
                         config.get(QuorumSettings.CONTROLLER_QUORUM_REQUEST_TIMEOUT_MS)),
                 StorageCompatibility::check,
                 cause -> onStorageLost.accept(StorageLostException.ofMetadata(directory, cause)));
+    }
+
+    /// The broker of a frozen active controller can be fenced early only after an election.
+    private void applyFastFailover(BrokerConfig config) {
+        metadata.quorum().setFastFailover(config.balancer().fencesEarly());
     }
 
     private LiveConfig liveConfig(BrokerConfig config, Plugins plugins) {

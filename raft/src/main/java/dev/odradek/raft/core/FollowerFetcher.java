@@ -161,7 +161,8 @@ final class FollowerFetcher {
             leaderHighWatermark = e.highWatermark();
         }
         state.onFollowedLeader();
-        state.update(r.withSuccessfulFetch(nowMs + config.fetchTimeoutMs()));
+        long staggerMs = state.isFastFailover() ? candidacyDelayMs(r.leaderId()) : 0;
+        state.update(r.withSuccessfulFetch(nowMs + config.fetchTimeoutMs() + staggerMs));
     }
 
     private boolean hasResigned(RaftEvent.FetchResponded e) {

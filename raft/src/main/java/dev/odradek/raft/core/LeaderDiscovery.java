@@ -12,12 +12,17 @@ final class LeaderDiscovery {
     /// further server gets the next lower ID. Source: Kafka class KafkaRaftClient.
     static final int FIRST_BOOTSTRAP_ID = -2;
 
+    /// With [RaftCore#setFastFailover], the time after which the next source is queried although
+    /// the previous one has not responded.
+    private static final long FAST_WAIT_MS = 250;
+
     private final VoterNode local;
     private final QuorumState state;
     private final RequestManager requests;
     private final List<Source> bootstrapServers = new ArrayList<>();
     private int nextIndex;
     private @Nullable Integer lastQueried;
+    private long lastQueriedMs;
 
     LeaderDiscovery(QuorumConfig config, QuorumState state, RequestManager requests) {
         this.local = config.local();
@@ -55,7 +60,7 @@ final class LeaderDiscovery {
     }
 
     void maybeSend(Effect.Request request, long nowMs) {
-        if (isWaiting()) {
+        if (isWaiting() && !(state.isFastFailover() && nowMs >= lastQueriedMs + FAST_WAIT_MS)) {
             return;
         }
         List<Source> sources = sources();
@@ -64,6 +69,7 @@ final class LeaderDiscovery {
             Source source = sources.get(next);
             if (requests.sendIfReady(source.id(), source.endpoints(), request, nowMs)) {
                 lastQueried = source.id();
+                lastQueriedMs = nowMs;
                 nextIndex = next + 1;
                 return;
             }
@@ -73,9 +79,16 @@ final class LeaderDiscovery {
     /// Returns the next time at which [#maybeSend] may send a request.
     long nextMs() {
         Integer source = lastQueried;
-        if (source != null && isWaiting()) {
-            return requests.readyAtMs(source);
+        if (source == null || !isWaiting()) {
+            return firstReadyMs();
         }
+        long timeoutMs = requests.readyAtMs(source);
+        return state.isFastFailover()
+                ? Math.min(timeoutMs, Math.max(lastQueriedMs + FAST_WAIT_MS, firstReadyMs()))
+                : timeoutMs;
+    }
+
+    private long firstReadyMs() {
         long atMs = Long.MAX_VALUE;
         for (Source other : sources()) {
             atMs = Math.min(atMs, requests.readyAtMs(other.id()));

@@ -22,6 +22,7 @@ final class QuorumState {
     private long highWatermark = LeaderState.UNKNOWN;
     private boolean abstaining;
     private boolean shuttingDown;
+    private boolean fastFailover;
 
     QuorumState(
             QuorumConfig config,
@@ -59,6 +60,15 @@ final class QuorumState {
 
     Role role() {
         return role;
+    }
+
+    /// See [RaftCore#setFastFailover].
+    boolean isFastFailover() {
+        return fastFailover;
+    }
+
+    void setFastFailover(boolean isEnabled) {
+        fastFailover = isEnabled;
     }
 
     /// Replaces the role with an updated copy of the same type and epoch.

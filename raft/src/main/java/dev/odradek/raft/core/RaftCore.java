@@ -75,6 +75,13 @@ public final class RaftCore {
         return effects.all();
     }
 
+    /// Shortens the failover from a leader that is frozen, and so refuses no connections. Voters
+    /// stagger their fetch timeouts, which otherwise expire together and split the vote. A replica
+    /// that looks for the new leader does not wait out its query to the frozen one. Off by default.
+    public void setFastFailover(boolean isEnabled) {
+        state.setFastFailover(isEnabled);
+    }
+
     /// @param nowMs the current time, which never decreases
     public List<Effect> step(RaftEvent event, long nowMs) {
         effects.begin();

@@ -157,6 +157,11 @@ public final class MetadataQuorum implements MetadataAppender, AutoCloseable {
         return loop.contacts();
     }
 
+    /// See [RaftCore#setFastFailover]. May be called from any thread.
+    public void setFastFailover(boolean isEnabled) {
+        loop.setFastFailover(isEnabled);
+    }
+
     /// Returns the load metrics of the quorum's task queue.
     public QueueLoad load() {
         return load;

@@ -64,6 +64,7 @@ final class QuorumLoop {
     private volatile boolean isCaughtUp;
     private volatile short kraftVersion;
     private volatile VoterSet voters;
+    private volatile boolean fastFailover;
 
     /// An action that runs on the quorum's task queue unless the replica has failed. If the action
     /// throws an I/O error, the replica fails.
@@ -131,6 +132,10 @@ final class QuorumLoop {
 
     NodeContacts contacts() {
         return contacts;
+    }
+
+    void setFastFailover(boolean isEnabled) {
+        fastFailover = isEnabled;
     }
 
     /// Schedules a write of the accumulated records.
@@ -241,6 +246,7 @@ final class QuorumLoop {
     }
 
     private void advance() throws IOException {
+        core.setFastFailover(fastFailover);
         for (RaftEvent next = pending.poll(); next != null; next = pending.poll()) {
             perform(core.step(next, nowMs()));
         }
