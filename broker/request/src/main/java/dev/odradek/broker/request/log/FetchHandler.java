@@ -70,7 +70,9 @@ public final class FetchHandler implements RequestHandler<FetchRequest, FetchRes
         }
 
         void start(FetchRequest request) {
-            followerId = FetchService.replicaId(request, context.apiVersion());
+            // No further fetch is due after a latency probe, which replicates nothing.
+            boolean isProbe = request.sessionId() == 0 && request.topics().isEmpty();
+            followerId = isProbe ? -1 : FetchService.replicaId(request, context.apiVersion());
             if (followerId >= 0) {
                 deadlines.settle(followerId);
             }
