@@ -28,6 +28,7 @@ import dev.odradek.raft.driver.NotLeaderException;
 import dev.odradek.raft.record.OffsetAndEpoch;
 import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.sim.SimClock;
+import dev.odradek.sim.SimProcess;
 import dev.odradek.sim.SimTasks;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
@@ -80,7 +81,8 @@ public final class TestCluster {
 
     public final SimClock clock = new SimClock();
     public final SimTasks tasks = new SimTasks(clock, new SplittableRandom(1));
-    final TaskQueue queue = tasks.queue("controller", 1000);
+    public final SimProcess process = tasks.process();
+    final TaskQueue queue = process.queue("controller", 1000);
     public final TestLog log = new TestLog(new NodeContacts(clock));
     public final TestConfigs configs = new TestConfigs();
     public final Map<Integer, Long> epochs = new HashMap<>();
