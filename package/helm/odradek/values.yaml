@@ -21,6 +21,11 @@ clusterId: ""
 replicationFactor: 3
 minInsyncReplicas: 2
 
+balancer:
+  # off, advise, heal or balance. With balance, new brokers fill by themselves; see docs/operating/balancing.md. A mode that was set
+  # with kafka-configs.sh or in the console takes precedence.
+  mode: "off"
+
 # Further lines of server.properties, for all nodes. They are stored in a ConfigMap, so pass secrets in extraEnv.
 settings: {}
 

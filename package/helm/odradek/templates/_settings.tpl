@@ -74,6 +74,11 @@ super.users: {{ print "User:" (concat $auth.nodeUsers $auth.superUsers | join ";
 {{- range list "min.insync.replicas" "transaction.state.log.min.isr" "share.coordinator.state.topic.min.isr" }}
 {{ . }}: {{ $.Values.minInsyncReplicas }}
 {{- end }}
+{{- /* YAML reads an unquoted "off" as false. An upgrade with --reuse-values may lack the whole section. */}}
+{{- $mode := (.Values.balancer).mode | default "off" }}
+{{- if ne $mode "off" }}
+odradek.balancer.mode: {{ $mode }}
+{{- end }}
 {{- if .Values.tls.secretName }}
 {{- /* Removing a broker removes its external name from the certificate, which nodes would otherwise not reload. */}}
 ssl.allow.san.changes: true

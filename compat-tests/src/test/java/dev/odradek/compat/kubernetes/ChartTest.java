@@ -110,6 +110,15 @@ class ChartTest {
     }
 
     @Test
+    void balancerIsOffUnlessRequested() {
+        assertThat(render("--set=balancer.mode=balance"))
+                .contains(" odradek.balancer.mode=balance\n");
+        assertThat(render()).doesNotContain("odradek.balancer");
+        assertThat(render("--set=balancer.mode=false")).isEqualTo(render());
+        assertThat(render("--set=balancer=null")).isEqualTo(render());
+    }
+
+    @Test
     void exposesEachBrokerUnderItsOwnName() {
         assertThat(render(EVERYTHING))
                 .contains("example.com/hostname: \"kafka-3.example.com\"", "- kafka-3.example.com")
@@ -141,6 +150,7 @@ class ChartTest {
                     controllers.count=5                      => only 3 brokers can host a controller
                     controllers.count=2                      => controllers/count
                     broker.count=4                           => broker
+                    balancer.mode=on                         => balancer/mode
                     clusterId=short                          => clusterId
                     fullnameOverride=a.b                     => cannot prefix host names
                     auth.secretName=a                        => requires tls.secretName

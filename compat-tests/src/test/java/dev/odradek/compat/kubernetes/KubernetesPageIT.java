@@ -20,11 +20,16 @@ class KubernetesPageIT {
     private static final String SECURE = "Install with TLS and SCRAM";
     private static final String UPDATE = "Update";
     private static final String SCALE = "Add brokers";
+    private static final String SHRINK = "Remove brokers";
     private static final String REPLACE = "Replace a lost volume";
 
     private static final String UPGRADE = "helm upgrade odradek $chart --reuse-values ";
     private static final String TOPICS =
             "client kafka-topics --bootstrap-server odradek:9092 --describe ";
+    private static final String OFFSETS =
+            "client kafka-get-offsets --bootstrap-server odradek:9092 --topic load";
+    private static final String REASSIGNMENTS =
+            "client kafka-reassign-partitions --bootstrap-server odradek:9092 --list";
 
     private Page page;
     private Kubernetes kubernetes;
@@ -33,7 +38,7 @@ class KubernetesPageIT {
     void startCluster(TestInfo test) throws IOException {
         page = Page.read("operating/kubernetes.md");
         assertThat(page.headings())
-                .containsExactly(PREPARE, INSTALL, SECURE, UPDATE, SCALE, REPLACE);
+                .containsExactly(PREPARE, INSTALL, SECURE, UPDATE, SCALE, SHRINK, REPLACE);
         kubernetes = Kubernetes.start(test.getTestMethod().orElseThrow().getName());
         follow(PREPARE);
         kubernetes.startClient();
@@ -63,6 +68,7 @@ class KubernetesPageIT {
         allowsOneEvictionAtATime();
         restartsWholeCluster();
         waitsForMissingBroker();
+        removesBrokerWithoutLoss();
         rejectsChangesThatDamageTheCluster();
     }
 
@@ -146,6 +152,19 @@ class KubernetesPageIT {
         assertThat(podIds()).startsWith(pods).hasLineCount(4);
         assertThat(inPod("broker-3", "cat /run/odradek/server.properties").lines())
                 .contains("process.roles=broker", "node.id=3");
+        kubernetes.await(TOPICS + "| grep -m 1 -E 'Isr: ([0-9]+,)*3\\b'", "Isr");
+        kubernetes.await(REASSIGNMENTS, "No partition reassignments found");
+    }
+
+    private void removesBrokerWithoutLoss() {
+        awaitRollout("broker");
+        String before = kubernetes.output(OFFSETS + " 2>/dev/null");
+        follow(SHRINK);
+
+        assertThat(podIds()).hasLineCount(3);
+        kubernetes.await(OFFSETS, before);
+        assertThat(kubernetes.output(TOPICS + "--under-replicated-partitions 2>/dev/null"))
+                .isEmpty();
     }
 
     private void refillsReplacedVolumes() {
@@ -172,15 +191,14 @@ class KubernetesPageIT {
     }
 
     private void restartsWholeCluster() {
-        String offsets = "client kafka-get-offsets --bootstrap-server odradek:9092 --topic load";
         kubernetes.run("kubectl delete pod odradek-broker-0 --ignore-not-found");
         awaitRollout("broker");
-        String before = kubernetes.output(offsets + " 2>/dev/null");
+        String before = kubernetes.output(OFFSETS + " 2>/dev/null");
 
         kubernetes.run("kubectl delete pod -l app.kubernetes.io/name=odradek");
         awaitRollout("broker");
 
-        kubernetes.await(offsets, before);
+        kubernetes.await(OFFSETS, before);
         assertThat(kubernetes.output(TOPICS + "--under-replicated-partitions 2>/dev/null"))
                 .isEmpty();
     }
