@@ -13,7 +13,7 @@ enum BrokerModule {
     RPC(List.of("dispatch", "peer")),
     SECURITY(List.of("security"), CONFIG, RPC),
     NET(List.of("net"), SECURITY),
-    CLUSTER(List.of("metadata", "forward", "liveness", "node"), CONFIG, RPC),
+    CLUSTER(List.of("metadata", "forward", "liveness", "node", "balancer"), CONFIG, RPC),
     REPLICATION(List.of("partition", "fetch", "replica", "load"), CLUSTER),
     COORDINATOR(List.of("coordinator"), REPLICATION),
     SHARE(List.of("share"), REPLICATION),
@@ -26,7 +26,7 @@ enum BrokerModule {
     PLUGIN(List.of("plugin"), SECURITY, MONITORING, TIER);
 
     private static final List<String> BELOW_ALL =
-            List.of("base", "wire", "log", "raft", "metadata", "controller");
+            List.of("base", "wire", "log", "raft", "metadata", "balance", "controller");
 
     private final List<String> packages;
     private final List<BrokerModule> uses;

@@ -5,6 +5,8 @@ import dev.odradek.base.net.Peers;
 import dev.odradek.base.task.QueueLoad;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.WorkerPool;
+import dev.odradek.broker.balancer.BalancerMetrics;
+import dev.odradek.broker.balancer.BalancerReporter;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.DelegationTokens;
 import dev.odradek.broker.config.NodeEnvironment;
@@ -49,6 +51,7 @@ final class ControllerServer implements NodePart {
     private final QueueLoad load;
     private final TaskQueue queue;
     private final WorkerPool planner;
+    private final WorkerPool reports;
     private final Controller controller;
     private final LeaderElections elections;
 
@@ -66,6 +69,7 @@ final class ControllerServer implements NodePart {
         this.queue =
                 environment.tasks().queue("controller-" + config.nodeId(), QUEUE_CAPACITY, load);
         this.planner = environment.tasks().pool("balancer-" + config.nodeId(), 1);
+        this.reports = environment.tasks().pool("balancer-report", 1);
         this.controller =
                 new Controller(
                         queue,
@@ -126,10 +130,11 @@ final class ControllerServer implements NodePart {
 
     /// Returns the in-process channel to this controller.
     ControllerChannel channel() {
-        return new LocalController(
+        var local = new LocalController(
                 controller,
                 node.metadata().quorum().requests(),
                 node.config().listeners().controllerNames().getFirst());
+        return new BalancerReporter(local, node.nodeId(), controller::balancerStatus, controller::committedImage, reports, node.clock());
     }
 
     /// Wraps the request handlers with a [BrokerExitDetector], so that this controller immediately
@@ -183,6 +188,7 @@ final class ControllerServer implements NodePart {
                 node.metadata().quorum()::highWatermark,
                 load,
                 node.clock());
+        BalancerMetrics.add(metrics, controller::balancerStatus);
     }
 
     /// Must be called after the metadata quorum has closed, because the quorum calls the
@@ -191,5 +197,6 @@ final class ControllerServer implements NodePart {
     public void close(Shutdown shutdown) {
         shutdown.step("the controller", queue::close);
         shutdown.step("the balancer", () -> planner.close(PLANNER_CLOSE_TIMEOUT_MS));
+        shutdown.step("the balancer's reports", reports::close);
     }
 }

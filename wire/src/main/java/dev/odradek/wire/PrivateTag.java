@@ -19,7 +19,9 @@ public enum PrivateTag {
     /// BrokerHeartbeat: fetch and flush latencies, and stalled log directories.
     SLOWNESS(0x4F47),
     /// BrokerHeartbeat: the replica moves between log directories that the balancer orders.
-    DIRECTORY_MOVES(0x4F48);
+    DIRECTORY_MOVES(0x4F48),
+    /// ListPartitionReassignments: a report of the balancer, for the HTTP port of any node.
+    BALANCER_REPORT(0x4F49);
 
     private final int number;
 

@@ -1,0 +1,190 @@
+package dev.odradek.broker.balancer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.odradek.balance.BalancerMode;
+import dev.odradek.balance.BalancerSettings;
+import dev.odradek.balance.DirectoryLoad;
+import dev.odradek.balance.Goal;
+import dev.odradek.balance.Move;
+import dev.odradek.balance.PartitionId;
+import dev.odradek.base.json.Json;
+import dev.odradek.broker.balancer.BalancerReport.UnavailableException;
+import dev.odradek.broker.forward.ControllerChannel;
+import dev.odradek.broker.metadata.TestCluster;
+import dev.odradek.controller.balance.BalancerStatus;
+import dev.odradek.controller.balance.SlownessStatus;
+import dev.odradek.controller.spi.ControllerContext;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.sim.SimClock;
+import dev.odradek.sim.SimTasks;
+import dev.odradek.wire.Api;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.codec.Message;
+import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.ListPartitionReassignmentsRequest;
+import dev.odradek.wire.message.ListPartitionReassignmentsResponse;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+class BalancerReporterTest {
+    private static final Uuid ORDERS = new Uuid(1, 1);
+    private static final Uuid FIRST_DISK = new Uuid(2, 1);
+    private static final Uuid SECOND_DISK = new Uuid(2, 2);
+    private static final int EPOCH = 3;
+
+    private final SimClock clock = new SimClock();
+    private final SimTasks tasks = new SimTasks(clock, new Random(1));
+    private final ClusterImage image =
+            new TestCluster()
+                    .topic("orders", ORDERS)
+                    .partition(ORDERS, 0, 1, List.of(1, 2))
+                    .partition(ORDERS, 1, 2, List.of(2, 1))
+                    .view()
+                    .image();
+    private final List<Move> planned = new ArrayList<>();
+    private final List<ListPartitionReassignmentsResponse> responses = new ArrayList<>();
+    private ErrorCode controllerError = ErrorCode.NONE;
+    private final BalancerReporter reporter =
+            new BalancerReporter(
+                    new ControllerChannel() {
+                        @Override
+                        public <Q extends Message, R extends Message> void send(
+                                Api<Q, R> api,
+                                ControllerContext context,
+                                Q request,
+                                Consumer<R> onResponse) {
+                            onResponse.accept(api.errorReply(request, (short) 0, controllerError));
+                        }
+                    },
+                    7,
+                    this::status,
+                    () -> image,
+                    tasks.pool("reports", 1),
+                    clock);
+
+    @Test
+    void exportsReplicaAndDirectoryMovesForKafkasTool() throws UnavailableException {
+        var replicas = new Move.Replicas(List.of(1, 2), List.of(3, 2));
+        planned.add(move(0, EPOCH, replicas));
+        planned.add(move(1, EPOCH, new Move.Directory(1, FIRST_DISK, SECOND_DISK)));
+
+        assertThat(read(BalancerReport.PLAN))
+                .isEqualTo(
+                        """
+                        {"version":1,
+                         "partitions":[
+                          {"topic":"orders","partition":0,"replicas":[3,2],"log_dirs":["any","any"]},
+                          {"topic":"orders","partition":1,"replicas":[2,1],"log_dirs":["any","/b"]}]}
+                        """);
+    }
+
+    @Test
+    void exportsNoMoveOfAPartitionThatHasChangedOrIsDeleted() throws UnavailableException {
+        var replicas = new Move.Replicas(List.of(1, 2), List.of(3, 2));
+        planned.add(move(0, EPOCH - 1, replicas));
+        planned.add(move(2, EPOCH, replicas));
+
+        assertThat(Json.object(read(BalancerReport.PLAN))).containsEntry("partitions", List.of());
+    }
+
+    @Test
+    void listsOnlyTheFirstMovesButCountsAll() throws UnavailableException {
+        Move move = move(1, EPOCH, new Move.Directory(1, FIRST_DISK, SECOND_DISK));
+        planned.addAll(Collections.nCopies(StatusJson.MOVES_MAX + 1, move));
+
+        Map<String, Object> status = Json.object(read(BalancerReport.STATUS));
+
+        assertThat(status)
+                .containsEntry("controller", 7L)
+                .containsEntry("plannedMoves", (long) planned.size())
+                .containsEntry("remainingBytes", move.bytes() * planned.size());
+        assertThat((List<?>) status.get("planned"))
+                .hasSize(StatusJson.MOVES_MAX)
+                .first()
+                .asString()
+                .contains("fromDirectory=/a", "toDirectory=/b", "goal=disks", move.reason());
+    }
+
+    @Test
+    void explainsTheResponseOfAControllerWithoutBalancer() {
+        send(new ListPartitionReassignmentsRequest());
+
+        assertThatThrownBy(() -> BalancerReport.read(responses.getFirst()))
+                .hasMessageContaining("because it is Apache Kafka");
+    }
+
+    @Test
+    void addsNoReportToAnError() {
+        controllerError = ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
+
+        assertThatThrownBy(() -> read(BalancerReport.STATUS))
+                .hasMessageContaining("Describe on the cluster");
+        assertThat(responses.getFirst().unknownTaggedFields()).isEmpty();
+    }
+
+    @Test
+    void rejectsRequestsBeyondTheLimitUntilTheWorkerHasCaughtUp() throws UnavailableException {
+        for (int i = 0; i <= BalancerReporter.PENDING_MAX; i++) {
+            send(BalancerReport.STATUS.request());
+        }
+
+        assertThat(responses).hasSize(1);
+        assertThatThrownBy(() -> BalancerReport.read(responses.getFirst()))
+                .hasMessageContaining("Too many reports");
+        tasks.runForMs(1_000);
+        assertThat(read(BalancerReport.STATUS)).contains("advise");
+    }
+
+    private static Move move(int partition, int epoch, Move.Change change) {
+        var id = new PartitionId(ORDERS, partition);
+        return new Move("orders", id, epoch, change, Goal.DISKS, 10, "A \"full\" disk.");
+    }
+
+    private BalancerStatus status() {
+        var settings =
+                new BalancerSettings(BalancerMode.ADVISE, new TreeSet<>(), _ -> false, 1, 80, 1, 0);
+        var directories =
+                Map.of(
+                        FIRST_DISK, new DirectoryLoad("/a", 100, 90),
+                        SECOND_DISK, new DirectoryLoad("/b", 100, 10));
+        var load = new BalancerStatus.Load(100, 0, 0, directories, false, 0);
+        var broker =
+                new BalancerStatus.Broker(
+                        1, null, false, -1, false, false, false, true, 2, 1, load);
+        return new BalancerStatus(
+                true,
+                settings,
+                List.of(),
+                planned,
+                List.of(),
+                List.of(),
+                List.of(broker),
+                BalancerStatus.Counters.ZERO,
+                SlownessStatus.NONE,
+                0,
+                0);
+    }
+
+    private void send(ListPartitionReassignmentsRequest request) {
+        reporter.send(
+                Apis.LIST_PARTITION_REASSIGNMENTS,
+                ControllerContext.local((short) 0),
+                request,
+                responses::add);
+    }
+
+    private String read(BalancerReport report) throws UnavailableException {
+        send(report.request());
+        tasks.runForMs(1_000);
+        return BalancerReport.read(responses.getLast());
+    }
+}
