@@ -335,6 +335,15 @@ export const CHANGES = {
     await keyboard.enter('Cancel reassignment')
     await keyboard.expectNotification('Canceled reassignment of orders-2')
     await keyboard.expectFocus('Reassign partition')
+  },
+  async 'balancer/drain'(keyboard) {
+    await keyboard.open('Balancer')
+    await keyboard.enter('Drain broker 2')
+    await keyboard.enter('Drain')
+    await keyboard.expectNotification('Added broker 2 to the drain list')
+    await keyboard.enter('Stop draining broker 2')
+    await keyboard.enter('Stop draining')
+    await keyboard.expectNotification('Removed broker 2 from the drain list')
   }
 }
 

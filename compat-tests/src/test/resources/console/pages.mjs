@@ -30,6 +30,7 @@ const PAGES = [
   'acls',
   'quotas',
   'moves',
+  'balancer',
   'quorum',
   'client-metrics',
   'client-metrics/values'

@@ -201,6 +201,49 @@ function initialGroups() {
   return new Map(groups.map(group => [group.id, group]))
 }
 
+function balancerStatus(drain) {
+  const broker = id => ({
+    id,
+    rack: id === 1 ? MARKUP : `zone-${id}`,
+    fenced: id === 4,
+    fencedForMs: id === 4 ? 420_000 : null,
+    draining: drain.has(id),
+    slow: false,
+    full: id === 1,
+    replicas: 30 * id,
+    leaders: 10 * id,
+    load:
+      id === 4
+        ? null
+        : {
+            sizeBytes: 4e11 / id,
+            bytesInPerSecond: 3e6,
+            bytesOutPerSecond: 9e6,
+            directories: [{ path: '/data/1', capacityBytes: 48e10, usedBytes: 4e11 / id }]
+          }
+  })
+  const move = { topic: 'orders', bytes: 4e9, goal: 'drain', reason: 'Broker 3 is being drained.' }
+  return {
+    mode: 'heal',
+    drain: [...drain],
+    bytesPerSecond: 52_428_800,
+    controller: 2,
+    planAgeMs: 1200,
+    runningMoves: 2,
+    plannedMoves: 1,
+    remainingBytes: 7e9,
+    problems: [MARKUP],
+    obstacles: [{ needsOperator: false, explanation: 'Broker 4 is fenced.' }],
+    slowBrokers: [{ id: 1, state: 'recovering', forMs: 95_000, reason: 'Its flushes took 900 ms.' }],
+    brokers: [1, 2, 3, 4].map(broker),
+    running: [
+      { ...move, partition: 0, from: [3, 1], to: [2, 1], copiedBytes: 1e9 },
+      { topic: 'odd', partition: 0, from: [1], to: [2], bytes: null, copiedBytes: 0, goal: null, reason: null }
+    ],
+    planned: [{ ...move, partition: 1, broker: 1, fromDirectory: '/data/1', toDirectory: '/data/2', reason: MARKUP }]
+  }
+}
+
 const PERMISSIONS = [
   'createTopics',
   'alterCluster',
@@ -233,6 +276,7 @@ export function cluster() {
   ]
   const quotas = new Map()
   const reassignments = new Map()
+  const drain = new Set([3])
   const subscriptions = new Map()
 
   const lookup = (map, name, kind) =>
@@ -387,6 +431,7 @@ export function cluster() {
       acls: parameters => paginate(acls, each => each.principal, parameters),
       quotas: parameters => paginate([...quotas.values()], each => JSON.stringify(each.entity), parameters),
       moves: parameters => paginate([...reassignments.values()], each => `${each.topic} ${each.partition}`, parameters),
+      balancer: () => balancerStatus(drain),
       quorum: () => ({
         leaderId: 2,
         epoch: 7,
@@ -540,6 +585,11 @@ export function cluster() {
           removing: [1, 2, 3].filter(id => !replicas.includes(id))
         })
         return {}
+      },
+      'balancer/drain': ({ broker, stop }) => {
+        if (stop) drain.delete(broker)
+        else drain.add(broker)
+        return { broker }
       },
       'moves/cancel': ({ topic, partition }) => {
         reassignments.delete(`${topic} ${partition}`)

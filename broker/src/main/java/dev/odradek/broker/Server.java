@@ -144,6 +144,7 @@ final class Server {
                                 ? ControllerChannel.NONE
                                 : authorizer.guard(quotas.guard(controller.channel())));
         this.controllerClient = new ControllerClient(channels.active());
+        console.useController(channels.active());
         this.broker =
                 config.isBroker()
                         ? new BrokerServer(

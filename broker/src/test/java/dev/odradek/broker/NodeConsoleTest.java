@@ -407,7 +407,7 @@ class NodeConsoleTest {
             boolean allGranted = i == row.permissions().size();
             boolean isExpected =
                     allGranted
-                            ? response.status() == 200 || isNotFound(row, response)
+                            ? response.status() == 200 || hasNoSubject(row, response)
                             : isHidden(response);
             if (!isExpected) {
                 problems.add(row.path() + " with " + granted + ": " + response);
@@ -431,11 +431,14 @@ class NodeConsoleTest {
                         && (response.at("total").equals(0L) || response.at("topics").equals(0L)));
     }
 
-    /// Whether the operation was authorized but found no reassignment to cancel or no ACL to
-    /// delete.
-    private static boolean isNotFound(Row row, Response response) {
-        return response.status() == 404
-                && List.of("moves/cancel", "acls/delete").contains(row.path());
+    /// Whether the operation was authorized but found no reassignment to cancel, no ACL to delete
+    /// or no plan to export.
+    private static boolean hasNoSubject(Row row, Response response) {
+        return switch (row.path()) {
+            case "moves/cancel", "acls/delete" -> response.status() == 404;
+            case "balancer/plan" -> response.at("message").toString().contains("balancer is off");
+            default -> false;
+        };
     }
 
     private static String acl(String need) {
@@ -499,6 +502,7 @@ class NodeConsoleTest {
             case "moves/start" ->
                     eve.post(row.path(), "{'topic':'" + TOPIC + "','partition':0,'replicas':[1]}");
             case "moves/cancel" -> eve.post(row.path(), "{'topic':'" + TOPIC + "','partition':0}");
+            case "balancer/drain" -> eve.post(row.path(), "{'broker':1}");
             default -> eve.get(row.path());
         };
     }

@@ -4,6 +4,7 @@ import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.config.table.NetworkSettings;
 import dev.odradek.broker.console.access.Access;
 import dev.odradek.broker.console.api.AclsApi;
+import dev.odradek.broker.console.api.BalancerApi;
 import dev.odradek.broker.console.api.ClientValuesApi;
 import dev.odradek.broker.console.api.ClusterApi;
 import dev.odradek.broker.console.api.ConfigsApi;
@@ -114,6 +115,7 @@ public final class ConsoleOperations {
                         new UsersApi(requests, random).operations(),
                         new AclsApi(requests).operations(),
                         new QuotasApi(requests).operations(),
+                        new BalancerApi(node, permissions, requests).operations(),
                         new ClusterApi(node, permissions, requests).operations())
                 .flatMap(List::stream)
                 .toList();

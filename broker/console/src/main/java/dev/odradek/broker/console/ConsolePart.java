@@ -11,6 +11,7 @@ import dev.odradek.broker.console.health.HealthChecks;
 import dev.odradek.broker.console.health.StorageHealth;
 import dev.odradek.broker.console.health.VoterHealth;
 import dev.odradek.broker.coordinator.cluster.CoordinatorsPart;
+import dev.odradek.broker.forward.ControllerChannel;
 import dev.odradek.broker.metadata.MetadataPublisher;
 import dev.odradek.broker.metrics.text.MetricsText;
 import dev.odradek.broker.net.HttpHost;
@@ -46,6 +47,8 @@ public final class ConsolePart implements NodePart {
 
     /// Null if no port is configured, or if the network cannot serve HTTP.
     private final @Nullable HttpPort port;
+
+    private volatile ControllerChannel activeController = ControllerChannel.NONE;
 
     private enum Phase {
         /// The authorizer may not be ready yet.
@@ -98,6 +101,11 @@ public final class ConsolePart implements NodePart {
                 + (host.isEmpty() ? "localhost" : host.contains(":") ? "[" + host + "]" : host)
                 + ":"
                 + port;
+    }
+
+    /// Sets the source of the balancer's reports. Call before [#export].
+    public void useController(ControllerChannel active) {
+        activeController = active;
     }
 
     /// Adds the console and the metrics of a broker. Call before [#export].
@@ -159,6 +167,7 @@ public final class ConsolePart implements NodePart {
                 new HealthChecks(this::unreadiness, this::storageHealth, catchUp, workers),
                 () -> metrics(access),
                 () -> console(access, host),
+                new BalancerRoutes(() -> activeController, node.lifecycleQueue()),
                 workers,
                 node.lifecycleQueue(),
                 node.config().get(NetworkSettings.CONNECTION_FAILED_AUTHENTICATION_DELAY_MS));

@@ -6,12 +6,16 @@ import dev.odradek.base.measure.Metrics;
 import dev.odradek.broker.console.health.CatchUp;
 import dev.odradek.broker.console.health.HealthChecks;
 import dev.odradek.broker.console.health.StorageHealth;
+import dev.odradek.broker.forward.ControllerChannel;
 import dev.odradek.broker.metrics.text.MetricsText;
 import dev.odradek.broker.net.http.HttpPages;
+import dev.odradek.controller.spi.ControllerContext;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.Provenance;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
+import dev.odradek.wire.Api;
+import dev.odradek.wire.codec.Message;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,9 +23,11 @@ import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -31,6 +37,7 @@ class ConsoleTest {
     private boolean isReady;
     private boolean allowsAnonymous = true;
     private @Nullable MetricsText text = new MetricsText(new Metrics(), null, null);
+    private ControllerChannel controller = ControllerChannel.NONE;
     private String response = "";
 
     private String get(String path, String... names) {
@@ -56,6 +63,7 @@ class ConsoleTest {
                                 tasks.pool("h", 1)),
                         () -> text,
                         () -> null,
+                        new BalancerRoutes(() -> controller, queue),
                         tasks.pool("m", 1),
                         queue,
                         100);
@@ -93,7 +101,7 @@ class ConsoleTest {
                         response += "200 " + bytes.toString(StandardCharsets.UTF_8);
                     }
                 });
-        tasks.runForMs(1_000);
+        tasks.runForMs(BalancerRoutes.TIMEOUT_MS + 1_000);
         return response;
     }
 
@@ -127,6 +135,37 @@ class ConsoleTest {
         assertThat(request("/metrics", "Basic %%%")).startsWith("401 ");
         assertThat(request("/metrics", "Bearer x")).startsWith("401 ");
         assertThat(get("/health/live")).isEqualTo("200 live");
+    }
+
+    @Test
+    void balancerRoutesRequireAuthenticationLikeMetrics() {
+        allowsAnonymous = false;
+        for (String path : List.of("/balancer", "/balancer/plan")) {
+            assertThat(get(path)).startsWith("403 Balancer reports require authentication.");
+            assertThat(request(path, "Basic YTpi")).startsWith("401 ");
+        }
+    }
+
+    @Test
+    void balancerRoutesRespondOnceIfTheControllerIsLate() {
+        var late = new ArrayList<Runnable>();
+        controller =
+                new ControllerChannel() {
+                    @Override
+                    public <Q extends Message, R extends Message> void send(
+                            Api<Q, R> api,
+                            ControllerContext context,
+                            Q request,
+                            Consumer<R> onResponse) {
+                        late.add(() -> NONE.send(api, context, request, onResponse));
+                    }
+                };
+
+        String timeout = get("/balancer");
+        late.getFirst().run();
+
+        assertThat(timeout).startsWith("503 The active controller is not responding");
+        assertThat(response).isEqualTo(timeout);
     }
 
     /// The table in that script performs each operation with the keyboard only. `ConsoleIT` runs

@@ -1,4 +1,5 @@
 import { Acls } from './pages/acls.js'
+import { Balancer } from './pages/balancer.js'
 import { ClientMetrics } from './pages/client-metrics.js'
 import { Group } from './pages/group.js'
 import { Groups } from './pages/groups.js'
@@ -34,6 +35,7 @@ const PAGES = {
   acls: { name: 'ACLs', component: Acls, permission: 'seeAcls' },
   quotas: { name: 'Quotas', component: Quotas, permission: 'seeQuotas' },
   moves: { name: 'Reassignments', component: Reassignments, permission: 'seeMoves' },
+  balancer: { name: 'Balancer', component: Balancer, permission: 'seeMoves' },
   quorum: { name: 'Quorum', component: Quorum, permission: 'seeQuorum' },
   'client-metrics': { name: 'Client metrics', component: ClientMetrics, permission: 'seeConfigs' }
 }

@@ -1,6 +1,7 @@
 import { copyText } from '../ui/copy.js'
 import { stringifyJson } from '../ui/json.js'
 import { pluralize } from '../ui/numbers.js'
+import { save } from '../ui/save.js'
 import { get } from '../ui/server.js'
 import { base64Of, bytesOf, exactTextOf, hex, isDecoded, showsDecoded } from './data.js'
 
@@ -118,14 +119,6 @@ function csvCell(value) {
     .replace(/(^|[;\t\r\n])(?=[ "]*[=+\-@＝＋－＠])/g, "$1'")
     .replace(/^(?= *(?:[\d.,]{16,}|0\d+|[\d.]+e[+-]?\d+) *$)/i, "'")
   return `"${text.replaceAll('"', '""')}"`
-}
-
-/** The generic content type keeps the browser from displaying the file, whatever it contains. */
-function save(name, content) {
-  const url = URL.createObjectURL(new Blob([content], { type: 'application/octet-stream' }))
-  Object.assign(document.createElement('a'), { href: url, download: name }).click()
-  setTimeout(() => URL.revokeObjectURL(url), 60_000)
-  return `Downloaded ${name}.`
 }
 
 async function copy(text) {

@@ -10,6 +10,7 @@ const PATHS = {
   acls: 'M3.5 7h9v7h-9zM5.5 7V4.5a2.5 2.5 0 0 1 5 0V7',
   quotas: 'M3 13a6.2 6.2 0 1 1 10 0M8 9.5l3-3.5',
   moves: 'M2 5h12l-3-3M14 11H2l3 3',
+  balancer: 'M8 2v12M5 14h6M3 4h10M3 4L1.2 9a1.9 1.6 0 0 0 3.6 0zM13 4l-1.8 5a1.9 1.6 0 0 0 3.6 0z',
   quorum: 'M6.5 2h3v3h-3zM2 11h3v3H2zM11 11h3v3h-3zM7 5l-3.5 6M9 5l3.5 6M5 12.5h6',
   'client-metrics': 'M1.5 8h3l2-5 3 10 2-5h3'
 }
