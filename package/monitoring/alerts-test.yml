@@ -468,6 +468,29 @@ tests:
 
   # The nodes stop at minutes 5, 10 and 15, each for four minutes. Partitions are under-replicated without a break, and the
   # last node is in sync at minute 20. The controller changes at minute 15.
+  - name: the balancer is blocked, and the active controller changes meanwhile
+    interval: 1m
+    input_series:
+      - *a1
+      - *a3
+      - *b1
+      - series: odradek_controller_balancer_obstaclesneedingoperator{job="kafka", instance="a1"}
+        values: 0 2x7 0x21
+      - series: odradek_controller_balancer_obstaclesneedingoperator{job="controllers", instance="a3"}
+        values: 0x9 2x9 0x10
+      - series: odradek_controller_balancer_obstaclesneedingoperator{job="kafka", instance="b1"}
+        values: 0 1x5 0x23
+    alert_rule_test:
+      - {eval_time: 15m, alertname: OdradekBalancerBlocked, exp_alerts: []}
+      - eval_time: 16m
+        alertname: OdradekBalancerBlocked
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster_id: a}
+            exp_annotations:
+              summary: The balancer cannot heal, drain or balance the cluster without an operator.
+              runbook_url: docs/operating/balancing.md#when-the-balancer-is-blocked
+      - {eval_time: 22m, alertname: OdradekBalancerBlocked, exp_alerts: []}
+
   - name: a rolling restart fires no alert
     interval: 1m
     input_series:

@@ -216,6 +216,22 @@ groups:
           summary: Node {{ $labels.node_id }} cannot use remote storage, so its disks grow and consumers of remote records wait.
           runbook_url: docs/operating/tiered-storage.md#when-the-store-fails
 
+  - name: odradek-balancer
+    rules:
+      # The node's labels are dropped, and the range bridges a change of the active controller.
+      - alert: OdradekBalancerBlocked
+        expr: |
+          max by (cluster_id) (
+            max_over_time(odradek_controller_balancer_obstaclesneedingoperator[2m])
+            * on (job, instance) group_left (cluster_id) odradek_node_info
+          ) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: The balancer cannot heal, drain or balance the cluster without an operator.
+          runbook_url: docs/operating/balancing.md#when-the-balancer-is-blocked
+
   - name: odradek-clients
     rules:
       # The node's labels are dropped, so that the alert continues when the group's coordinator moves.

@@ -29,7 +29,7 @@ final class PageCluster implements AutoCloseable {
 
     private static final String CONFIGURE = "Configure the nodes";
     private static final String BROKERS = "kafka-1:9092,kafka-2:9092,kafka-3:9092";
-    private static final Pattern ADDRESS = Pattern.compile("kafka-\\d:909[23]");
+    private static final Pattern ADDRESS = Pattern.compile("kafka-\\d:(9092|9093|9404)");
 
     private final Page page;
     private final Path directory;
@@ -137,7 +137,8 @@ final class PageCluster implements AutoCloseable {
         return ADDRESS.matcher(text).replaceAll(address -> "127.0.0.1:" + port(address.group()));
     }
 
-    private int port(String address) {
+    /// Returns the local port that stands for an address of the manual, such as `kafka-1:9404`.
+    int port(String address) {
         return ports.computeIfAbsent(address, _ -> Ports.free());
     }
 

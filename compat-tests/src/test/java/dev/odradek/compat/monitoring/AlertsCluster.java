@@ -28,6 +28,8 @@ import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -35,6 +37,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /// A cluster with the means to cause the fault of each alert. Nodes 1 to 3 are brokers and
@@ -156,6 +159,17 @@ final class AlertsCluster implements AutoCloseable {
     /// Deletes the topics that a restart of one node would make unavailable.
     void deleteTopicsWithoutSpareReplica() {
         List.of(ORDERS.topic(), TIERED, DISKS).forEach(topics::delete);
+    }
+
+    void setBalancer(String mode, String drain) throws Exception {
+        var defaults = new ConfigResource(ConfigResource.Type.BROKER, "");
+        var changes =
+                Stream.of(
+                                new ConfigEntry("odradek.balancer.mode", mode),
+                                new ConfigEntry("odradek.balancer.drain", drain))
+                        .map(entry -> new AlterConfigOp(entry, AlterConfigOp.OpType.SET))
+                        .toList();
+        admin.incrementalAlterConfigs(Map.of(defaults, changes)).all().get();
     }
 
     /// Produces a record that the group `billing` does not consume.

@@ -43,6 +43,7 @@ class AlertsIT {
             scenario.crashLoop();
             scenario.simultaneousFaults();
             scenario.lostQuorum();
+            scenario.impossibleDrain();
             scenario.overload();
             scenario.awaitNoAlerts();
             scenario.rollingRestart();
@@ -149,6 +150,12 @@ class AlertsIT {
             awaitFiring("OdradekUncleanLeaderElection", "");
             cluster.node(2).start();
             cluster.awaitInSync();
+        }
+
+        void impossibleDrain() throws Exception {
+            cluster.setBalancer("heal", "99");
+            awaitFiring("OdradekBalancerBlocked", "");
+            cluster.setBalancer("off", "");
         }
 
         /// Runs alone, because on a small machine the load delays the scrapes of all nodes.

@@ -1,0 +1,49 @@
+package dev.odradek.compat.manual;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.compat.harness.Page;
+import dev.odradek.compat.harness.RoundTrip;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Runs the commands of `docs/operating/balancing.md` on a broker that has just joined a cluster.
+@Tag("long")
+class BalancingPageIT {
+    private static final String PREVIEW = "Preview the moves";
+    private static final String TURN_ON = "Turn it on";
+    private static final String DRAIN = "Drain a broker";
+    private static final String OFFSETS = "__consumer_offsets";
+
+    @Test
+    void fillsABrokerFromAnExportedPlanAndDrainsIt() throws Exception {
+        Page page = Page.read("operating/balancing.md");
+        assertThat(page.headings()).containsExactly(PREVIEW, TURN_ON, DRAIN);
+        try (var cluster = new PageCluster("balancing-page")) {
+            // The first node that starts gets the port, and any node serves the routes.
+            cluster.setUp("odradek.http.port=" + cluster.port("kafka-1:9404"), "");
+            RoundTrip.check(cluster.bootstrap(), "orders", List.of("before"));
+            PackagedMachine broker = addBroker(cluster);
+
+            broker.follow(page.blocks(PREVIEW));
+            assertThat(cluster.partitions(OFFSETS))
+                    .anyMatch(partition -> PageCluster.ids(partition.isr()).contains(4));
+
+            broker.follow(page.blocks(TURN_ON));
+            broker.follow(page.blocks(DRAIN));
+            cluster.awaitIsr(OFFSETS, 1, 2, 3);
+            RoundTrip.check(cluster.bootstrap(), "orders", List.of("before", "after"));
+        }
+    }
+
+    private static PackagedMachine addBroker(PageCluster cluster) throws Exception {
+        Page runbook = Page.read("operating/runbook-nodes.md");
+        String heading = "Add a broker";
+        PackagedMachine broker = cluster.machine(4);
+        broker.configure(cluster.properties(1, runbook.blocks(heading, "properties").getFirst()));
+        broker.follow(runbook.blocks("Adding and removing nodes"));
+        broker.follow(runbook.blocks(heading));
+        return broker;
+    }
+}
