@@ -61,6 +61,7 @@ final class Controls {
         registrations = new RegistrationControl(settings, sessions);
         this.slowBrokers = slowBrokers;
         brokers = new BrokerControl(sessions);
+        brokers.extendHeartbeats(PrivateTag.LOAD, balancer.loads());
         brokers.extendHeartbeats(PrivateTag.SLOWNESS, slowBrokers);
         configs = new ConfigControl(settings.configPolicy());
         topics = new TopicControl(settings, configs, mutations, balancer::avoidedBrokers, random);

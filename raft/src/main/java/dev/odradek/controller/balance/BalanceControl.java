@@ -60,8 +60,15 @@ public final class BalanceControl {
         this.clock = clock;
         this.metadata = metadata;
         this.sessionTimeoutMs = sessionTimeoutMs;
-        observations = new Observations(new FencedTimes(), slow, new DirectoryMoveOrders());
+        observations =
+                new Observations(
+                        new FencedTimes(), new LoadTable(), slow, new DirectoryMoveOrders());
         slowLoop = new SlowBrokerLoop(queue, clock, metadata, slow, this::replan, this::publish);
+    }
+
+    /// Returns the receiver of the brokers' load figures.
+    public LoadTable loads() {
+        return observations.loads();
     }
 
     /// Returns the latest status. May be called from any thread.
@@ -156,6 +163,7 @@ public final class BalanceControl {
             LOG.info("The balancer's mode is now {}", MoveLedger.lowerCase(mode));
         }
         slowLoop.setMode(mode);
+        observations.loads().setEnabled(mode != BalancerMode.OFF);
         if (!mode.acts()) {
             observations.directoryMoves().withdraw();
         }

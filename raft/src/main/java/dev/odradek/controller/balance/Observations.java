@@ -4,20 +4,19 @@ import dev.odradek.balance.BrokerConditions;
 import dev.odradek.balance.PlanInput;
 import dev.odradek.balance.PlannerMemory;
 import dev.odradek.controller.decision.ClusterView;
-import java.util.TreeMap;
-import java.util.TreeSet;
 
 /// The parts of the controller that know what the metadata image does not. They are owned by the
 /// controller's queue.
-record Observations(FencedTimes fenced, SlowBrokers slow, DirectoryMoveOrders directoryMoves) {
+record Observations(
+        FencedTimes fenced, LoadTable loads, SlowBrokers slow, DirectoryMoveOrders directoryMoves) {
     /// Returns an immutable snapshot for the planner.
     PlanInput input(ClusterView view, PlannerMemory memory, long nowMs) {
         var image = view.image();
         return new PlanInput(
                 image,
-                new TreeMap<>(),
+                loads.snapshot(image),
                 new BrokerConditions(
-                        fenced.snapshot(image, nowMs), slow.brokers(), new TreeSet<>()),
+                        fenced.snapshot(image, nowMs), slow.brokers(), loads.paced(image)),
                 directoryMoves.running(image),
                 view.balancer(),
                 memory,
