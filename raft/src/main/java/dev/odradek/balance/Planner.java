@@ -1,83 +1,76 @@
 package dev.odradek.balance;
 
-import dev.odradek.metadata.BrokerRegistration;
-import java.util.ArrayList;
-import java.util.Comparator;
+import dev.odradek.balance.PlannerMemory.DiskBaseline;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
+import org.pcollections.PSortedMap;
 
 /// Plans the moves that heal and balance a cluster.
+///
+/// The goals run in the order of [Goal]. Each one applies its moves to a shared [Projection],
+/// within the limits of [MoveRules], and [Schedule] selects those that can start now.
 public final class Planner {
-    private static final int MAX_MOVES_PER_BROKER = 4;
-
     private Planner() {}
 
-    /// Returns the plan for `input`. Equal inputs give equal plans.
+    /// Returns the plan for `input`. Equal inputs give equal plans. Time and memory are linear in
+    /// the number of replicas, plus a bounded search.
     public static Plan plan(PlanInput input) {
         if (input.settings().mode() == BalancerMode.OFF) {
             return Plan.EMPTY;
         }
-        var counts = new TreeMap<Integer, Integer>();
-        var moving = new TreeMap<Integer, Integer>();
-        for (var topic : input.image().topics().byName().values()) {
-            for (var partition : topic.partitions().values()) {
-                partition.replicas().forEach(id -> counts.merge(id, 1, Integer::sum));
-                partition.addingReplicas().forEach(id -> moving.merge(id, 1, Integer::sum));
-                partition.removingReplicas().forEach(id -> moving.merge(id, 1, Integer::sum));
-            }
+        Draft draft = rebuild(input);
+        List<Obstacle> objections = new DrainGoal(draft).plan();
+        if (!objections.isEmpty()) {
+            draft = rebuild(input);
+            objections.forEach(draft.obstacles::add);
         }
-        var ready = new ArrayList<Move>();
-        for (var topic : input.image().topics().byName().values()) {
-            topic.partitions()
-                    .forEach((index, partition) -> {
-                        List<Integer> from = partition.replicas();
-                        int source =
-                                from.stream()
-                                        .filter(id -> mustLeave(input, id))
-                                        .findFirst()
-                                        .orElse(-1);
-                        if (source < 0
-                                || partition.isReassigning()
-                                || !partition.hasLeader()
-                                || moving.getOrDefault(source, 0) >= MAX_MOVES_PER_BROKER) {
-                            return;
-                        }
-                        input.image().brokers().values().stream()
-                                .filter(BrokerRegistration::isActive)
-                                .map(BrokerRegistration::id)
-                                .filter(id -> !from.contains(id) && !mustLeave(input, id))
-                                .filter(id -> moving.getOrDefault(id, 0) < MAX_MOVES_PER_BROKER)
-                                .min(Comparator.comparing(id -> counts.getOrDefault(id, 0)))
-                                .ifPresent(target -> {
-                                    counts.merge(target, 1, Integer::sum);
-                                    moving.merge(target, 1, Integer::sum);
-                                    moving.merge(source, 1, Integer::sum);
-                                    var to = new ArrayList<>(from);
-                                    to.set(from.indexOf(source), target);
-                                    ready.add(
-                                            new Move(
-                                                    topic.name(),
-                                                    new PartitionId(topic.id(), index),
-                                                    partition.partitionEpoch(),
-                                                    new Move.Replicas(from, to),
-                                                    input.conditions()
-                                                                    .fencedSinceMs()
-                                                                    .containsKey(source)
-                                                            ? Goal.REBUILD
-                                                            : Goal.DRAIN,
-                                                    -1,
-                                                    "Broker "
-                                                            + source
-                                                            + " is dead or being drained."));
-                                });
-                    });
+        new DiskGoal(draft).plan();
+        new RackGoal(draft).plan();
+        var hysteresis = new Hysteresis(draft);
+        if (input.settings().mode().plans(Goal.LEADERS)) {
+            hysteresis.pursue(Goal.LEADERS, new LeaderGoal(draft));
+            hysteresis.pursue(Goal.REPLICAS, new ReplicaGoal(draft));
         }
-        return new Plan(ready, List.of(), List.of(), input.memory());
+        return new Plan(
+                draft.schedule.ready,
+                draft.schedule.later,
+                draft.obstacles.toList(),
+                memory(draft, hysteresis));
     }
 
-    private static boolean mustLeave(PlanInput input, int brokerId) {
-        Long sinceMs = input.conditions().fencedSinceMs().get(brokerId);
-        return input.settings().drain().contains(brokerId)
-                || (sinceMs != null && input.nowMs() - sinceMs >= input.settings().deadMs());
+    private static Draft rebuild(PlanInput input) {
+        var draft = new Draft(input);
+        new RebuildGoal(draft).plan();
+        return draft;
+    }
+
+    private static PlannerMemory memory(Draft draft, Hysteresis hysteresis) {
+        PlannerMemory previous = draft.cluster.input.memory();
+        long nowMs = draft.cluster.input.nowMs();
+        var baselines = new TreeMap<Integer, DiskBaseline>();
+        for (ProjectedBroker broker : draft.cluster.brokers) {
+            DiskBaseline baseline = broker.disks.nextBaseline(nowMs);
+            if (baseline != null) {
+                baselines.put(broker.id, baseline);
+            }
+        }
+        return new PlannerMemory(
+                Collections.unmodifiableMap(hysteresis.unevenSinceMs),
+                after(previous.movedMs(), nowMs - MoveRules.REST_MS),
+                after(previous.heldUntilMs(), nowMs),
+                Collections.unmodifiableMap(draft.outages.lostSinceMs),
+                Collections.unmodifiableMap(baselines));
+    }
+
+    /// Returns the entries that are later than `timeMs`.
+    private static PSortedMap<PartitionId, Long> after(
+            PSortedMap<PartitionId, Long> times, long timeMs) {
+        return times.minusAll(
+                times.entrySet().stream()
+                        .filter(entry -> entry.getValue() <= timeMs)
+                        .map(Map.Entry::getKey)
+                        .toList());
     }
 }

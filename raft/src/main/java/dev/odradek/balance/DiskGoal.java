@@ -1,0 +1,214 @@
+package dev.odradek.balance;
+
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Relieves each log directory above `odradek.balancer.disk.percent` by as few bytes as possible,
+/// within its broker if possible.
+final class DiskGoal {
+    private static final double FILL = MoveRules.fill(Goal.DISKS);
+
+    private final Draft draft;
+    private final Projection cluster;
+    private final PartitionTable partitions;
+
+    DiskGoal(Draft draft) {
+        this.draft = draft;
+        cluster = draft.cluster;
+        partitions = draft.partitions;
+    }
+
+    void plan() {
+        Redirection.plan(draft, Goal.DISKS, this::objection);
+        var full = new LinkedHashMap<ProjectedDirectory, Relief>();
+        for (ProjectedBroker broker : cluster.brokers(each -> !each.isGone)) {
+            for (ProjectedDirectory directory : broker.disks.directories) {
+                if (directory.room(1) < 0) {
+                    full.put(directory, new Relief(broker, directory));
+                }
+            }
+        }
+        if (full.isEmpty()) {
+            return;
+        }
+        for (int partition = 0; partition < partitions.count(); partition++) {
+            for (int position = cluster.start(partition);
+                    position < cluster.end(partition);
+                    position++) {
+                Relief relief = full.get(cluster.directoryAt(position));
+                if (relief != null && partitions.sizeBytes[partition] > 0) {
+                    relief.contents.add(partition);
+                }
+            }
+        }
+        full.values().stream()
+                .sorted(
+                        Comparator.comparingDouble(relief ->
+                                relief.directory.room(1) / relief.directory.capacityBytes))
+                .forEach(Relief::plan);
+    }
+
+    /// A copy is given up only if its directory is above the bound and would get halfway from there
+    /// to its capacity. Ordinary growth during a long copy thus wastes no work.
+    private @Nullable String objection(int partition, ProjectedBroker broker) {
+        int position = cluster.position(partition, broker);
+        ProjectedDirectory directory = position < 0 ? null : cluster.directoryAt(position);
+        boolean isFull =
+                directory != null
+                        && broker.hasCurrentFigures
+                        && directory.usedBytes > directory.boundBytes
+                        && directory.projectedBytes
+                                > (directory.boundBytes + directory.capacityBytes) / 2
+                        && partitions.sizeBytes[partition] > 0
+                        && !draft.rules.isExcluded(partition);
+        return isFull ? "A log directory of broker " + broker.id + " is full." : null;
+    }
+
+    /// The moves out of one directory.
+    private final class Relief {
+        private final ProjectedBroker broker;
+        private final ProjectedDirectory directory;
+        private final IntStream.Builder contents = IntStream.builder();
+        private final String reason;
+        private @Nullable Hindrance closest;
+
+        Relief(ProjectedBroker broker, ProjectedDirectory directory) {
+            this.broker = broker;
+            this.directory = directory;
+            double bytes = Math.max(directory.usedBytes, directory.projectedBytes);
+            reason =
+                    "Log directory "
+                            + directory.path
+                            + " of broker "
+                            + broker.id
+                            + (directory.usedBytes > directory.boundBytes ? " is " : " will be ")
+                            + directory.percent(bytes)
+                            + "% full.";
+        }
+
+        void plan() {
+            if (!broker.hasCurrentFigures) {
+                report(0, false, "The balancer waits for current figures from the broker.");
+                return;
+            }
+            int[] bySize =
+                    PartitionTable.descending(
+                            contents.build().filter(this::mayMove).toArray(), partitions::bytes);
+            if (broker.disks.acceptsDirectory()) {
+                shed(bySize, this::moveWithinBroker);
+            }
+            if (directory.room(1) < 0) {
+                shed(
+                        Arrays.stream(bySize)
+                                .filter(each -> !draft.rules.isPlanned(each))
+                                .toArray(),
+                        this::moveToOtherBroker);
+            }
+            if (directory.room(1) >= 0) {
+                return;
+            }
+            int left =
+                    (int)
+                            Arrays.stream(bySize)
+                                    .filter(each -> !draft.rules.isPlanned(each))
+                                    .count();
+            if (closest == null) {
+                report(
+                        left,
+                        true,
+                        "Moving its replicas does not free enough space. Delete other files on the volume, or add disk space.");
+            } else {
+                report(
+                        left,
+                        closest.needsOperator,
+                        "No further replica can leave it: " + closest.explanation);
+            }
+        }
+
+        private void report(int partitionCount, boolean needsOperator, String explanation) {
+            draft.obstacles.add(
+                    new Obstacle(
+                            Goal.DISKS,
+                            broker.id,
+                            partitionCount,
+                            needsOperator,
+                            reason + " " + explanation));
+        }
+
+        private boolean mayMove(int partition) {
+            Hindrance hindrance =
+                    draft.rules.isPlanned(partition)
+                            ? Hindrance.MOVING
+                            : draft.rules.check(Goal.DISKS, partition);
+            if (hindrance != null) {
+                note(hindrance);
+            }
+            return hindrance == null;
+        }
+
+        private void note(Hindrance hindrance) {
+            closest = closest == null ? hindrance : closest.or(hindrance);
+        }
+
+        /// Offers replicas to `move`, largest first, but passes over one that is larger than
+        /// necessary while smaller ones suffice. Those are the last resort, smallest first.
+        private void shed(int[] bySize, IntConsumer move) {
+            double smallerBytes = Arrays.stream(bySize).mapToDouble(partitions::bytes).sum();
+            var passed = new BitSet();
+            for (int i = 0; i < bySize.length && directory.room(FILL) < 0; i++) {
+                double bytes = partitions.bytes(bySize[i]);
+                double excess = -directory.room(FILL);
+                smallerBytes -= bytes;
+                if (bytes > excess && smallerBytes >= excess) {
+                    passed.set(i);
+                } else if (directory.room(1) < 0 || bytes <= excess) {
+                    move.accept(bySize[i]);
+                }
+            }
+            for (int i = passed.length() - 1;
+                    i >= 0 && directory.room(1) < 0;
+                    i = passed.previousSetBit(i - 1)) {
+                move.accept(bySize[i]);
+            }
+        }
+
+        private void moveWithinBroker(int partition) {
+            double bytes = partitions.bytes(partition);
+            if (cluster.isInOfflineDirectory(partition, broker)
+                    || !broker.disks.fits(bytes, FILL)) {
+                return;
+            }
+            // Directories on one volume are equally full, so the measured usage rules them out.
+            for (ProjectedDirectory target : broker.disks.destinations()) {
+                if (target.usedBytes + bytes <= target.boundBytes
+                        && !target.id.equals(directory.id)) {
+                    draft.schedule.relocate(
+                            partition,
+                            directory,
+                            cluster.relocate(partition, broker, target),
+                            reason);
+                }
+            }
+        }
+
+        private void moveToOtherBroker(int partition) {
+            var choice = draft.placement.choose(Goal.DISKS, partition, broker, false);
+            ProjectedBroker target = choice.target();
+            if (target == null) {
+                note(choice.hindrance());
+            } else {
+                draft.schedule.reassign(
+                        Goal.DISKS,
+                        partition,
+                        List.of(draft.placement.move(partition, broker, target)),
+                        reason);
+            }
+        }
+    }
+}
