@@ -161,6 +161,7 @@ public final class Controller implements QuorumListener {
                         this::view,
                         decision -> run(_ -> decision, _ -> {}, _ -> {}));
         controls.brokers.extendHeartbeats(PrivateTag.SILENT_PARTNERS, earlyFences);
+        controls.brokers.extendHeartbeats(PrivateTag.DIRECTORY_MOVES, balancer.directoryMoves());
     }
 
     /// Returns the newest committed image. May be called from any thread.

@@ -71,6 +71,11 @@ public final class BalanceControl {
         return observations.loads();
     }
 
+    /// Returns the heartbeat handler that delivers the orders for directory moves.
+    public DirectoryMoveOrders directoryMoves() {
+        return observations.directoryMoves();
+    }
+
     /// Returns the latest status. May be called from any thread.
     public BalancerStatus status() {
         return status;
