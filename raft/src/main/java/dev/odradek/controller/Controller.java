@@ -8,7 +8,6 @@ import dev.odradek.base.time.Clock;
 import dev.odradek.controller.balance.BalanceControl;
 import dev.odradek.controller.balance.BalancerStatus;
 import dev.odradek.controller.balance.EarlyFenceControl;
-import dev.odradek.controller.balance.EarlyFenceCounts;
 import dev.odradek.controller.balance.MetadataWriter;
 import dev.odradek.controller.balance.SlowBrokers;
 import dev.odradek.controller.broker.BrokerSessions;
@@ -182,12 +181,7 @@ public final class Controller implements QuorumListener {
 
     /// Returns the state of the balancer. May be called from any thread.
     public BalancerStatus balancerStatus() {
-        return balancer.status();
-    }
-
-    /// Returns the totals of the early fences. May be called from any thread.
-    public EarlyFenceCounts earlyFenceCounts() {
-        return earlyFences.counts();
+        return balancer.status().with(earlyFences.counts());
     }
 
     /// Returns the controller's metrics. May be called from any thread.

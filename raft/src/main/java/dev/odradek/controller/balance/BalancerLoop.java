@@ -274,6 +274,7 @@ final class BalancerLoop {
                 survey.brokers(),
                 idle.counters(),
                 idle.slowness(),
+                idle.earlyFences(),
                 survey.plannedMs(),
                 survey.durationMs());
     }

@@ -34,6 +34,7 @@ public record BalancerStatus(
         List<Broker> brokers,
         Counters counters,
         SlownessStatus slowness,
+        EarlyFenceCounts earlyFences,
         long plannedMs,
         long planDurationMs) {
 
@@ -53,8 +54,35 @@ public record BalancerStatus(
             Counters counters,
             SlownessStatus slowness) {
         return new BalancerStatus(
-                isActive, settings, problems, List.of(), List.of(), List.of(), List.of(), counters,
-                slowness, -1, 0);
+                isActive,
+                settings,
+                problems,
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                counters,
+                slowness,
+                EarlyFenceCounts.ZERO,
+                -1,
+                0);
+    }
+
+    /// Returns a copy with the given totals, which change independently of plans.
+    public BalancerStatus with(EarlyFenceCounts counts) {
+        return new BalancerStatus(
+                isActive,
+                settings,
+                problems,
+                planned,
+                running,
+                obstacles,
+                brokers,
+                counters,
+                slowness,
+                counts,
+                plannedMs,
+                planDurationMs);
     }
 
     /// A move in progress.

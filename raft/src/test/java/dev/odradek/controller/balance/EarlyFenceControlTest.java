@@ -57,7 +57,7 @@ class EarlyFenceControlTest {
         assertThat(msUntilFenced(1)).isEqualTo(FROZEN_MS);
         assertThat(cluster.partition("a", 0).leader()).isEqualTo(3);
         assertThat(cluster.partition("a", 0).isr()).doesNotContain(1);
-        assertThat(cluster.controller.earlyFenceCounts().fences()).isOne();
+        assertThat(cluster.controller.balancerStatus().earlyFences().fences()).isOne();
     }
 
     @ParameterizedTest
@@ -79,7 +79,8 @@ class EarlyFenceControlTest {
         }
 
         assertThat(cluster.broker(1).fenced()).isFalse();
-        assertThat(cluster.controller.earlyFenceCounts().longestSilenceMs()).isEqualTo(STEP_MS);
+        assertThat(cluster.controller.balancerStatus().earlyFences().longestSilenceMs())
+                .isEqualTo(STEP_MS);
     }
 
     @Test
@@ -172,7 +173,7 @@ class EarlyFenceControlTest {
             assertThat(msUntilFenced(1)).isEqualTo(allowanceMs);
             thaw(1);
         }
-        assertThat(cluster.controller.earlyFenceCounts().falseAlarms()).isEqualTo(3);
+        assertThat(cluster.controller.balancerStatus().earlyFences().falseAlarms()).isEqualTo(3);
 
         cluster.advanceWith(FenceHistory.MEMORY_MS, 1, 2, 3);
         run(STEP_MS);
@@ -188,7 +189,7 @@ class EarlyFenceControlTest {
         cluster.restart(1, -1);
 
         assertThat(cluster.broker(1).fenced()).isFalse();
-        assertThat(cluster.controller.earlyFenceCounts().falseAlarms()).isZero();
+        assertThat(cluster.controller.balancerStatus().earlyFences().falseAlarms()).isZero();
     }
 
     @Test

@@ -14,6 +14,7 @@ import dev.odradek.broker.balancer.BalancerReport.UnavailableException;
 import dev.odradek.broker.forward.ControllerChannel;
 import dev.odradek.broker.metadata.TestCluster;
 import dev.odradek.controller.balance.BalancerStatus;
+import dev.odradek.controller.balance.EarlyFenceCounts;
 import dev.odradek.controller.balance.SlownessStatus;
 import dev.odradek.controller.spi.ControllerContext;
 import dev.odradek.metadata.ClusterImage;
@@ -170,6 +171,7 @@ class BalancerReporterTest {
                 List.of(broker),
                 BalancerStatus.Counters.ZERO,
                 SlownessStatus.NONE,
+                EarlyFenceCounts.ZERO,
                 0,
                 0);
     }

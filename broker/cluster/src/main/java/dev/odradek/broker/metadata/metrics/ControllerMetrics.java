@@ -86,12 +86,14 @@ public final class ControllerMetrics {
     }
 
     private static void addEarlyFences(Metrics metrics, Controller controller) {
-        metrics.gauge(EARLY_FENCES + "Fences", () -> controller.earlyFenceCounts().fences());
         metrics.gauge(
-                EARLY_FENCES + "FalseAlarms", () -> controller.earlyFenceCounts().falseAlarms());
+                EARLY_FENCES + "Fences", () -> controller.balancerStatus().earlyFences().fences());
+        metrics.gauge(
+                EARLY_FENCES + "FalseAlarms",
+                () -> controller.balancerStatus().earlyFences().falseAlarms());
         metrics.gauge(
                 EARLY_FENCES + "LongestSilenceMs",
-                () -> controller.earlyFenceCounts().longestSilenceMs());
+                () -> controller.balancerStatus().earlyFences().longestSilenceMs());
     }
 
     private static Provenance applied(Controller controller) {
