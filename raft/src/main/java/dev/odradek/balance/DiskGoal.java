@@ -1,5 +1,6 @@
 package dev.odradek.balance;
 
+import dev.odradek.wire.codec.Uuid;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -26,11 +27,11 @@ final class DiskGoal {
 
     void plan() {
         Redirection.plan(draft, Goal.DISKS, this::objection);
-        var full = new LinkedHashMap<ProjectedDirectory, Relief>();
+        var full = new LinkedHashMap<ProjectedVolume, Relief>();
         for (ProjectedBroker broker : cluster.brokers(each -> !each.isGone)) {
-            for (ProjectedDirectory directory : broker.disks.directories) {
-                if (directory.room(1) < 0) {
-                    full.put(directory, new Relief(broker, directory));
+            for (ProjectedVolume volume : broker.disks.volumes) {
+                if (volume.room(1) < 0) {
+                    full.put(volume, new Relief(broker, volume));
                 }
             }
         }
@@ -41,7 +42,7 @@ final class DiskGoal {
             for (int position = cluster.start(partition);
                     position < cluster.end(partition);
                     position++) {
-                Relief relief = full.get(cluster.directoryAt(position));
+                Relief relief = full.get(cluster.volumeAt(position));
                 if (relief != null && partitions.sizeBytes[partition] > 0) {
                     relief.contents.add(partition);
                 }
@@ -49,8 +50,8 @@ final class DiskGoal {
         }
         full.values().stream()
                 .sorted(
-                        Comparator.comparingDouble(relief ->
-                                relief.directory.room(1) / relief.directory.capacityBytes))
+                        Comparator.comparingDouble(
+                                relief -> relief.volume.room(1) / relief.volume.capacityBytes))
                 .forEach(Relief::plan);
     }
 
@@ -58,37 +59,36 @@ final class DiskGoal {
     /// to its capacity. Ordinary growth during a long copy thus wastes no work.
     private @Nullable String objection(int partition, ProjectedBroker broker) {
         int position = cluster.position(partition, broker);
-        ProjectedDirectory directory = position < 0 ? null : cluster.directoryAt(position);
+        ProjectedVolume volume = position < 0 ? null : cluster.volumeAt(position);
         boolean isFull =
-                directory != null
+                volume != null
                         && broker.hasCurrentFigures
-                        && directory.usedBytes > directory.boundBytes
-                        && directory.projectedBytes
-                                > (directory.boundBytes + directory.capacityBytes) / 2
+                        && volume.usedBytes > volume.boundBytes
+                        && volume.projectedBytes > (volume.boundBytes + volume.capacityBytes) / 2
                         && partitions.sizeBytes[partition] > 0
                         && !draft.rules.isExcluded(partition);
         return isFull ? "A log directory of broker " + broker.id + " is full." : null;
     }
 
-    /// The moves out of one directory.
+    /// The moves off one volume.
     private final class Relief {
         private final ProjectedBroker broker;
-        private final ProjectedDirectory directory;
+        private final ProjectedVolume volume;
         private final IntStream.Builder contents = IntStream.builder();
         private final String reason;
         private @Nullable Hindrance closest;
 
-        Relief(ProjectedBroker broker, ProjectedDirectory directory) {
+        Relief(ProjectedBroker broker, ProjectedVolume volume) {
             this.broker = broker;
-            this.directory = directory;
-            double bytes = Math.max(directory.usedBytes, directory.projectedBytes);
+            this.volume = volume;
+            double bytes = Math.max(volume.usedBytes, volume.projectedBytes);
             reason =
                     "Log directory "
-                            + directory.path
+                            + volume.path
                             + " of broker "
                             + broker.id
-                            + (directory.usedBytes > directory.boundBytes ? " is " : " will be ")
-                            + directory.percent(bytes)
+                            + (volume.usedBytes > volume.boundBytes ? " is " : " will be ")
+                            + volume.percent(bytes)
                             + "% full.";
         }
 
@@ -103,14 +103,14 @@ final class DiskGoal {
             if (broker.disks.acceptsDirectory()) {
                 shed(bySize, this::moveWithinBroker);
             }
-            if (directory.room(1) < 0) {
+            if (volume.room(1) < 0) {
                 shed(
                         Arrays.stream(bySize)
                                 .filter(each -> !draft.rules.isPlanned(each))
                                 .toArray(),
                         this::moveToOtherBroker);
             }
-            if (directory.room(1) >= 0) {
+            if (volume.room(1) >= 0) {
                 return;
             }
             int left =
@@ -161,39 +161,35 @@ final class DiskGoal {
         private void shed(int[] bySize, IntConsumer move) {
             double smallerBytes = Arrays.stream(bySize).mapToDouble(partitions::bytes).sum();
             var passed = new BitSet();
-            for (int i = 0; i < bySize.length && directory.room(FILL) < 0; i++) {
+            for (int i = 0; i < bySize.length && volume.room(FILL) < 0; i++) {
                 double bytes = partitions.bytes(bySize[i]);
-                double excess = -directory.room(FILL);
+                double excess = -volume.room(FILL);
                 smallerBytes -= bytes;
                 if (bytes > excess && smallerBytes >= excess) {
                     passed.set(i);
-                } else if (directory.room(1) < 0 || bytes <= excess) {
+                } else if (volume.room(1) < 0 || bytes <= excess) {
                     move.accept(bySize[i]);
                 }
             }
             for (int i = passed.length() - 1;
-                    i >= 0 && directory.room(1) < 0;
+                    i >= 0 && volume.room(1) < 0;
                     i = passed.previousSetBit(i - 1)) {
                 move.accept(bySize[i]);
             }
         }
 
         private void moveWithinBroker(int partition) {
-            double bytes = partitions.bytes(partition);
-            if (cluster.isInOfflineDirectory(partition, broker)
-                    || !broker.disks.fits(bytes, FILL)) {
-                return;
-            }
-            // Directories on one volume are equally full, so the measured usage rules them out.
-            for (ProjectedDirectory target : broker.disks.destinations()) {
-                if (target.usedBytes + bytes <= target.boundBytes
-                        && !target.id.equals(directory.id)) {
-                    draft.schedule.relocate(
-                            partition,
-                            directory,
-                            cluster.relocate(partition, broker, target),
-                            reason);
-                }
+            Uuid from = partitions.registration(partition).directory(broker.id);
+            List<ProjectedVolume> targets = broker.disks.destinations();
+            if (from != null
+                    && volume.directories.contains(from)
+                    && !targets.isEmpty()
+                    && broker.disks.fits(partitions.bytes(partition), FILL)) {
+                draft.schedule.relocate(
+                        partition,
+                        from,
+                        cluster.relocate(partition, broker, targets.getFirst()),
+                        reason);
             }
         }
 

@@ -68,9 +68,9 @@ final class Figures {
                     int position = cluster.position(partition, broker);
                     if (position >= 0) {
                         reported.set(position);
-                        ProjectedDirectory directory = cluster.directoryAt(position);
-                        if (directory != null) {
-                            directory.ownBytes += (double) load.sizeBytes();
+                        ProjectedVolume volume = cluster.volumeAt(position);
+                        if (volume != null) {
+                            volume.ownBytes += (double) load.sizeBytes();
                         }
                     } else if (cluster.impaired.get(partition)) {
                         readLeaving(partition, broker, load);
@@ -99,10 +99,10 @@ final class Figures {
 
     private void readLeaving(int partition, ProjectedBroker broker, ReplicaLoad load) {
         Uuid id = partitions.registration(partition).directory(broker.id);
-        ProjectedDirectory directory = id == null ? null : broker.disks.find(id);
-        if (directory != null) {
-            directory.ownBytes += (double) load.sizeBytes();
-            directory.projectedBytes -= (double) load.sizeBytes();
+        ProjectedVolume volume = id == null ? null : broker.disks.find(id);
+        if (volume != null) {
+            volume.ownBytes += (double) load.sizeBytes();
+            volume.projectedBytes -= (double) load.sizeBytes();
             broker.disks.hasDepartures = true;
         }
     }
@@ -145,11 +145,11 @@ final class Figures {
         ReplicaLoad load =
                 reported.get(position) ? figures.replicas().get(partitions.id(partition)) : null;
         double rest = partitions.bytes(partition) - (load == null ? 0 : load.sizeBytes());
-        ProjectedDirectory directory = cluster.directoryAt(position);
-        if (directory == null) {
+        ProjectedVolume volume = cluster.volumeAt(position);
+        if (volume == null) {
             cluster.brokerAt(position).disks.expectAnywhere(rest);
         } else {
-            directory.expect(rest);
+            volume.expect(rest);
         }
     }
 
@@ -161,8 +161,8 @@ final class Figures {
             return;
         }
         BrokerDisks disks = cluster.broker(move.brokerId()).disks;
-        ProjectedDirectory from = disks.find(move.from());
-        ProjectedDirectory to = disks.find(move.to());
+        ProjectedVolume from = disks.find(move.from());
+        ProjectedVolume to = disks.find(move.to());
         if (from != null && to != null) {
             double bytes = partitions.bytes(partition);
             double rest =

@@ -25,11 +25,11 @@ public record PlannerMemory(
     public static final PlannerMemory EMPTY =
             new PlannerMemory(Map.of(), TreePMap.empty(), TreePMap.empty(), Map.of(), Map.of());
 
-    /// The space in a broker's log directories that its replicas do not account for. A replica that
-    /// has moved away stays in the figures, and on the disk, for a while. The planner would take it
-    /// for foreign data and move more, so it keeps using the last value from before the move.
+    /// The space on a broker's volumes that its replicas do not account for. A replica that has
+    /// moved away stays in the figures, and on the disk, for a while. The planner would take it for
+    /// foreign data and move more, so it keeps using the last value from before the move.
     ///
-    /// @param foreignBytes by directory ID
+    /// @param foreignBytes by the ID of the volume's first directory
     /// @param heldUntilMs figures that arrive before this time do not replace the baseline
     public record DiskBaseline(Map<Uuid, Double> foreignBytes, long measuredMs, long heldUntilMs) {}
 

@@ -33,7 +33,7 @@ final class Projection {
     private final Map<Optional<String>, Integer> racks = new HashMap<>();
     private final int[] firstPosition;
     private final ProjectedBroker[] replicas;
-    private final @Nullable ProjectedDirectory[] directories;
+    private final @Nullable ProjectedVolume[] volumes;
 
     /// Projects the placement. [Figures] adds the load.
     Projection(PlanInput input) {
@@ -44,7 +44,7 @@ final class Projection {
         int positions =
                 partitions.all().map(p -> partitions.registration(p).replicas().size()).sum();
         replicas = new ProjectedBroker[positions];
-        directories = new ProjectedDirectory[positions];
+        volumes = new ProjectedVolume[positions];
         partitions.all().forEach(this::place);
         topicCounts = new TopicCounts(this);
     }
@@ -67,7 +67,7 @@ final class Projection {
             isHealthy &= broker.isActive && broker.isOnline(directory);
             if (!registration.removingReplicas().contains(ids.get(i))) {
                 broker.lostReplicas += directory.equals(DirectoryId.LOST) ? 1 : 0;
-                directories[position] = broker.disks.find(directory);
+                volumes[position] = broker.disks.find(directory);
                 replicas[position++] = broker;
             }
         }
@@ -107,9 +107,9 @@ final class Projection {
         return replicas[position];
     }
 
-    /// Returns null if the directory is unknown, has failed or has no figures.
-    @Nullable ProjectedDirectory directoryAt(int position) {
-        return directories[position];
+    /// Returns null if the replica's directory is unknown, has failed or has no figures.
+    @Nullable ProjectedVolume volumeAt(int position) {
+        return volumes[position];
     }
 
     /// Returns the position of the broker's replica, or -1 if it has none.
@@ -172,25 +172,25 @@ final class Projection {
         account(partition, position, 1);
         topicCounts.moved(partitions.topicOf(partition), source, target);
         var copy = new Copy(target, target.disks.destinations(), partitions.bytes(partition));
-        int choices = copy.directories().size();
-        copy.directories().forEach(directory -> directory.projectedBytes += copy.bytes() / choices);
-        directories[position] = choices == 1 ? copy.directories().getFirst() : null;
+        int choices = copy.volumes().size();
+        copy.volumes().forEach(volume -> volume.projectedBytes += copy.bytes() / choices);
+        volumes[position] = choices == 1 ? copy.volumes().getFirst() : null;
         return copy;
     }
 
-    /// Moves the broker's replica to another of its directories.
-    Copy relocate(int partition, ProjectedBroker broker, ProjectedDirectory target) {
+    /// Moves the broker's replica to another of its volumes.
+    Copy relocate(int partition, ProjectedBroker broker, ProjectedVolume target) {
         int position = position(partition, broker);
         release(partition, position);
-        directories[position] = target;
+        volumes[position] = target;
         target.projectedBytes += partitions.bytes(partition);
         return new Copy(broker, List.of(target), partitions.bytes(partition));
     }
 
     private void release(int partition, int position) {
-        ProjectedDirectory directory = directories[position];
-        if (directory != null) {
-            directory.projectedBytes -= partitions.bytes(partition);
+        ProjectedVolume volume = volumes[position];
+        if (volume != null) {
+            volume.projectedBytes -= partitions.bytes(partition);
         }
     }
 
@@ -201,6 +201,6 @@ final class Projection {
         replicas[start].leadership.load -= partitions.traffic(partition);
         broker.leadership.load += partitions.traffic(partition);
         Collections.rotate(Arrays.asList(replicas).subList(start, position + 1), 1);
-        Collections.rotate(Arrays.asList(directories).subList(start, position + 1), 1);
+        Collections.rotate(Arrays.asList(volumes).subList(start, position + 1), 1);
     }
 }

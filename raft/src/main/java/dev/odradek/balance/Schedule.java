@@ -59,8 +59,8 @@ final class Schedule {
         var to = Phrases.ids(cluster.replicas(partition));
         var directories = new TreeMap<Integer, Uuid>();
         for (Copy copy : copies) {
-            if (copy.target().disks.acceptsDirectory() && copy.directories().size() == 1) {
-                directories.put(copy.target().id, copy.directories().getFirst().id);
+            if (copy.target().disks.acceptsDirectory() && copy.volumes().size() == 1) {
+                directories.put(copy.target().id, directory(partition, copy));
             }
         }
         from.stream().filter(id -> !to.contains(id)).forEach(id -> departs(cluster.broker(id)));
@@ -68,12 +68,15 @@ final class Schedule {
     }
 
     /// Adds a move between two directories of a broker.
-    void relocate(int partition, ProjectedDirectory from, Copy copy, String reason) {
+    void relocate(int partition, Uuid from, Copy copy, String reason) {
         rules.markPlanned(partition);
         departs(copy.target());
-        var change =
-                new Move.Directory(copy.target().id, from.id, copy.directories().getFirst().id);
+        var change = new Move.Directory(copy.target().id, from, directory(partition, copy));
         add(Goal.DISKS, partition, change, List.of(copy), reason);
+    }
+
+    private Uuid directory(int partition, Copy copy) {
+        return copy.volumes().getFirst().directoryFor(partitions.id(partition));
     }
 
     private void departs(ProjectedBroker broker) {

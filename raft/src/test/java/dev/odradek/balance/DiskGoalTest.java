@@ -5,11 +5,14 @@ import static dev.odradek.balance.InventedCluster.MINUTE_MS;
 import static dev.odradek.balance.Plans.all;
 import static dev.odradek.balance.Plans.obstacle;
 import static dev.odradek.balance.Plans.target;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import dev.odradek.metadata.DirectoryId;
+import dev.odradek.wire.codec.Uuid;
 import java.util.List;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class DiskGoalTest {
@@ -53,6 +56,22 @@ class DiskGoalTest {
                 .containsExactly(
                         new Move.Directory(
                                 1, broker.directories.get(0).id, broker.directories.get(1).id));
+    }
+
+    @Test
+    void treatsDirectoriesOnOneVolumeAsOne() {
+        var directories = cluster.addBroker(1, null, 1000 * GIB, 1000 * GIB).directories;
+        cluster.addTopic("t", 17, 1, 50 * GIB);
+        var loads = cluster.addBrokers(1).loads();
+        var shared = new TreeMap<Uuid, DirectoryLoad>();
+        directories.forEach(each ->
+                shared.put(each.id, new DirectoryLoad(each.path, 1000 * GIB, 850 * GIB, 0)));
+        loads.put(
+                1,
+                new BrokerLoad(shared, requireNonNull(loads.get(1)).replicas(), false, true, 0, 0));
+        assertThat(all(Planner.plan(cluster.input(loads))))
+                .extracting(Plans::target)
+                .containsExactly(List.of(2));
     }
 
     @Test

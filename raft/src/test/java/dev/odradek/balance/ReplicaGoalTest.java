@@ -26,10 +26,10 @@ class ReplicaGoalTest {
                 .sum();
     }
 
-    private void assertEven(ToDoubleFunction<InventedCluster.Partition> load) {
+    private void assertEven(ToDoubleFunction<InventedCluster.Partition> load, double tolerance) {
         var loads = cluster.brokers.keySet().stream().map(id -> sum(id, load)).toList();
         double mean = loads.stream().mapToDouble(each -> each).average().orElseThrow();
-        assertThat(loads).allSatisfy(each -> assertThat(each / mean).isBetween(0.95, 1.05));
+        assertThat(loads).allSatisfy(each -> assertThat(each / mean).isBetween(1 - tolerance, 1 + tolerance));
     }
 
     @Test
@@ -41,7 +41,7 @@ class ReplicaGoalTest {
         cluster.addBrokers(3, "a", "b", "c");
         assertThat(cluster.plan().ready()).hasSize(3 * MoveSlots.PER_BROKER);
         assertThat(copies(cluster.settle())).isLessThanOrEqualTo(1080 * 28 / 100);
-        assertEven(each -> (double) each.sizeBytes);
+        assertEven(each -> (double) each.sizeBytes, Share.STOP);
         assertThat(List.of(10, 11, 12))
                 .allSatisfy(id -> {
                     assertThat(cluster.replicaCount(id)).isBetween(85L, 95L);
@@ -75,8 +75,9 @@ class ReplicaGoalTest {
                         each.size(each.leader == 1 ? 4 * GIB : GIB)
                                 .traffic(each.leader == 2 ? 4 << 20 : 1 << 20, 0));
         cluster.settle();
-        assertEven(each -> (double) each.sizeBytes);
-        assertEven(each -> (double) each.bytesInPerSecond);
+        assertEven(each -> (double) each.sizeBytes, Share.STOP);
+        // The last steps would move partitions a second time within the hour.
+ assertEven(each -> (double) each.bytesInPerSecond, 2 * Share.STOP);
     }
 
     @Test

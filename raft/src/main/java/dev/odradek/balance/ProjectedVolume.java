@@ -1,13 +1,20 @@
 package dev.odradek.balance;
 
 import dev.odradek.wire.codec.Uuid;
+import java.util.ArrayList;
+import java.util.List;
 
-/// An online log directory with known capacity. Amounts are doubles, so that no sum of reported
-/// figures overflows.
-final class ProjectedDirectory {
-    final Uuid id;
+/// A volume with known capacity that holds online log directories of a broker. Amounts are doubles,
+/// so that no sum of reported figures overflows.
+final class ProjectedVolume {
+    final List<Uuid> directories = new ArrayList<>();
+
+    /// The directories that are not cordoned.
+    final List<Uuid> openDirectories = new ArrayList<>();
+
+    /// The path of the first directory.
     final String path;
-    final boolean isCordoned;
+
     final double capacityBytes;
 
     /// The usage that `odradek.balancer.disk.percent` allows.
@@ -25,15 +32,23 @@ final class ProjectedDirectory {
     /// The usage if all running and ready moves arrive before any replica leaves.
     double peakBytes;
 
-    ProjectedDirectory(Uuid id, DirectoryLoad load, boolean isCordoned, int diskPercent) {
-        this.id = id;
-        this.isCordoned = isCordoned;
+    ProjectedVolume(DirectoryLoad load, int diskPercent) {
         path = load.path();
         capacityBytes = (double) load.capacityBytes();
         boundBytes = capacityBytes * diskPercent / 100;
         usedBytes = (double) Math.min(load.usedBytes(), load.capacityBytes());
         projectedBytes = usedBytes;
         peakBytes = usedBytes;
+    }
+
+    /// Identifies the volume across plans.
+    Uuid id() {
+        return directories.getFirst();
+    }
+
+    /// Returns the directory for a partition's new replica. Partitions take the open ones in turn.
+    Uuid directoryFor(PartitionId partition) {
+        return openDirectories.get(partition.index() % openDirectories.size());
     }
 
     /// Returns the bytes that can be added before `fill` times the bound is reached.
