@@ -29,7 +29,9 @@ class ReplicaGoalTest {
     private void assertEven(ToDoubleFunction<InventedCluster.Partition> load, double tolerance) {
         var loads = cluster.brokers.keySet().stream().map(id -> sum(id, load)).toList();
         double mean = loads.stream().mapToDouble(each -> each).average().orElseThrow();
-        assertThat(loads).allSatisfy(each -> assertThat(each / mean).isBetween(1 - tolerance, 1 + tolerance));
+        assertThat(loads)
+                .allSatisfy(
+                        each -> assertThat(each / mean).isBetween(1 - tolerance, 1 + tolerance));
     }
 
     @Test
@@ -77,7 +79,7 @@ class ReplicaGoalTest {
         cluster.settle();
         assertEven(each -> (double) each.sizeBytes, Share.STOP);
         // The last steps would move partitions a second time within the hour.
- assertEven(each -> (double) each.bytesInPerSecond, 2 * Share.STOP);
+        assertEven(each -> (double) each.bytesInPerSecond, 2 * Share.STOP);
     }
 
     @Test
