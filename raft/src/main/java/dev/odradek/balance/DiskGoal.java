@@ -165,7 +165,9 @@ final class DiskGoal {
                 double bytes = partitions.bytes(bySize[i]);
                 double excess = -volume.room(FILL);
                 smallerBytes -= bytes;
-                if (bytes > excess && smallerBytes >= excess) {
+                // The margin below the bound is not worth a much larger replica.
+                double neededBytes = bytes > 2 * excess ? -volume.room(1) : excess;
+                if (bytes > excess && smallerBytes >= neededBytes) {
                     passed.set(i);
                 } else if (volume.room(1) < 0 || bytes <= excess) {
                     move.accept(bySize[i]);

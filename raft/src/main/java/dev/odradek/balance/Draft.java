@@ -22,7 +22,9 @@ final class Draft {
         rules = new MoveRules(cluster);
         schedule = new Schedule(cluster, rules);
         placement = new Placement(cluster, rules, schedule);
-        FairShares.ofReplicas(cluster.brokers(ProjectedBroker::mayReceive));
+        // The replicas of dead and drained brokers count too, since the others are about to get
+        // them.
+        FairShares.ofReplicas(cluster.brokers(ProjectedBroker::mayReceive), cluster.brokers);
         FairShares.ofLeadership(cluster.brokers(ProjectedBroker::mayLead), partitions.idleTraffic);
     }
 

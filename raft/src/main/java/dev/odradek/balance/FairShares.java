@@ -13,9 +13,15 @@ final class FairShares {
 
     /// Gives the brokers equal parts of the replicas and the write rate, and equally full disks.
     static void ofReplicas(List<ProjectedBroker> brokers) {
-        double count = mean(brokers, broker -> broker.replicas.load);
-        double writes = mean(brokers, broker -> broker.writes.load);
-        double bytes = mean(brokers, broker -> broker.bytes.load);
+        ofReplicas(brokers, brokers);
+    }
+
+    /// Divides the load of `holders` among `brokers`.
+    static void ofReplicas(List<ProjectedBroker> brokers, List<ProjectedBroker> holders) {
+        double ratio = (double) holders.size() / brokers.size();
+        double count = ratio * mean(holders, broker -> broker.replicas.load);
+        double writes = ratio * mean(holders, broker -> broker.writes.load);
+        double bytes = ratio * mean(holders, broker -> broker.bytes.load);
         double capacity = mean(brokers, broker -> broker.disks.capacityBytes());
         boolean isMeasured = brokers.stream().allMatch(broker -> broker.disks.isMeasured());
         double floor = isMeasured ? Math.min(MIN_BYTES, capacity * MIN_DISK_FRACTION) : MIN_BYTES;

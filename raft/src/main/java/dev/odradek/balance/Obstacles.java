@@ -68,11 +68,15 @@ final class Obstacles {
                     case RACKS -> "spread " + subject + " over more racks";
                     default -> "move " + subject + " off broker " + key.brokerId();
                 };
+        String alternative =
+                key.goal() == Goal.REBUILD && key.hindrance().isPermanent()
+                        ? " Alternatively, repair broker " + key.brokerId() + " and restart it."
+                        : "";
         return new Obstacle(
                 key.goal(),
                 key.brokerId(),
                 tally.partitions,
                 key.hindrance().needsOperator,
-                "Cannot " + task + ": " + key.hindrance().explanation);
+                "Cannot " + task + ": " + key.hindrance().explanation + alternative);
     }
 }

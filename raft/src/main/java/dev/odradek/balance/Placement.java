@@ -102,7 +102,8 @@ final class Placement {
         }
         double traffic = partitions.traffic(partition);
         boolean helps =
-                leader.leadership.isHigh(0)
+                leader.mayLead()
+                        && leader.leadership.isHigh(0)
                         && !target.leadership.isHigh(traffic)
                         && target.leadership.load + traffic < leader.leadership.load;
         return helps ? target : leader;

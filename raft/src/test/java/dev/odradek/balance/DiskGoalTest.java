@@ -46,6 +46,13 @@ class DiskGoalTest {
     }
 
     @Test
+    void doesNotMoveALargeReplicaForTheMarginBelowTheBound() {
+        cluster.addBrokers(2);
+        fill(500, 290, 15);
+        assertThat(cluster.settle()).extracting(Move::bytes).containsExactly(15 * GIB);
+    }
+
+    @Test
     void prefersAnotherDirectoryOfTheBroker() {
         var broker = cluster.addBroker(1, null, 100 * GIB, 100 * GIB, 200 * GIB);
         broker.directories.getLast().isCordoned = true;

@@ -93,6 +93,20 @@ class DrainGoalTest {
     }
 
     @Test
+    void replacesAllBrokersByNewOnesInOtherRacksAndWithUnequalDisks() {
+        cluster.addBroker(1, "old1", 900_000 * GIB);
+        cluster.addBroker(2, "old2", 900_000 * GIB);
+        cluster.addTopic("t", 40, 2, 5_000 * GIB);
+        cluster.addBroker(3, "a", 300_000 * GIB);
+        cluster.addBroker(4, "a", 900_000 * GIB);
+        cluster.addBroker(5, "b", 900_000 * GIB);
+        cluster.drain.addAll(List.of(1, 2));
+        assertThat(cluster.settle()).allMatch(move -> move.goal() == Goal.DRAIN);
+        assertThat(cluster.replicaCount(5)).isEqualTo(40);
+        assertThat(cluster.replicaCount(3)).isBetween(10L, 16L);
+    }
+
+    @Test
     void waitsForATargetThatIsAwayOrSlow() {
         cluster.addBrokers(6).addPartition("t", 1, 2, 3);
         cluster.drain.add(3);

@@ -165,7 +165,7 @@ class RebuildGoalTest {
         cluster.addPartition("t", 1, 2);
         cluster.failDirectory(1, 1);
         assertThat(obstacle(cluster.plan(), Goal.REBUILD).explanation())
-                .contains("t-1", "Add a broker");
+                .contains("t-1", "Add a broker", "repair broker 1");
 
         cluster.addBrokers(1);
         assertThat(cluster.plan().ready())
