@@ -27,7 +27,7 @@ final class LeaderHandover {
     private final BrokerHealth health;
     private final int brokerId;
     private final Set<PartitionId> electedByOperator = new HashSet<>();
-    private @Nullable PartitionScan scan;
+    private @Nullable SlicedScan scan;
     private boolean isReturning;
     private boolean isDemoted;
     private long nextScanMs = Long.MIN_VALUE;
@@ -68,7 +68,7 @@ final class LeaderHandover {
             nextScanMs = nowMs + (isReturning ? RETURN_STEP_MS : RESCAN_MS);
             returnable = 0;
             scan =
-                    new PartitionScan(
+                    new SlicedScan(
                             view.index().topicsOf(brokerId),
                             isReturning ? this::giveBack : this::takeAway);
         }

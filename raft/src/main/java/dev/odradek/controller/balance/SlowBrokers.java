@@ -97,6 +97,7 @@ public final class SlowBrokers implements HeartbeatHandler, LeaderFitness.Rating
         return fitness == LeaderFitness.HEALTHY && !isInformed ? LeaderFitness.DOUBTFUL : fitness;
     }
 
+    /// Returns an empty field, which requests further reports, unless the balancer is off.
     @Override
     public byte @Nullable [] onHeartbeat(
             ClusterImage image,
@@ -118,7 +119,7 @@ public final class SlowBrokers implements HeartbeatHandler, LeaderFitness.Rating
                 handover.hurry();
             }
         }
-        return null;
+        return new byte[0];
     }
 
     /// Notes the leaders that the operator has elected, which a demotion leaves in place.

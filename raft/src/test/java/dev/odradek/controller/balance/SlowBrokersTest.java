@@ -14,6 +14,7 @@ import dev.odradek.controller.balance.SlownessStatus.State;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.MetadataVersion;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.PrivateTag;
 import dev.odradek.wire.metadata.PartitionChangeRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -217,6 +218,15 @@ class SlowBrokersTest {
         assertThat(test.leader(TOPIC)).as("elected as Kafka would").isEqualTo(2);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"off", "advise"})
+    void requestsReportsUnlessOff(String mode) {
+        var response = start(3, mode).cluster.heartbeat(1, _ -> {});
+
+        assertThat(PrivateTag.SLOWNESS.find(response.unknownTaggedFields()))
+                .isEqualTo(mode.equals("off") ? null : new byte[0]);
+    }
+
     @Test
     void turningOffEndsDemotion() {
         var test = withFirstBrokerDemoted(3);
@@ -286,7 +296,7 @@ class SlowBrokersTest {
     @Test
     void writesDemotionsInBoundedBatches() {
         var test = start(3, "heal");
-        test.create("large", 2 * PartitionScan.RECORDS_MAX + 1, 1, 2);
+        test.create("large", 2 * SlicedScan.RECORDS_MAX + 1, 1, 2);
         int before = test.cluster.log.appends;
         test.stall(1);
         test.runFor(1_000);

@@ -1,6 +1,5 @@
 package dev.odradek.broker.replica.slow;
 
-import dev.odradek.balance.BalancerMode;
 import dev.odradek.balance.SlownessReport;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.disk.Disk;
@@ -33,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reports latencies and stalled log directories in each heartbeat while the balancer is on.
+/// Reports latencies and stalled log directories in each heartbeat, while the active controller
+/// requests that in its responses. It does so while the balancer is on.
 ///
 /// The latencies come from probes: an empty fetch from other brokers, and a one-byte flush in each
 /// log directory. Real fetches also wait for records and throttles, and real flushes vary with
@@ -57,6 +57,7 @@ public final class SlownessPart implements NodePart, HeartbeatExtension {
     // Owned by the disk-watchdog queue.
     private final Set<Path> stalled = new HashSet<>();
     private volatile boolean isServing;
+    private volatile boolean isRequested;
     private boolean isProbing;
 
     public SlownessPart(NodeContext node, MembershipPart membership, ReplicationPart replication) {
@@ -77,7 +78,7 @@ public final class SlownessPart implements NodePart, HeartbeatExtension {
     }
 
     private boolean isOn() {
-        return isServing && node.live().current().balancer().mode() != BalancerMode.OFF;
+        return isServing && isRequested;
     }
 
     /// Sends a heartbeat when a stall begins or ends. Runs on the disk-watchdog queue.
@@ -94,9 +95,6 @@ public final class SlownessPart implements NodePart, HeartbeatExtension {
         if (!isOn()) {
             return null;
         }
-        if (!isProbing) {
-            probe();
-        }
         var directories = stalls.directories();
         return new SlownessReport(
                         fetches.latenciesMs(),
@@ -105,6 +103,14 @@ public final class SlownessPart implements NodePart, HeartbeatExtension {
                         directories,
                         stalls.nextLeaders(directories))
                 .toBytes();
+    }
+
+    @Override
+    public void onResponse(byte @Nullable [] field) {
+        isRequested = field != null;
+        if (isOn() && !isProbing) {
+            probe();
+        }
     }
 
     private SlownessReport.@Nullable Flush slowestFlush() {

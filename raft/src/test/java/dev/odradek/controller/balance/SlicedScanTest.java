@@ -13,11 +13,11 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-class PartitionScanTest {
+class SlicedScanTest {
     @Test
     void visitsEachPartitionOnceInBoundedSlicesAndSkipsDeletedTopics() {
         var cluster = TestCluster.fresh().brokers(1);
-        int partitions = PartitionScan.VISITS_MAX * 3 / 4;
+        int partitions = SlicedScan.VISITS_MAX * 3 / 4;
         Uuid first = cluster.create("first", partitions, 1).topicId();
         Uuid second = cluster.create("second", partitions, 1).topicId();
         var state =
@@ -26,7 +26,7 @@ class PartitionScanTest {
         var view = new ClusterView(state, cluster.configs);
         var visited = new ArrayList<PartitionId>();
         var scan =
-                new PartitionScan(
+                new SlicedScan(
                         new LinkedHashSet<>(List.of(first, new Uuid(1, 2), second)),
                         (_, topic, index, _) -> {
                             visited.add(new PartitionId(topic.id(), index));
@@ -34,7 +34,7 @@ class PartitionScanTest {
                         });
 
         assertThat(scan.advance(view)).isEmpty();
-        assertThat(visited.size()).isBetween(partitions, PartitionScan.VISITS_MAX);
+        assertThat(visited.size()).isBetween(partitions, SlicedScan.VISITS_MAX);
         assertThat(scan.isDone()).isFalse();
         assertThat(scan.advance(view)).isEmpty();
 

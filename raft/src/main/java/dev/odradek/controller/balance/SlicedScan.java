@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// One pass over the partitions of some topics, in slices that keep the controller responsive. Each
 /// slice reads the newest image.
-final class PartitionScan {
+final class SlicedScan {
     static final int VISITS_MAX = 10_000;
     static final int RECORDS_MAX = 1_000;
 
@@ -30,7 +30,7 @@ final class PartitionScan {
     private int nextIndex;
 
     /// @param topics must be immutable
-    PartitionScan(Set<Uuid> topics, Visitor visitor) {
+    SlicedScan(Set<Uuid> topics, Visitor visitor) {
         this.topics = topics.iterator();
         this.visitor = visitor;
     }
