@@ -1,0 +1,171 @@
+package dev.odradek.broker.simulation;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.peer.VersionCap;
+import dev.odradek.metadata.MetadataVersion;
+import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.sim.LinkQuality;
+import dev.odradek.sim.MetadataOrder;
+import dev.odradek.sim.SimClock;
+import dev.odradek.sim.SimMachine;
+import dev.odradek.sim.SimNetwork;
+import dev.odradek.sim.SimTasks;
+import dev.odradek.wire.TopicPartition;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+
+/// A cluster under a light load, in which a test slows down or stalls parts of a broker. The
+/// controllers are separate nodes, and each broker has two log directories.
+final class DemotionWorld implements AutoCloseable {
+    static final String TOPIC = "topic";
+    static final int PARTITIONS = 12;
+    static final Path DISK = Path.of("/disk1");
+
+    private static final int CONTROLLERS = 3;
+    private static final long WRITE_INTERVAL_MS = 1_000;
+    private static final long CHECK_MS = 100;
+    private static final long TIMEOUT_MS = 60_000;
+
+    final ClusterAdmin admin;
+    private final SplittableRandom random;
+    private final SimTasks tasks;
+    private final SimNetwork network;
+    private final List<ClusterNode> nodes = new ArrayList<>();
+    private final ClusterState cluster = new ClusterState(nodes);
+    private final List<Throwable> failures = new ArrayList<>();
+    private final List<TopicPartition> partitions =
+            IntStream.range(0, PARTITIONS).mapToObj(i -> new TopicPartition(TOPIC, i)).toList();
+    private final History history = new History();
+    private final ClusterClient client;
+    private final IdempotentProducer producer;
+    private boolean writes = true;
+
+    /// @param overrides settings of all nodes
+    DemotionWorld(long seed, int brokers, MetadataVersion version, Map<String, String> overrides) {
+        random = new SplittableRandom(seed);
+        tasks = new SimTasks(new SimClock(), random.split());
+        network = new SimNetwork(tasks, random.split());
+        var plan = new ClusterPlan(CONTROLLERS, false, brokers, 3, 2, false, 30_000);
+        var settings = new HashMap<String, String>();
+        settings.put("odradek.balancer.mode", "heal");
+        settings.put("log.dirs", "/disk0," + DISK);
+        settings.put("metadata.log.dir", "/metadata");
+        settings.put("leader.imbalance.check.interval.seconds", "1");
+        settings.putAll(overrides);
+        var operator = tasks.queue("operator", Integer.MAX_VALUE);
+        for (int id = 1; id <= plan.nodes(); id++) {
+            var node =
+                    new ClusterNode(
+                            id,
+                            machine(ClusterPlan.host(id)),
+                            plan.config(id, settings),
+                            random.split(),
+                            operator,
+                            false,
+                            failures::add);
+            node.format(Map.of(MetadataVersion.FEATURE_NAME, version.level()));
+            nodes.add(node);
+        }
+        client =
+                new ClusterClient(
+                        machine("client"), plan.bootstrap(), random.split(), VersionCap.STABLE);
+        admin = new ClusterAdmin(client, plan, random.split(), true, _ -> {});
+        producer = new IdempotentProducer(0, client, history, cluster::isNewestLeader);
+        nodes.forEach(ClusterNode::start);
+        await("the nodes start", TIMEOUT_MS, cluster::isServing);
+        admin.createTopic(TOPIC, PARTITIONS);
+        producer.begin();
+        await("the topic is created", TIMEOUT_MS, () -> partitions(TOPIC).size() == PARTITIONS);
+        write();
+        runFor(15_000);
+    }
+
+    private SimMachine machine(String name) {
+        return new SimMachine(tasks, network, name, random.split(), MetadataOrder.JOURNALLED);
+    }
+
+    private void write() {
+        if (writes) {
+            producer.write(partitions.get(random.nextInt(PARTITIONS)), 1);
+            client.loop().schedule(WRITE_INTERVAL_MS, this::write);
+        }
+    }
+
+    /// @param number from 0
+    ClusterNode broker(int number) {
+        return nodes.get(CONTROLLERS + number);
+    }
+
+    /// Sets the round-trip time between two brokers.
+    void delay(ClusterNode one, ClusterNode other, long roundTripMs) {
+        var quality = new LinkQuality(TimeUnit.MILLISECONDS.toNanos(roundTripMs) / 2, 0, 0, 0);
+        network.quality(one.machine.host(), other.machine.host(), quality);
+        network.quality(other.machine.host(), one.machine.host(), quality);
+    }
+
+    void restartActiveController() {
+        nodes.subList(0, CONTROLLERS).stream()
+                .filter(node -> requireNonNull(node.balancerStatus()).isActive())
+                .findFirst()
+                .orElseThrow()
+                .restart();
+    }
+
+    /// Returns the partitions of a topic, in order.
+    List<PartitionRegistration> partitions(String topic) {
+        var image = cluster.image().topics().topic(topic);
+        return image == null ? List.of() : List.copyOf(image.partitions().values());
+    }
+
+    /// Returns the indexes of the partitions of [#TOPIC] that a broker leads.
+    List<Integer> led(ClusterNode broker) {
+        return partitions.stream()
+                .map(TopicPartition::partition)
+                .filter(index -> partitions(TOPIC).get(index).leader() == broker.id)
+                .toList();
+    }
+
+    /// Returns the indexes of a broker's replicas in [#DISK].
+    List<Integer> onDisk(ClusterNode broker) {
+        return broker.partitions().stream()
+                .filter(each -> each.log().directory().startsWith(DISK))
+                .map(Partition::topicPartition)
+                .map(TopicPartition::partition)
+                .toList();
+    }
+
+    void runFor(long ms) {
+        tasks.runForMs(ms);
+        assertThat(failures).isEmpty();
+    }
+
+    void await(String goal, long timeoutMs, BooleanSupplier condition) {
+        for (long waitedMs = 0; !condition.getAsBoolean(); waitedMs += CHECK_MS) {
+            assertThat(waitedMs).as("ms until %s", goal).isLessThan(timeoutMs);
+            runFor(CHECK_MS);
+        }
+    }
+
+    /// Checks that every record is acknowledged and can be read.
+    void checkRecords() {
+        writes = false;
+        partitions.forEach(each -> new PartitionReader(each, client, history, false).read());
+        await("all records are read", TIMEOUT_MS, () -> producer.isDone() && history.isAllRead());
+        history.check();
+    }
+
+    @Override
+    public void close() {
+        tasks.endBlockedTasks();
+    }
+}
