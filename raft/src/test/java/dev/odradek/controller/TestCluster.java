@@ -203,6 +203,15 @@ public final class TestCluster {
         settle();
     }
 
+    /// Delivers a batch that another controller has committed.
+    public void replay(int epoch, List<VersionedRecord> records) {
+        long first = log.end;
+        log.end += records.size();
+        controller.onCommitted(
+                new CommittedBatch(first, log.end - 1, epoch, 0, records, BATCH_BYTES));
+        settle();
+    }
+
     public void settle() {
         tasks.runDue();
         while (autoCommit && log.commitAll(controller)) {
@@ -447,20 +456,23 @@ public final class TestCluster {
 
     /// Sends an AlterPartition request from the leader that adds all replicas to the ISR.
     public AlterPartitionResponse expandIsr(Uuid topicId, int id, PartitionRegistration partition) {
+        return expandIsr(topicId, id, partition, partition.replicas());
+    }
+
+    public AlterPartitionResponse expandIsr(
+            Uuid topicId, int id, PartitionRegistration partition, List<Integer> isr) {
         var requested =
                 new AlterPartitionRequest.PartitionData()
                         .partitionIndex(id)
                         .leaderEpoch(partition.leaderEpoch())
                         .partitionEpoch(partition.partitionEpoch());
-        partition
-                .replicas()
-                .forEach(replica ->
-                        requested
-                                .newIsrWithEpochs()
-                                .add(
-                                        new AlterPartitionRequest.BrokerState()
-                                                .brokerId(replica)
-                                                .brokerEpoch(epochs.getOrDefault(replica, -1L))));
+        isr.forEach(replica ->
+                requested
+                        .newIsrWithEpochs()
+                        .add(
+                                new AlterPartitionRequest.BrokerState()
+                                        .brokerId(replica)
+                                        .brokerEpoch(epochs.getOrDefault(replica, -1L))));
         var topic = new AlterPartitionRequest.TopicData().topicId(topicId);
         topic.partitions().add(requested);
         var request =

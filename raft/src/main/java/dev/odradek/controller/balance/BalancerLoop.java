@@ -118,6 +118,9 @@ final class BalancerLoop {
             onOperatorChange(events.altered(), events.canceled());
         }
         if (!events.finished().isEmpty()) {
+            long nowMs = clock.monotonicMs();
+            // A copy may take longer than the rest that its start has earned the partition.
+            memoryUpdates.add(old -> old.touched(events.finished(), nowMs));
             starter.electLater(events.finished());
             mayStartMoves = true;
             stepAfter(0);

@@ -2,11 +2,11 @@ package dev.odradek.controller.balance;
 
 import dev.odradek.balance.Obstacle;
 import dev.odradek.base.check.OwnedBy;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import org.slf4j.event.Level;
 
 /// Logs each obstacle once, although every plan reports it.
 @OwnedBy("the controller's queue")
@@ -20,21 +20,29 @@ final class ObstacleLog {
     private final Map<String, Long> lastSeenMs = new HashMap<>();
 
     void log(List<Obstacle> obstacles, long nowMs) {
-        lastSeenMs.values().removeIf(seenMs -> nowMs - seenMs >= FORGET_AFTER_MS);
-        for (Obstacle obstacle : obstacles) {
-            String key =
-                    obstacle.goal().name()
-                            + obstacle.brokerId()
-                            + DIGITS.matcher(obstacle.explanation()).replaceAll("");
-            if (lastSeenMs.put(key, nowMs) == null) {
-                BalanceControl.LOG
-                        .atLevel(obstacle.needsOperator() ? Level.WARN : Level.INFO)
-                        .log(
-                                "The balancer {} (goal {}): {}",
-                                obstacle.needsOperator() ? "is blocked" : "is waiting",
-                                MoveLedger.lowerCase(obstacle.goal()),
-                                obstacle.explanation());
+        for (Obstacle obstacle : remember(obstacles, nowMs)) {
+            String goal = MoveLedger.lowerCase(obstacle.goal());
+            if (obstacle.needsOperator()) {
+                BalanceControl.LOG.warn(
+                        "The balancer is blocked (goal {}): {}", goal, obstacle.explanation());
+            } else {
+                BalanceControl.LOG.info(
+                        "The balancer is waiting (goal {}): {}", goal, obstacle.explanation());
             }
         }
+    }
+
+    /// Notes the current obstacles, and returns the new ones.
+    List<Obstacle> remember(List<Obstacle> obstacles, long nowMs) {
+        lastSeenMs.values().removeIf(seenMs -> nowMs - seenMs >= FORGET_AFTER_MS);
+        var fresh = new ArrayList<Obstacle>();
+        for (Obstacle obstacle : obstacles) {
+            String wording = DIGITS.matcher(obstacle.explanation()).replaceAll("");
+            if (lastSeenMs.put(obstacle.goal().name() + obstacle.brokerId() + wording, nowMs)
+                    == null) {
+                fresh.add(obstacle);
+            }
+        }
+        return fresh;
     }
 }
