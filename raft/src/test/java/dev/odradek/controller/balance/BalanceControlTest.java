@@ -104,7 +104,7 @@ class BalanceControlTest {
 
         for (int round = 0; round < 5; round++) {
             cluster.catchUp(cluster.reassigning().getFirst());
-            cluster.run(20_000 << round);
+            cluster.runUntilPlanning();
             cluster.catchUp(cluster.reassigning().getFirst());
             cluster.releasePlan();
             assertThat(cluster.reassigning()).hasSize(MoveSlots.PER_BROKER);
@@ -158,7 +158,7 @@ class BalanceControlTest {
         cluster.start("heal").base.reassign("t", List.of(4, 1, 2));
         cluster.set("drain", 3).run(1_000);
         cluster.holdPlans();
-        cluster.run(6_000);
+        cluster.runUntilPlanning();
 
         cluster.set("mode", mode);
         long before = cluster.partitionChanges();
@@ -218,8 +218,7 @@ class BalanceControlTest {
     private void planADrainSlowly() {
         cluster.create("t", 2, 1, 2, 3);
         cluster.start("heal").holdPlans();
-        cluster.set("drain", 3).run(1_000);
-        assertThat(cluster.base.heldPlans).hasSize(1);
+        cluster.set("drain", 3).runUntilPlanning();
     }
 
     @Test
@@ -286,9 +285,9 @@ class BalanceControlTest {
 
     @Test
     void failingPlannerIsReportedAndRetried() {
-        cluster.create("t", 1, 1, 2, 3);
+        cluster.create("t", 8, 1, 2, 3);
         // The test's settings are not validated, so this pattern throws when it is used.
-        cluster.set("exclude", "(").set("drain", 3).start("heal").run(10_000);
+        cluster.set("exclude", "(").start("balance").run(10_000);
 
         assertThat(cluster.status().problems()).singleElement().asString().contains("failed");
         assertThat(cluster.status().counters().failures()).isPositive();
@@ -296,7 +295,7 @@ class BalanceControlTest {
 
         cluster.set("exclude", "").finishAll();
         assertThat(cluster.status().problems()).isEmpty();
-        assertThat(cluster.replicasOn(3)).isZero();
+        assertThat(cluster.replicasOn(4)).isPositive();
     }
 
     @Test

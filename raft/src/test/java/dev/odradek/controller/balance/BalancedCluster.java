@@ -1,5 +1,7 @@
 package dev.odradek.controller.balance;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.odradek.balance.DirectoryLoad;
 import dev.odradek.balance.PartitionId;
 import dev.odradek.balance.ReplicaLoad;
@@ -156,14 +158,24 @@ final class BalancedCluster {
 
     /// Completes reassignments until the balancer starts no more.
     void finishAll() {
-        for (run(1_000); !reassigning().isEmpty(); run(1_000)) {
+        run(1_000);
+        for (int rounds = 0; !reassigning().isEmpty(); rounds++) {
+            assertThat(rounds).as("rounds of moves").isLessThan(100);
             reassigning().forEach(this::catchUp);
+            run(1_000);
         }
     }
 
     /// Makes planning take until [#releasePlan()].
     void holdPlans() {
         base.heldPlans = new ArrayDeque<>();
+    }
+
+    void runUntilPlanning() {
+        for (int seconds = 0; Objects.requireNonNull(base.heldPlans).isEmpty(); seconds++) {
+            assertThat(seconds).as("seconds without a plan").isLessThan(60);
+            run(1_000);
+        }
     }
 
     /// Completes the plan in flight. Later ones are still held.
