@@ -9,6 +9,7 @@ import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.net.NetworkServer;
 import dev.odradek.broker.net.RawClient;
+import dev.odradek.controller.balance.BalancerStatus;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.wire.Api;
@@ -34,6 +35,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -166,6 +168,11 @@ final class RunningNode implements AutoCloseable {
     /// Waits until the node has applied a metadata image that satisfies `condition`.
     void awaitImage(Predicate<ClusterImage> condition) throws Exception {
         server().awaitImage(condition).get(60, TimeUnit.SECONDS);
+    }
+
+    /// Returns the state of the balancer. The node must be a controller.
+    BalancerStatus balancerStatus() {
+        return Objects.requireNonNull(server().balancerStatus());
     }
 
     private EmbeddedNode server() {

@@ -11,6 +11,8 @@ import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.PrivateTag;
+import dev.odradek.wire.codec.MessageReader;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.BrokerHeartbeatRequest;
 import dev.odradek.wire.message.BrokerHeartbeatResponse;
@@ -19,6 +21,7 @@ import dev.odradek.wire.message.BrokerRegistrationResponse;
 import dev.odradek.wire.metadata.BrokerRegistrationChangeRecord;
 import dev.odradek.wire.metadata.FeatureLevelRecord;
 import dev.odradek.wire.metadata.RegisterBrokerRecord;
+import io.netty.buffer.Unpooled;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +29,7 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.logging.Level;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -122,6 +126,67 @@ class BrokerLifecycleTest {
         tasks.runForMs(50);
         respondToHeartbeat(ErrorCode.NONE, false, false);
         assertThat(running).isCompleted();
+    }
+
+    /// Records the first byte of each response field.
+    private record RecordingExtension(List<Byte> received) implements HeartbeatExtension {
+        @Override
+        public byte @Nullable [] requestField() {
+            return null;
+        }
+
+        @Override
+        public void onResponse(byte @Nullable [] response) {
+            if (response != null) {
+                received.add(new MessageReader(Unpooled.wrappedBuffer(response)).readByte());
+            }
+        }
+    }
+
+    private static BrokerHeartbeatResponse responseWithLoad(byte... field) {
+        return new BrokerHeartbeatResponse()
+                .unknownTaggedFields(List.of(PrivateTag.LOAD.field(field)));
+    }
+
+    @Test
+    void sendsExtensionFieldsInTagOrderDespiteFailingExtension() {
+        run();
+        HeartbeatExtension failing =
+                () -> {
+                    throw new IllegalStateException("planted");
+                };
+        lifecycle.extendHeartbeats(PrivateTag.DIRECTORY_MOVES, () -> new byte[] {2});
+        lifecycle.extendHeartbeats(PrivateTag.SLOWNESS, failing);
+        lifecycle.extendHeartbeats(PrivateTag.SILENT_PARTNERS, () -> null);
+        lifecycle.extendHeartbeats(PrivateTag.LOAD, () -> new byte[] {1});
+
+        lifecycle.heartbeatNow();
+        tasks.runDue();
+
+        assertThat(heartbeatRequests.getLast().unknownTaggedFields())
+                .containsExactly(
+                        PrivateTag.LOAD.field(new byte[] {1}),
+                        PrivateTag.DIRECTORY_MOVES.field(new byte[] {2}));
+    }
+
+    @Test
+    void skipsOvertakenAndMalformedResponseFields() {
+        run();
+        var extension = new RecordingExtension(new ArrayList<>());
+        lifecycle.extendHeartbeats(PrivateTag.LOAD, extension);
+        for (int i = 0; i < 3; i++) {
+            lifecycle.heartbeatNow();
+        }
+        tasks.runDue();
+
+        var overtaken = heartbeatCallbacks.remove();
+        heartbeatCallbacks.remove().accept(responseWithLoad((byte) 2));
+        overtaken.accept(responseWithLoad((byte) 1));
+        heartbeatCallbacks.remove().accept(responseWithLoad());
+        tasks.runForMs(HEARTBEAT_MS);
+
+        assertThat(extension.received()).containsExactly((byte) 2);
+        assertThat(heartbeatCallbacks).as("the next regular heartbeat").hasSize(1);
     }
 
     @Test

@@ -47,6 +47,9 @@ final class BrokerPoller {
     /// How long a denied topic is not requested again, because the other broker logs each denial.
     static final long DENIED_RETRY_MS = 10 * 60_000;
 
+    /// A broker that has stopped is not fenced at once, so a single failure is normal.
+    static final int FAILURES_BEFORE_WARNING = 3;
+
     private static final int TIMEOUT_MS = 10_000;
 
     /// The replica ID for which followers respond too, with their log end offset.
@@ -62,6 +65,7 @@ final class BrokerPoller {
     private final RateLimitedLog warnings;
     private final Set<String> deniedTopics = new HashSet<>();
     private long deniedSinceMs;
+    private int failures;
     private Map<PartitionId, Replica> replicas = Map.of();
 
     /// @param warnings shared by all pollers, so that a missing permission is reported once
@@ -141,6 +145,7 @@ final class BrokerPoller {
                 }
             }
             if (page.isEmpty()) {
+                failures = 0;
                 onDone.accept(sample(described));
                 return;
             }
@@ -254,10 +259,13 @@ final class BrokerPoller {
                             }));
         }
 
-        /// A broker that has stopped is not fenced at once, so a failure is no reason for a
-        /// warning.
         private void fail(String reason) {
-            log.debug("Failed to poll the load of broker {}, retrying: {}", brokerId, reason);
+            if (++failures == FAILURES_BEFORE_WARNING) {
+                log.warn(
+                        "Failed to poll the load of broker {}: {}. Retrying; until then the balancer has no current figures for it",
+                        brokerId,
+                        reason);
+            }
             onDone.accept(null);
         }
     }
