@@ -101,7 +101,7 @@ public final class AddedReplicaPlacement implements MetadataPublisher.Subscriber
     }
 
     private List<Candidate> candidates() {
-        Set<Path> stalled = logs.stalledFor(0);
+        Set<Path> stalled = logs.stalledFor(1);
         Map<Path, Candidate> candidates = new LinkedHashMap<>();
         for (Path path : logs.paths()) {
             DiskSpace space =
