@@ -1,0 +1,172 @@
+package dev.odradek.compat.balance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.compat.balance.ClusterAdmin.Placement;
+import dev.odradek.compat.harness.Await;
+import dev.odradek.compat.harness.Cluster;
+import dev.odradek.compat.harness.Member;
+import dev.odradek.compat.traffic.Bulk;
+import dev.odradek.compat.traffic.Topics;
+import dev.odradek.compat.traffic.Traffic;
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+
+/// A cluster of three brokers and a spare one, under the load of stock clients with `acks=all`, and
+/// the steps through which the balancer takes it.
+final class BalancedCluster implements AutoCloseable {
+    static final long BYTES_PER_SECOND = 4 << 20;
+    static final Bulk BACKLOG = new Bulk("backlog", 12, 4_800, 10_000, 0);
+
+    /// Longer than the pause between two plans of an idle balancer.
+    static final Duration QUIET = Duration.ofSeconds(7);
+
+    private static final int REPLICATION_FACTOR = 3;
+
+    final Cluster cluster;
+    final ClusterAdmin admin;
+    final Traffic traffic;
+
+    private BalancedCluster(Cluster cluster) {
+        this.cluster = cluster;
+        new Topics(cluster.bootstrap()).create(BACKLOG.topic(), BACKLOG.partitions(), Map.of());
+        BACKLOG.write(cluster.bootstrap(), 1);
+        traffic = Traffic.start(cluster, Traffic.Plan.batched("live"), Long.getLong("seed", 1));
+        admin = new ClusterAdmin(cluster.bootstrap());
+    }
+
+    /// Formats the cluster, and starts all nodes but the last. The caller closes `cluster`.
+    static BalancedCluster start(Cluster cluster) {
+        startWithoutSpare(cluster);
+        return new BalancedCluster(cluster);
+    }
+
+    static void startWithoutSpare(Cluster cluster) {
+        List<Member> initial = cluster.format().members().subList(0, cluster.members().size() - 1);
+        initial.forEach(Member::launch);
+        initial.forEach(member -> member.node().awaitStarted());
+    }
+
+    /// Turns the balancer on, however full the disk of this machine is.
+    static void enable(ClusterAdmin admin, String mode, long bytesPerSecond) {
+        admin.setBalancer("disk.percent", 100);
+        admin.setBalancer("bytes.per.second", bytesPerSecond);
+        admin.setBalancer("mode", mode);
+    }
+
+    /// Starts the spare broker, which must fill no faster than the rate allows.
+    void grow() {
+        enable(admin, "balance", BYTES_PER_SECOND);
+        Member spare = cluster.members().getLast();
+        long startNanos = System.nanoTime();
+        spare.start();
+        Await.until("a reassignment starts", () -> admin.placement().replicasOn(spare.id()) > 0);
+        long shareBytes = BACKLOG.records() * BACKLOG.valueBytes() / 2;
+        Await.until(
+                "the new broker has half of the backlog",
+                () ->
+                        admin.sizes(spare.id(), BACKLOG.topic()).values().stream()
+                                .mapToLong(size -> size)
+                                .sum(),
+                bytes -> bytes >= shareBytes);
+        assertThat(Duration.ofNanos(System.nanoTime() - startNanos))
+                .isGreaterThan(Duration.ofSeconds(shareBytes / BYTES_PER_SECOND));
+        check(admin.awaitRest(QUIET), "after growing");
+        // The later steps need to know which replicas may move.
+        admin.setBalancer("mode", "heal");
+    }
+
+    /// Requests a drain that cannot succeed, and waits for the active controller to say why.
+    void assertDrainMovesNothing(String brokerIds, String explanation) {
+        Placement before = admin.awaitRest(Duration.ofSeconds(1));
+        Member controller = cluster.member(new Topics(cluster.bootstrap()).activeController());
+        admin.setBalancer("drain", brokerIds);
+        Await.until(
+                "the controller logs: " + explanation,
+                () ->
+                        controller
+                                .node()
+                                .process()
+                                .out()
+                                .lines()
+                                .anyMatch(line ->
+                                        line.contains("The balancer is blocked")
+                                                && line.contains(explanation)));
+        assertThat(admin.awaitRest(Duration.ofSeconds(1))).isEqualTo(before);
+        admin.setBalancer("drain", "");
+    }
+
+    void awaitDrained(Member broker) {
+        check(
+                admin.awaitPlacement(broker + " is empty", now -> now.replicasOn(broker.id()) == 0),
+                "after draining");
+    }
+
+    /// Kills a broker for good, and waits until its replicas are rebuilt on the drained one.
+    void rebuildWithout(Member broker) {
+        admin.setBalancer("drain", "");
+        admin.setBalancer("dead.ms", 3_000);
+        broker.kill();
+        traffic.awaitFlow();
+        check(
+                admin.awaitPlacement(
+                        broker + " is replaced", now -> now.replicasOn(broker.id()) == 0),
+                "after rebuilding");
+    }
+
+    private void check(Placement placement, String when) {
+        assertThat(placement.replicas().values())
+                .as(when)
+                .allMatch(each -> each.size() == REPLICATION_FACTOR);
+        assertThat(admin.storedThrottles()).as(when).isEmpty();
+        traffic.awaitFlow();
+        traffic.check(when);
+    }
+
+    /// Stops the clients, and reads back every acknowledged record.
+    void finish() {
+        var _ = traffic.finish();
+        assertReadable(cluster, BACKLOG);
+    }
+
+    static void assertReadable(Cluster cluster, Bulk written) {
+        var bytes = new ByteArrayDeserializer();
+        Map<String, Object> settings =
+                Map.of(
+                        "bootstrap.servers",
+                        cluster.bootstrap(),
+                        "auto.offset.reset",
+                        "earliest",
+                        "max.poll.records",
+                        10_000);
+        try (var consumer = new KafkaConsumer<>(settings, bytes, bytes)) {
+            consumer.assign(
+                    IntStream.range(0, written.partitions())
+                            .mapToObj(partition -> new TopicPartition(written.topic(), partition))
+                            .toList());
+            var found = new BitSet();
+            Await.until(
+                    "all records of " + written.topic() + " are read",
+                    () -> {
+                        consumer.poll(Duration.ofMillis(200))
+                                .forEach(record ->
+                                        found.set(Math.toIntExact(Bulk.number(record.value()))));
+                        return found.cardinality();
+                    },
+                    count -> count == written.records());
+        }
+    }
+
+    @Override
+    public void close() {
+        try (admin) {
+            traffic.close();
+        }
+    }
+}

@@ -1,0 +1,160 @@
+package dev.odradek.compat.balance;
+
+import static java.util.stream.Collectors.toMap;
+
+import dev.odradek.compat.harness.Await;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.PartitionReassignment;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.config.ConfigResource;
+
+/// The admin calls with which an operator steers and watches the balancer, on one stock client.
+final class ClusterAdmin implements AutoCloseable {
+    static final ConfigResource ALL_BROKERS = new ConfigResource(ConfigResource.Type.BROKER, "");
+
+    private final Admin admin;
+
+    /// The replicas of all partitions.
+    ///
+    /// @param isInSync whether every replica is in its ISR
+    record Placement(Map<TopicPartition, List<Integer>> replicas, boolean isInSync) {
+        long replicasOn(int brokerId) {
+            return replicas.values().stream().filter(each -> each.contains(brokerId)).count();
+        }
+    }
+
+    ClusterAdmin(String bootstrap) {
+        admin = Admin.create(Map.of("bootstrap.servers", bootstrap));
+    }
+
+    /// Creates a topic whose partitions take turns over the given replica lists.
+    void create(String topic, int partitions, List<List<Integer>> replicas) {
+        Map<Integer, List<Integer>> assignment = new HashMap<>();
+        for (int partition = 0; partition < partitions; partition++) {
+            assignment.put(partition, replicas.get(partition % replicas.size()));
+        }
+        get(admin.createTopics(List.of(new NewTopic(topic, assignment))).all());
+    }
+
+    /// Sets `odradek.balancer.<name>` for the cluster.
+    void setBalancer(String name, Object value) {
+        set(ALL_BROKERS, Map.of("odradek.balancer." + name, value.toString()));
+    }
+
+    void set(ConfigResource resource, Map<String, String> values) {
+        List<AlterConfigOp> operations =
+                values.entrySet().stream()
+                        .map(each -> new ConfigEntry(each.getKey(), each.getValue()))
+                        .map(entry -> new AlterConfigOp(entry, AlterConfigOp.OpType.SET))
+                        .toList();
+        get(admin.incrementalAlterConfigs(Map.of(resource, operations)).all());
+    }
+
+    void reassign(Map<TopicPartition, List<Integer>> targets) {
+        Map<TopicPartition, Optional<NewPartitionReassignment>> reassignments = new HashMap<>();
+        targets.forEach((partition, replicas) ->
+                reassignments.put(partition, Optional.of(new NewPartitionReassignment(replicas))));
+        get(admin.alterPartitionReassignments(reassignments).all());
+    }
+
+    Map<TopicPartition, PartitionReassignment> reassignments() {
+        return get(admin.listPartitionReassignments().reassignments());
+    }
+
+    Placement placement() {
+        Map<TopicPartition, List<Integer>> replicas = new HashMap<>();
+        boolean isInSync = true;
+        for (TopicDescription topic :
+                get(admin.describeTopics(topics()).allTopicNames()).values()) {
+            for (TopicPartitionInfo partition : topic.partitions()) {
+                replicas.put(
+                        new TopicPartition(topic.name(), partition.partition()),
+                        partition.replicas().stream().map(Node::id).toList());
+                isInSync &= partition.isr().size() == partition.replicas().size();
+            }
+        }
+        return new Placement(replicas, isInSync);
+    }
+
+    /// Waits until the condition holds, all replicas are in sync, and no reassignment is running.
+    Placement awaitPlacement(String description, Predicate<Placement> condition) {
+        return Await.until(
+                description,
+                this::placement,
+                now -> now.isInSync() && condition.test(now) && reassignments().isEmpty());
+    }
+
+    /// Waits until the placement has not changed for the given time, and is in sync.
+    Placement awaitRest(Duration quiet) {
+        var last =
+                new Object() {
+                    Placement placement = placement();
+                    long changedNanos = System.nanoTime();
+                };
+        return awaitPlacement(
+                "the replicas come to rest",
+                now -> {
+                    if (!now.equals(last.placement)) {
+                        last.placement = now;
+                        last.changedNanos = System.nanoTime();
+                    }
+                    return System.nanoTime() - last.changedNanos >= quiet.toNanos();
+                });
+    }
+
+    /// Returns the size of each of the topic's replicas on a broker.
+    Map<TopicPartition, Long> sizes(int brokerId, String topic) {
+        return get(admin.describeLogDirs(List.of(brokerId)).allDescriptions()).values().stream()
+                .flatMap(directories -> directories.values().stream())
+                .flatMap(directory -> directory.replicaInfos().entrySet().stream())
+                .filter(replica -> replica.getKey().topic().equals(topic))
+                .collect(toMap(Map.Entry::getKey, replica -> replica.getValue().size()));
+    }
+
+    /// Returns the throttle settings that are stored for any topic, live broker or the cluster.
+    List<ConfigEntry> storedThrottles() {
+        List<ConfigResource> resources = new ArrayList<>(List.of(ALL_BROKERS));
+        topics().forEach(topic ->
+                resources.add(new ConfigResource(ConfigResource.Type.TOPIC, topic)));
+        get(admin.describeCluster().nodes())
+                .forEach(broker ->
+                        resources.add(
+                                new ConfigResource(ConfigResource.Type.BROKER, broker.idString())));
+        return get(admin.describeConfigs(resources).all()).values().stream()
+                .flatMap(config -> config.entries().stream())
+                .filter(entry -> entry.source().name().startsWith("DYNAMIC_"))
+                .filter(entry -> entry.name().matches(".*(throttled|io\\.max\\.bytes).*"))
+                .toList();
+    }
+
+    private Collection<String> topics() {
+        return get(admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
+    }
+
+    /// The client's `default.api.timeout.ms` bounds the wait.
+    private static <T> T get(KafkaFuture<T> result) {
+        return result.toCompletionStage().toCompletableFuture().join();
+    }
+
+    @Override
+    public void close() {
+        admin.close(Duration.ZERO);
+    }
+}
