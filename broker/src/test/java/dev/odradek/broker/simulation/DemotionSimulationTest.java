@@ -25,15 +25,19 @@ class DemotionSimulationTest {
     private static final long DEMOTED_WITHIN_MS = 45_000;
     private static final long MINUTE_MS = 60_000;
 
+    private static ClusterPlan plan(int brokers, boolean areControllers) {
+        return new ClusterPlan(3, areControllers, brokers, 3, 2, false, 30_000);
+    }
+
     private static void run(
-            int brokers,
+            ClusterPlan plan,
             MetadataVersion version,
             Map<String, String> settings,
             Consumer<DemotionWorld> scenario) {
         Seeds.forEach(
                 1,
                 seed -> {
-                    try (var world = new DemotionWorld(seed, brokers, version, settings)) {
+                    try (var world = new DemotionWorld(seed, plan, version, settings)) {
                         scenario.accept(world);
                         world.checkRecords();
                     }
@@ -44,7 +48,7 @@ class DemotionSimulationTest {
     @EnumSource(names = {"V3_6_IV2", "V4_0_IV3"})
     void movesOnlyLeadershipsOfStalledDirectory(MetadataVersion version) {
         run(
-                3,
+                plan(3, false),
                 version,
                 Map.of(),
                 world -> {
@@ -75,21 +79,22 @@ class DemotionSimulationTest {
         throw new AssertionError("No broker leads partitions in both of its directories");
     }
 
+    /// Kafka's default layout: one directory, which also holds the metadata log.
     @Test
     @Tag("long")
-    void movesLeadershipsWhenMetadataLogStallsWithThem() {
+    void movesLeadershipsWhenOnlyDiskOfActiveControllerStalls() {
         var settings = Map.of("log.dirs", DISK.toString(), "metadata.log.dir", DISK.toString());
         run(
-                3,
+                plan(3, true),
                 LATEST_PRODUCTION,
                 settings,
                 world -> {
-                    ClusterNode broker = world.broker(0);
+                    ClusterNode broker = world.activeController();
                     List<Integer> led = world.led(broker);
                     SimDevice disk = broker.machine.device(DISK);
 
                     disk.stall();
-                    world.await("the leaders move", 7_000, () -> world.led(broker).isEmpty());
+                    world.await("the leaders move", 12_000, () -> world.led(broker).isEmpty());
                     world.runFor(5_000);
                     disk.resume();
 
@@ -104,7 +109,7 @@ class DemotionSimulationTest {
     @Tag("long")
     void brokerWithSlowNetworkProvesRecoveryWithoutLeading() {
         run(
-                3,
+                plan(3, false),
                 LATEST_PRODUCTION,
                 Map.of(),
                 world -> {
@@ -117,7 +122,7 @@ class DemotionSimulationTest {
                     world.await("the demotion", 15_000, () -> world.led(broker).isEmpty());
                     List<PartitionRegistration> demoted = world.partitions(TOPIC);
 
-                    world.restartActiveController();
+                    world.activeController().restart();
                     world.runFor(9 * MINUTE_MS);
                     world.delay(broker, world.broker(1), 1);
                     world.delay(broker, world.broker(2), 1);
@@ -135,7 +140,7 @@ class DemotionSimulationTest {
     @Tag("long")
     void badLinkAndLongPollsDemoteNoBroker() {
         run(
-                3,
+                plan(3, false),
                 LATEST_PRODUCTION,
                 Map.of("replica.fetch.wait.max.ms", "5000"),
                 world -> {
@@ -152,7 +157,7 @@ class DemotionSimulationTest {
     @Tag("long")
     void slowBrokerAttractsNeitherReplicasNorLeaders() {
         run(
-                4,
+                plan(4, false),
                 LATEST_PRODUCTION,
                 Map.of("odradek.balancer.mode", "balance"),
                 world -> {

@@ -24,19 +24,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
-/// A cluster under a light load, in which a test slows down or stalls parts of a broker. The
-/// controllers are separate nodes, and each broker has two log directories.
+/// A cluster under a light load, in which a test slows down or stalls parts of a broker. By
+/// default, each broker has two log directories and a separate metadata directory.
 final class DemotionWorld implements AutoCloseable {
     static final String TOPIC = "topic";
     static final int PARTITIONS = 12;
     static final Path DISK = Path.of("/disk1");
 
-    private static final int CONTROLLERS = 3;
     private static final long WRITE_INTERVAL_MS = 1_000;
     private static final long CHECK_MS = 100;
     private static final long TIMEOUT_MS = 60_000;
 
     final ClusterAdmin admin;
+    private final ClusterPlan plan;
     private final SplittableRandom random;
     private final SimTasks tasks;
     private final SimNetwork network;
@@ -51,11 +51,12 @@ final class DemotionWorld implements AutoCloseable {
     private boolean writes = true;
 
     /// @param overrides settings of all nodes
-    DemotionWorld(long seed, int brokers, MetadataVersion version, Map<String, String> overrides) {
+    DemotionWorld(
+            long seed, ClusterPlan plan, MetadataVersion version, Map<String, String> overrides) {
         random = new SplittableRandom(seed);
         tasks = new SimTasks(new SimClock(), random.split());
         network = new SimNetwork(tasks, random.split());
-        var plan = new ClusterPlan(CONTROLLERS, false, brokers, 3, 2, false, 30_000);
+        this.plan = plan;
         var settings = new HashMap<String, String>();
         settings.put("odradek.balancer.mode", "heal");
         settings.put("log.dirs", "/disk0," + DISK);
@@ -103,7 +104,7 @@ final class DemotionWorld implements AutoCloseable {
 
     /// @param number from 0
     ClusterNode broker(int number) {
-        return nodes.get(CONTROLLERS + number);
+        return nodes.get(plan.brokerIds().get(number) - 1);
     }
 
     /// Sets the round-trip time between two brokers.
@@ -113,12 +114,11 @@ final class DemotionWorld implements AutoCloseable {
         network.quality(other.machine.host(), one.machine.host(), quality);
     }
 
-    void restartActiveController() {
-        nodes.subList(0, CONTROLLERS).stream()
+    ClusterNode activeController() {
+        return nodes.subList(0, plan.controllers()).stream()
                 .filter(node -> requireNonNull(node.balancerStatus()).isActive())
                 .findFirst()
-                .orElseThrow()
-                .restart();
+                .orElseThrow();
     }
 
     /// Returns the partitions of a topic, in order.
