@@ -7,12 +7,13 @@ import dev.odradek.balance.PlanInput;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.metadata.ClusterImage;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /// The moves of one plan that have not started.
 ///
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 @OwnedBy("the controller's queue")
 final class Backlog {
     /// Bounds the moves that one search for a free slot examines.
-    private static final int WAITING_MAX = 1_000;
+    private static final int WAITING_MAX = 500;
 
     /// With more reassignments than this, which only an operator can start, counting slots would
     /// take too long. Only the ready moves start then, whose slots the planner has counted.
@@ -40,9 +41,11 @@ final class Backlog {
     /// See [Survey#spareBytes()].
     private final Map<Integer, Long> spareBytes = new HashMap<>();
 
+    /// The first of the later moves.
     private final List<Move> waiting = new ArrayList<>();
-    private List<Move> ready = List.of();
-    private int nextReady;
+
+    private Iterator<Move> ready = Collections.emptyIterator();
+    private Iterator<Move> later = Collections.emptyIterator();
     private boolean countsSlots;
     private boolean isDiscarded;
 
@@ -75,15 +78,12 @@ final class Backlog {
         if (isDiscarded || (!countsSlots && !reassigning.isEmpty())) {
             return;
         }
-        ready = survey.plan().ready();
+        ready = survey.plan().ready().iterator();
         spareBytes.putAll(survey.spareBytes());
         unforeseenBytes.forEach(this::spend);
         if (countsSlots) {
             survey.running().forEach(move -> reassigning.add(move.partition()));
-            survey.plan().later().stream()
-                    .limit(WAITING_MAX)
-                    .filter(move -> move.change() instanceof Move.Replicas)
-                    .forEach(waiting::add);
+            later = survey.plan().later().iterator();
         }
     }
 
@@ -92,8 +92,8 @@ final class Backlog {
     List<Move> take(ClusterImage image, DirectoryMoveOrders directoryMoves, int max) {
         MoveSlots slots = countsSlots ? slots(image, directoryMoves) : null;
         var taken = new ArrayList<Move>();
-        while (taken.size() < max && nextReady < ready.size()) {
-            Move move = ready.get(nextReady++);
+        while (taken.size() < max && ready.hasNext()) {
+            Move move = ready.next();
             boolean hasRoom =
                     Survey.receivers(move.change()).stream()
                             .allMatch(id -> !unforeseenBytes.containsKey(id) || hasRoom(id, 0));
@@ -101,21 +101,31 @@ final class Backlog {
                 taken.add(move);
             }
         }
-        waiting.removeIf(move -> taken.size() < max && tryTake(move, slots) && taken.add(move));
+        if (slots != null) {
+            takeLater(slots, taken, max);
+        }
         taken.forEach(move -> reassigning.add(move.partition()));
         return taken;
     }
 
-    private boolean tryTake(Move later, @Nullable MoveSlots slots) {
-        List<Integer> receivers = Survey.receivers(later.change());
-        long bytes = Math.max(0, later.bytes());
-        if (slots == null
-                || !receivers.stream().allMatch(id -> hasRoom(id, bytes))
-                || !slots.tryOccupy(later)) {
-            return false;
+    private void takeLater(MoveSlots slots, List<Move> taken, int max) {
+        while (waiting.size() < WAITING_MAX && later.hasNext()) {
+            Move move = later.next();
+            if (move.change() instanceof Move.Replicas) {
+                waiting.add(move);
+            }
         }
-        receivers.forEach(id -> spend(id, bytes));
-        return true;
+        for (var moves = waiting.iterator(); taken.size() < max && moves.hasNext(); ) {
+            Move move = moves.next();
+            List<Integer> receivers = Survey.receivers(move.change());
+            // Only the planner can estimate a replica of unknown size.
+            long bytes = move.bytes() < 0 ? Long.MAX_VALUE : move.bytes();
+            if (receivers.stream().allMatch(id -> hasRoom(id, bytes)) && slots.tryOccupy(move)) {
+                receivers.forEach(id -> spend(id, bytes));
+                taken.add(move);
+                moves.remove();
+            }
+        }
     }
 
     private MoveSlots slots(ClusterImage image, DirectoryMoveOrders directoryMoves) {

@@ -30,6 +30,10 @@ final class BalancerLoop {
     /// How long no goal moves a partition after an operator has canceled its reassignment.
     static final long HOLD_AFTER_CANCEL_MS = 10 * 60_000;
 
+    /// The pause after a full batch of moves, which spreads out the leader changes that clients
+    /// see.
+    private static final long BATCH_PAUSE_MS = 25;
+
     private static final String PLANNER_FAILED =
             "Planning failed with an unexpected error, and is retried. See the controller's log";
 
@@ -163,8 +167,10 @@ final class BalancerLoop {
     private void advance() {
         ClusterImage image = metadata.view().image();
         ledger.settle(image, observations.directoryMoves().running(image));
-        if (starter.electSome() || startSome()) {
+        if (starter.electSome()) {
             stepAfter(0);
+        } else if (startSome()) {
+            stepAfter(BATCH_PAUSE_MS);
         } else if (planning == null && !isClosed) {
             long delayMs = schedule.dueMs() - clock.monotonicMs();
             if (delayMs > 0) {

@@ -21,7 +21,7 @@ import java.util.Set;
 @OwnedBy("the controller's queue")
 final class MoveStarter {
     /// The maximum number of moves or elections in one task on the controller's queue.
-    static final int BATCH_MAX = 100;
+    static final int BATCH_MAX = 50;
 
     private final MetadataWriter metadata;
     private final Observations observations;

@@ -9,6 +9,7 @@ import dev.odradek.balance.Obstacle;
 import dev.odradek.controller.TestCluster;
 import dev.odradek.wire.ErrorCode;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -94,6 +95,20 @@ class BalanceControlTest {
         }
 
         assertThat(cluster.replicasOn(3)).isZero();
+    }
+
+    @Test
+    void movesManyLeadersInSmallBatchesFromOnePlan() {
+        cluster.create("t", 1_000, 3, 1, 2);
+        cluster.start("heal").holdPlans();
+        cluster.set("drain", 3).runUntilPlanning();
+
+        cluster.releasePlan();
+        assertThat(cluster.partitionChanges()).isBetween(1L, 2L * MoveStarter.BATCH_MAX);
+        cluster.run(1_000);
+
+        assertThat(IntStream.range(0, 1_000).mapToObj(cluster::partition))
+                .noneMatch(partition -> partition.leader() == 3);
     }
 
     @Test

@@ -11,12 +11,15 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.IntStream;
 
-/// Prints the CPU time of the tasks on the controller's queue while the balancer drains 20 of 100
+/// Prints the CPU time of the tasks on the controller's queue while the balancer drains 4 of 100
 /// brokers. Usage: `java ... BalancerQueueMeasurement [topics of 100 partitions]`.
 final class BalancerQueueMeasurement {
     private static final int BROKERS = 100;
-    private static final int PLANS = 5;
+    private static final int PLANS = 8;
     private static final int MOVES_PER_PLAN = 50;
+
+    /// The first tasks load classes, and are reported separately.
+    private static final int WARM_UP_TASKS = 10;
 
     private final TestCluster cluster = TestCluster.withoutLeaderRebalance();
     private final ArrayDeque<Runnable> plans = new ArrayDeque<>();
@@ -41,33 +44,32 @@ final class BalancerQueueMeasurement {
         for (long ms = 0; ms <= PlanSchedule.FIGURES_WAIT_MS; ms += 1_000) {
             passASecond();
         }
-        cluster.balancer(
-                "drain",
-                String.join(
-                        ",", IntStream.rangeClosed(1, 20).mapToObj(Integer::toString).toList()));
+        cluster.balancer("drain", "1,2,3,4");
         for (int plan = 0; plan < PLANS; plan++) {
             while (plans.isEmpty()) {
                 passASecond();
             }
             plans.remove().run();
-            boolean[] hasRun = {true};
-            while (hasRun[0]) {
-                time(() -> hasRun[0] = cluster.tasks.runOne());
+            for (int ms = 0; ms < 7_000; ms++) {
+                time(() -> cluster.tasks.runForMs(1));
             }
-            cluster.settle();
+            passASecond();
             cluster.controller.balancerStatus().running().stream()
                     .limit(MOVES_PER_PLAN)
                     .forEach(this::finish);
         }
+        long firstNs = timesNs.subList(0, WARM_UP_TASKS).stream().max(Long::compare).orElseThrow();
+        timesNs.subList(0, WARM_UP_TASKS).clear();
         timesNs.sort(null);
         System.out.println(
                 String.format(
                         Locale.ROOT,
-                        "%d tasks: median %.1f ms, p99 %.1f ms, longest %.1f ms; %s",
+                        "%d tasks: median %.1f ms, p99 %.1f ms, longest %.1f ms, during warm-up %.1f ms; %s",
                         timesNs.size(),
                         timesNs.get(timesNs.size() / 2) / 1e6,
                         timesNs.get(timesNs.size() * 99 / 100) / 1e6,
                         timesNs.getLast() / 1e6,
+                        firstNs / 1e6,
                         cluster.controller.balancerStatus().counters()));
     }
 
@@ -91,8 +93,11 @@ final class BalancerQueueMeasurement {
 
     private void time(Runnable work) {
         var threads = ManagementFactory.getThreadMXBean();
+        long steps = cluster.tasks.steps();
         long startNs = threads.getCurrentThreadCpuTime();
         work.run();
-        timesNs.add(threads.getCurrentThreadCpuTime() - startNs);
+        if (cluster.tasks.steps() > steps) {
+            timesNs.add(threads.getCurrentThreadCpuTime() - startNs);
+        }
     }
 }
