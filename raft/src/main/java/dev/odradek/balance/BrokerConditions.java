@@ -1,5 +1,6 @@
 package dev.odradek.balance;
 
+import java.util.Collections;
 import java.util.SortedMap;
 import java.util.SortedSet;
 
@@ -9,7 +10,18 @@ import java.util.SortedSet;
 /// @param slow the brokers that must not receive replicas or leaderships, although they are active
 /// @param paced the brokers that pace reassignments and follow directory moves, that is, those that
 ///   run this release of Odradek
+/// @param awaited the brokers whose first figures are expected shortly. They receive no replicas
+///   until then, because their disks may be full
 public record BrokerConditions(
         SortedMap<Integer, Long> fencedSinceMs,
         SortedSet<Integer> slow,
-        SortedSet<Integer> paced) {}
+        SortedSet<Integer> paced,
+        SortedSet<Integer> awaited) {
+    /// Creates conditions in which no figures are awaited.
+    public BrokerConditions(
+            SortedMap<Integer, Long> fencedSinceMs,
+            SortedSet<Integer> slow,
+            SortedSet<Integer> paced) {
+        this(fencedSinceMs, slow, paced, Collections.emptySortedSet());
+    }
+}

@@ -17,7 +17,7 @@ enum Hindrance {
             "no suitable broker has room below odradek.balancer.disk.percent. Add disk space or a broker, lower the retention, or raise that setting."),
     UNAVAILABLE(
             false,
-            "the suitable brokers are fenced, shutting down or slow. The move starts when one of them recovers."),
+            "the suitable brokers are fenced, starting, shutting down or slow. The move starts when one of them recovers."),
     OFFLINE(
             true,
             "the partition has no leader to copy from. Start a broker that has an in-sync replica, or elect a leader uncleanly and accept the loss of records."),

@@ -29,6 +29,7 @@ final class ProjectedBroker {
     final boolean isActive;
     final boolean isDraining;
     final boolean isSlow;
+    final boolean isAwaited;
     final boolean isPaced;
     final boolean isCordoned;
     final BrokerDisks disks;
@@ -66,6 +67,7 @@ final class ProjectedBroker {
         isCordoned = registration != null && !registration.hasUncordonedDirectory();
         isDraining = input.settings().drain().contains(id);
         isSlow = input.conditions().slow().contains(id);
+        isAwaited = input.conditions().awaited().contains(id);
         isPaced = input.conditions().paced().contains(id);
         disks = new BrokerDisks(registration, figures, isPaced, input.settings().diskPercent());
         bytes = new Share(id, "disk usage");
@@ -89,7 +91,7 @@ final class ProjectedBroker {
     }
 
     boolean mayReceive() {
-        return mayLead() && !isCordoned;
+        return mayLead() && !isAwaited && !isCordoned;
     }
 
     boolean isOnline(Uuid directory) {

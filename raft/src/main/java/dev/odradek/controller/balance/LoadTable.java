@@ -49,6 +49,8 @@ public final class LoadTable implements HeartbeatHandler {
     private static final class Broker {
         final int id;
         final long epoch;
+        // The time of the last heartbeat that found the broker fenced, or else of the first one.
+        long activeSinceMs;
         long heartbeatsWithoutField;
         // The broker itself, its poller, or null.
         @Nullable Broker reporter;
@@ -117,6 +119,19 @@ public final class LoadTable implements HeartbeatHandler {
         return Collections.unmodifiableSortedSet(paced);
     }
 
+    /// Returns the brokers that have just become active and have no complete figures yet, for
+    /// [dev.odradek.balance.BrokerConditions#awaited()].
+    public SortedSet<Integer> awaited(ClusterImage image, long nowMs) {
+        var awaited = new TreeSet<Integer>();
+        for (Broker broker : registered(image)) {
+            if ((broker.load == null || !broker.load.isComplete())
+                    && nowMs - broker.activeSinceMs < PlanSchedule.FIGURES_WAIT_MS) {
+                awaited.add(broker.id);
+            }
+        }
+        return Collections.unmodifiableSortedSet(awaited);
+    }
+
     private Collection<Broker> registered(ClusterImage image) {
         brokers.values().removeIf(broker -> !broker.isRegistered(image));
         return brokers.values();
@@ -134,7 +149,10 @@ public final class LoadTable implements HeartbeatHandler {
         Broker sender = brokers.get(request.brokerId());
         if (sender == null || sender.epoch != request.brokerEpoch()) {
             sender = new Broker(request.brokerId(), request.brokerEpoch());
+            sender.activeSinceMs = nowMs;
             brokers.put(sender.id, sender);
+        } else if (!sender.isActive(image)) {
+            sender.activeSinceMs = nowMs;
         }
         if (field != null) {
             if (!sender.reportsItself()) {

@@ -16,7 +16,10 @@ record Observations(
                 image,
                 loads.snapshot(image),
                 new BrokerConditions(
-                        fenced.snapshot(image, nowMs), slow.brokers(), loads.paced(image)),
+                        fenced.snapshot(image, nowMs),
+                        slow.brokers(),
+                        loads.paced(image),
+                        loads.awaited(image, nowMs)),
                 directoryMoves.running(image),
                 view.balancer(),
                 memory,

@@ -89,6 +89,21 @@ class LoadTableTest {
     }
 
     @Test
+    void awaitsFirstFiguresForLimitedTimeAfterUnfencing() {
+        cluster.fence(3);
+        List.of(1, 2, 3).forEach(this::assigned);
+        report(1, ReplicaRole.LEADER, 10, 30);
+        assertThat(table.awaited(cluster.image(), nowMs)).containsExactly(2, 3);
+
+        nowMs += PlanSchedule.FIGURES_WAIT_MS;
+        assigned(3);
+        cluster.unfence(3);
+
+        assertThat(table.awaited(cluster.image(), nowMs)).containsExactly(3);
+        assertThat(table.awaited(cluster.image(), nowMs + PlanSchedule.FIGURES_WAIT_MS)).isEmpty();
+    }
+
+    @Test
     void newLeaderInheritsRatesEvenIfOldReplicaIsRemoved() {
         report(1, ReplicaRole.LEADER, 10, 30);
         report(1, ReplicaRole.REMOVED, 0, 0);
