@@ -432,10 +432,6 @@ final class ClusterNode {
         return startedMs;
     }
 
-    boolean isShuttingDown() {
-        return isShuttingDown;
-    }
-
     boolean isServing() {
         return machine.isRunning() && serving;
     }

@@ -12,6 +12,7 @@ import dev.odradek.wire.ResponseFrames;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.codec.MessageReader;
 import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.BrokerHeartbeatRequest;
 import dev.odradek.wire.message.BrokerHeartbeatResponse;
 import dev.odradek.wire.message.FetchResponse;
 import dev.odradek.wire.message.RequestHeader;
@@ -32,6 +33,7 @@ final class ContactLog {
     private final SimClock clock;
     private final Map<Link, List<Contact>> contacts = new HashMap<>();
     private final Map<Link, Fetches> fetches = new HashMap<>();
+    private final Map<Integer, Long> wantedFenceMs = new HashMap<>();
 
     private record Link(int sender, int receiver) {}
 
@@ -78,6 +80,19 @@ final class ContactLog {
                 || clock.monotonicMs() - known.lastMs >= OVERDUE_MS;
     }
 
+    /// Whether a broker has asked to be fenced at or after a time.
+    boolean hasWantedFence(int brokerId, long sinceMs) {
+        return wantedFenceMs.getOrDefault(brokerId, Long.MIN_VALUE) >= sinceMs;
+    }
+
+    /// @return the ID of the sender
+    private int onHeartbeat(BrokerHeartbeatRequest request) {
+        if (request.wantFence() || request.wantShutDown()) {
+            wantedFenceMs.put(request.brokerId(), clock.monotonicMs());
+        }
+        return request.brokerId();
+    }
+
     private void onReplicaFetch(Link link) {
         Fetches known = fetches.computeIfAbsent(link, _ -> new Fetches());
         long nowMs = clock.monotonicMs();
@@ -113,7 +128,7 @@ final class ContactLog {
             int senderId =
                     isFetch
                             ? Apis.FETCH.readRequest(reader, version).replicaState().replicaId()
-                            : Apis.BROKER_HEARTBEAT.readRequest(reader, version).brokerId();
+                            : onHeartbeat(Apis.BROKER_HEARTBEAT.readRequest(reader, version));
             if (isController) {
                 Api<?, ?> api = isFetch ? Apis.FETCH : Apis.BROKER_HEARTBEAT;
                 pending.put(

@@ -24,6 +24,9 @@ final class DiskChecks {
     /// The age up to which the balancer may rely on figures.
     private static final long FIGURES_AGE_MS_MAX = 15_000;
 
+    /// While replicas leave a directory, the planner keeps its estimate of the other files there.
+    private static final long FULLNESS_AGE_MS_MAX = 200_000;
+
     private final Fleet fleet;
     private final List<Sample> samples = new ArrayList<>();
     private final List<Arrival> arrivals = new ArrayList<>();
@@ -76,9 +79,11 @@ final class DiskChecks {
     }
 
     private List<Sample> recent(long timeMs) {
-        return samples.reversed().stream()
-                .takeWhile(sample -> sample.timeMs() >= timeMs - FIGURES_AGE_MS_MAX)
-                .toList();
+        return since(timeMs - FIGURES_AGE_MS_MAX);
+    }
+
+    private List<Sample> since(long timeMs) {
+        return samples.reversed().stream().takeWhile(sample -> sample.timeMs() >= timeMs).toList();
     }
 
     /// Checks a move of the balancer that adds a replica to a broker, together with the earlier
@@ -142,7 +147,7 @@ final class DiskChecks {
                         .filter(each -> each.getValue().addingReplicas().contains(brokerId))
                         .mapToLong(each -> sizeBytes(each.getKey()))
                         .sum();
-        for (Sample sample : recent(timeMs)) {
+        for (Sample sample : since(timeMs - FULLNESS_AGE_MS_MAX)) {
             for (Directory directory : fleet.directories(brokerId)) {
                 if (sample.roomBytes(directory, states.settings()) < arrivingBytes) {
                     return true;

@@ -72,15 +72,17 @@ final class FenceChecks {
         }
     }
 
-    /// A broker that exits or shuts down is fenced at once even without the balancer.
+    /// A broker that exits or asks for it is fenced at once even without the balancer. The requests
+    /// of the controller's own broker do not cross the network.
     private boolean isEarly(int brokerId, Change change) {
         SimProcess process = processes.get(brokerId);
-        boolean hasExited =
-                process == null || process.hasEnded() || fleet.node(brokerId).isShuttingDown();
-        if (hasExited && !fleet.isLost(brokerId)) {
+        Epoch epoch = change.epoch();
+        boolean hasExited = (process == null || process.hasEnded()) && !fleet.isLost(brokerId);
+        if (hasExited
+                || brokerId == epoch.controllerId()
+                || contacts.hasWantedFence(brokerId, change.earliestMs())) {
             return false;
         }
-        Epoch epoch = change.epoch();
         long timeoutMs = BalancerPlan.SESSION_TIMEOUT_MS;
         // The session of the previous controller's broker may start before the epoch.
         long sessionStartMs = epoch.startMs() - (plan.isVoter(brokerId) ? timeoutMs / 2 : 0);

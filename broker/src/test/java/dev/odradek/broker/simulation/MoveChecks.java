@@ -256,7 +256,8 @@ final class MoveChecks {
                 states.racks(
                         Replicas.target(before).stream()
                                 .filter(id -> !before.addingReplicas().contains(id))
-                                .filter(id -> !states.isLost(before, id)));
+                                .filter(id -> !states.isLost(before, id))
+                                .filter(id -> !(states.isDrained(id) && states.isFenced(id))));
         earlier.retainAll(available);
         move.check(
                 states.racks(target.stream().filter(id -> !states.isDead(id))).size()

@@ -9,6 +9,7 @@ import java.util.List;
 class PlantedClusterBugsTest extends PlantedBugSuite {
     private static final int MAX_BROKERS = 3;
     private static final int MAX_SEEDS = 100;
+    private static final int MAX_BALANCER_SEEDS = 300;
 
     @Override
     protected List<Simulation> simulations() {
@@ -19,7 +20,11 @@ class PlantedClusterBugsTest extends PlantedBugSuite {
                 cluster(ClientKind.SHARING, PlantedShareBugs.ALL),
                 cluster(ClientKind.UPGRADING, PlantedUpgradeBugs.ALL),
                 new Simulation(seed -> new SlowWorld(seed).run(), MAX_SEEDS, PlantedSlowBugs.ALL),
-                new Simulation(seed -> new TierWorld(seed).run(), MAX_SEEDS, PlantedTierBugs.ALL));
+                new Simulation(seed -> new TierWorld(seed).run(), MAX_SEEDS, PlantedTierBugs.ALL),
+                new Simulation(
+                        seed -> new BalancerWorld(seed).run(),
+                        MAX_BALANCER_SEEDS,
+                        PlantedBalancerBugs.ALL));
     }
 
     /// Excludes the console, net and security tests. They do not exercise replication, and some

@@ -1,0 +1,183 @@
+package dev.odradek.broker.simulation;
+
+import static dev.odradek.sim.planted.CodeEdit.dropCall;
+import static dev.odradek.sim.planted.CodeEdit.dropLoad;
+import static dev.odradek.sim.planted.CodeEdit.replaceCall;
+import static dev.odradek.sim.planted.PlantedBug.Tier.BUILD;
+import static dev.odradek.sim.planted.PlantedBug.Tier.LONG;
+import static dev.odradek.sim.planted.PlantedBug.bug;
+
+import dev.odradek.sim.planted.PlantedBug;
+import java.util.List;
+
+/// Bugs in the balancer, for [BalancerWorld].
+final class PlantedBalancerBugs {
+    // The rows of sim/faults.md.
+    private static final int HARM = 56;
+    private static final int DISOBEDIENCE = 57;
+    private static final int FALSE_ALARMS = 58;
+    private static final int NO_END = 59;
+
+    private static final String REPLACEMENTS = "broker.simulation.PlantedBalancer#";
+
+    static final List<PlantedBug> ALL =
+            List.of(
+                    bug(HARM, "OLD_REPLICA_DROPPED_AT_ONCE")
+                            .describedAs(
+                                    "a move removes the old replica before the new one is in sync")
+                            .plantedBy(
+                                    replaceCall(
+                                            "controller.balance.MoveStarter",
+                                            "start",
+                                            "redirect",
+                                            REPLACEMENTS + "replaceAtOnce"))
+                            .foundBy(MoveChecks.MOVES_KEEP_COPIES, 4, LONG),
+                    bug(HARM, "RACKS_IGNORED")
+                            .describedAs(
+                                    "a replica moves out of the only broker that keeps its partition in a rack")
+                            .plantedBy(dropCall("balance.MoveRules", "keepsRacks", "losesRack"))
+                            .foundBy(MoveChecks.MOVES_KEEP_RACKS, 4, LONG),
+                    bug(HARM, "DISK_BOUND_IGNORED")
+                            .describedAs(
+                                    "Cruise Control #1590: the planner fills directories up to their capacity")
+                            .plantedBy(
+                                    replaceCall(
+                                            "balance.ProjectedBroker",
+                                            "<init>",
+                                            "diskPercent",
+                                            REPLACEMENTS + "wholeDisk"))
+                            .foundBy(DiskChecks.MOVES_FIT_DISKS, 1, LONG),
+                    bug(HARM, "FIGURES_NOT_AWAITED")
+                            .describedAs(
+                                    "a broker that has just started receives replicas before it has reported its disks")
+                            .plantedBy(
+                                    dropLoad("balance.ProjectedBroker", "mayReceive", "isAwaited"))
+                            .foundBy(DiskChecks.MOVES_FIT_DISKS, 31, LONG),
+                    bug(HARM, "COPIES_NOT_COUNTED")
+                            .describedAs("copied bytes are not charged to the rate limit")
+                            .plantedBy(dropCall("broker.partition.CopyBudget", "onCopied", "count"))
+                            .foundBy(PaceCheck.MOVES_ARE_PACED, 41, LONG),
+                    bug(HARM, "SLOTS_NOT_TAKEN")
+                            .describedAs("a broker takes part in any number of moves at a time")
+                            .plantedBy(dropCall("balance.MoveSlots", "take", "merge"))
+                            .foundBy(PaceCheck.MOVES_ARE_PACED, 15, LONG),
+                    bug(DISOBEDIENCE, "ADVICE_CARRIED_OUT")
+                            .describedAs(
+                                    "Redpanda #26282: the controller starts the moves that it should only advise")
+                            .plantedBy(
+                                    replaceCall(
+                                            "controller.balance.BalancerLoop",
+                                            "plan",
+                                            "acts",
+                                            REPLACEMENTS + "actsUnlessOff"),
+                                    replaceCall(
+                                            "controller.balance.MoveStarter",
+                                            "start",
+                                            "acts",
+                                            REPLACEMENTS + "actsUnlessOff"))
+                            .foundBy(MoveChecks.OFF_MEANS_OFF, 1, BUILD),
+                    bug(DISOBEDIENCE, "ADVICE_FENCES_EARLY")
+                            .describedAs("brokers are fenced early in mode advise")
+                            .plantedBy(
+                                    replaceCall(
+                                            "balance.BalancerSettings",
+                                            "fencesEarly",
+                                            "acts",
+                                            REPLACEMENTS + "actsUnlessOff"))
+                            .foundBy(MoveChecks.OFF_MEANS_OFF, 19, LONG),
+                    bug(DISOBEDIENCE, "HEAL_EVENS_OUT")
+                            .describedAs("mode heal pursues all goals")
+                            .plantedBy(
+                                    replaceCall(
+                                            "balance.Planner",
+                                            "plan",
+                                            "plans",
+                                            REPLACEMENTS + "plansEverything"))
+                            .foundBy(MoveChecks.OFF_MEANS_OFF, 10, LONG),
+                    bug(DISOBEDIENCE, "EXCLUSION_IGNORED")
+                            .describedAs("excluded topics move like all others")
+                            .plantedBy(dropCall("balance.MoveRules", "check", "isExcluded"))
+                            .foundBy(MoveChecks.OPERATOR_WINS, 19, LONG),
+                    bug(DISOBEDIENCE, "REASSIGNMENT_OVERWRITTEN")
+                            .describedAs("the planner moves a partition that is being reassigned")
+                            .plantedBy(dropCall("balance.MoveRules", "check", "isReassigning"))
+                            .foundBy(MoveChecks.OPERATOR_WINS, 7, LONG),
+                    bug(DISOBEDIENCE, "NEW_TOPIC_ON_DRAINED_BROKER")
+                            .describedAs(
+                                    "Strimzi #13063: the placement of new topics ignores the drain list")
+                            .plantedBy(
+                                    dropCall(
+                                            "controller.balance.BalanceControl",
+                                            "avoidedBrokers",
+                                            "forEach"))
+                            .foundBy(MoveChecks.OPERATOR_WINS, 44, LONG),
+                    bug(FALSE_ALARMS, "FENCE_TIMER_SURVIVES_RETURN")
+                            .describedAs(
+                                    "the outages of a broker that has returned count towards dead.ms")
+                            .plantedBy(
+                                    dropCall(
+                                            "controller.balance.FencedTimes",
+                                            "forgetUnfenced",
+                                            "removeIf"))
+                            .foundBy(MoveChecks.NO_EARLY_REBUILD, 4, LONG),
+                    bug(FALSE_ALARMS, "MASS_FAILURE_REBUILT")
+                            .describedAs(
+                                    "the replicas of a whole rack or of many brokers are rebuilt without the operator")
+                            .plantedBy(dropCall("balance.Outages", "<init>", "brake"))
+                            .foundBy(MoveChecks.NO_EARLY_REBUILD, 7, LONG),
+                    bug(FALSE_ALARMS, "EARLY_FENCES_UNBRAKED")
+                            .describedAs("several brokers are fenced early within 30 seconds")
+                            .plantedBy(
+                                    dropCall(
+                                            "controller.balance.EarlyFenceControl",
+                                            "obstacle",
+                                            "isBraking"))
+                            .foundBy(FenceChecks.ONE_EARLY_FENCE, 11, LONG),
+                    bug(FALSE_ALARMS, "REPORT_ALONE_FENCES")
+                            .describedAs(
+                                    "the report of a partner fences a broker that the controller has heard from")
+                            .plantedBy(
+                                    dropCall(
+                                            "controller.balance.EarlyFenceControl",
+                                            "check",
+                                            "allowanceMs"))
+                            .foundBy(FenceChecks.ONE_EARLY_FENCE, 7, LONG),
+                    bug(NO_END, "DEMOTION_UNDONE")
+                            .describedAs(
+                                    "auto.leader.rebalance.enable returns leaderships to a slow broker")
+                            .plantedBy(
+                                    replaceCall(
+                                            "controller.partition.PartitionControl",
+                                            "balance",
+                                            "ratings",
+                                            REPLACEMENTS + "allHealthy"))
+                            .foundBy(DemotionChecks.SLOW_BROKER_LEADS_NOTHING, 52, LONG),
+                    bug(NO_END, "SLOW_BROKER_KEPT")
+                            .describedAs("a slow broker is recognized, but keeps its leaderships")
+                            .plantedBy(
+                                    dropCall(
+                                            "controller.balance.SlowBrokers",
+                                            "check",
+                                            "chooseDemoted"))
+                            .foundBy(DemotionChecks.SLOW_BROKER_LEADS_NOTHING, 52, LONG),
+                    bug(NO_END, "FAILED_DIRECTORY_NOT_REBUILT")
+                            .describedAs(
+                                    "the replicas of a failed log directory are neither rebuilt nor reported")
+                            .plantedBy(
+                                    dropCall(
+                                            "balance.RebuildGoal",
+                                            "isLost",
+                                            "isInOfflineDirectory"))
+                            .foundBy(HealedBalance.HEALED_OR_EXPLAINED, 3, LONG),
+                    bug(NO_END, "FULL_DIRECTORY_NOT_REPORTED")
+                            .describedAs("a directory that cannot be relieved has no obstacle")
+                            .plantedBy(dropCall("balance.DiskGoal$Relief", "plan", "report"))
+                            .foundBy(HealedBalance.HEALED_OR_EXPLAINED, 2, LONG),
+                    bug(NO_END, "RACK_MOVES_GAIN_NOTHING")
+                            .describedAs(
+                                    "Redpanda #15270: a replica moves back and forth in search of a further rack")
+                            .plantedBy(dropCall("balance.Placement", "choose", "hasOtherIn"))
+                            .foundBy(HealedBalance.BALANCER_RESTS, 1, LONG));
+
+    private PlantedBalancerBugs() {}
+}
