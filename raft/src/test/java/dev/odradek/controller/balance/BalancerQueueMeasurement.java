@@ -12,14 +12,12 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 
 /// Prints the CPU time of the tasks on the controller's queue while the balancer drains 4 of 100
-/// brokers. Usage: `java ... BalancerQueueMeasurement [topics of 100 partitions]`.
+/// brokers. Usage: `java ... BalancerQueueMeasurement [topics of 100 partitions]`. The longest task
+/// is the first batch of moves, which loads classes.
 final class BalancerQueueMeasurement {
     private static final int BROKERS = 100;
     private static final int PLANS = 8;
     private static final int MOVES_PER_PLAN = 50;
-
-    /// The first tasks load classes, and are reported separately.
-    private static final int WARM_UP_TASKS = 10;
 
     private final TestCluster cluster = TestCluster.withoutLeaderRebalance();
     private final ArrayDeque<Runnable> plans = new ArrayDeque<>();
@@ -58,18 +56,15 @@ final class BalancerQueueMeasurement {
                     .limit(MOVES_PER_PLAN)
                     .forEach(this::finish);
         }
-        long firstNs = timesNs.subList(0, WARM_UP_TASKS).stream().max(Long::compare).orElseThrow();
-        timesNs.subList(0, WARM_UP_TASKS).clear();
         timesNs.sort(null);
         System.out.println(
                 String.format(
                         Locale.ROOT,
-                        "%d tasks: median %.1f ms, p99 %.1f ms, longest %.1f ms, during warm-up %.1f ms; %s",
+                        "%d tasks: median %.1f ms, p99 %.1f ms, longest %.1f ms; %s",
                         timesNs.size(),
                         timesNs.get(timesNs.size() / 2) / 1e6,
                         timesNs.get(timesNs.size() * 99 / 100) / 1e6,
                         timesNs.getLast() / 1e6,
-                        firstNs / 1e6,
                         cluster.controller.balancerStatus().counters()));
     }
 
