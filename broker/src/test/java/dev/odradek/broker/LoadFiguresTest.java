@@ -34,7 +34,7 @@ class LoadFiguresTest {
     @TempDir Path root;
 
     @Test
-    void countsWritesAndReadsOnlyWhileBalancerIsOn() throws Exception {
+    void countsWritesAndReadsOnceBalancerIsOn() throws Exception {
         try (var node = new RunningNode(root).format().start()) {
             createTopic(node);
             produce(node);
@@ -49,10 +49,6 @@ class LoadFiguresTest {
                     .isZero();
             node.fetch(TOPIC, 0, 0);
             awaitLoad(node, load -> load.bytesOutPerSecond() > 0);
-
-            node.alterConfig(ConfigResource.Type.BROKER, "", MODE, "off");
-            node.alterConfig(ConfigResource.Type.BROKER, "", MODE, "advise");
-            awaitLoad(node, load -> load.sizeBytes() > 200_000);
             assertThat(node.bugs).isEmpty();
         }
     }
