@@ -31,6 +31,7 @@ final class ReportChain {
     private boolean hasNewSample;
     private @Nullable LoadReport inFlight;
     private long acknowledged = LoadReport.NONE;
+    private boolean isComplete;
 
     ReportChain(int brokerId, LongSupplier numbers) {
         this.brokerId = brokerId;
@@ -48,6 +49,7 @@ final class ReportChain {
     boolean onAcknowledgment(long applied) {
         if (inFlight != null && applied == inFlight.number()) {
             acknowledged = applied;
+            isComplete |= inFlight.metadataOffset() != LoadReport.INCOMPLETE;
             inFlight = null;
             return true;
         }
@@ -60,7 +62,13 @@ final class ReportChain {
         hasNewSample = true;
         inFlight = null;
         acknowledged = LoadReport.NONE;
+        isComplete = false;
         return true;
+    }
+
+    /// Whether the controller is waiting for a part of its first sample.
+    boolean isUrgent() {
+        return !isComplete && pending() != null;
     }
 
     /// Returns the report to send, which stays the same until it is acknowledged, or null if the

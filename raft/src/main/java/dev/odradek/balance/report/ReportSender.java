@@ -25,8 +25,9 @@ public final class ReportSender {
 
     /// Handles the field of a response. See [LoadField#readResponse].
     ///
-    /// @return whether the controller has made progress and more reports are waiting, so that an
-    ///   early heartbeat is worthwhile
+    /// @return whether to send the next heartbeat early, because the controller has made progress
+    ///   and still lacks its first figures. Later changes wait for regular heartbeats, or those of
+    ///   a large, busy cluster would keep the controller's queue full.
     public boolean onResponse(SortedMap<Integer, Long> applied) {
         chains.keySet().retainAll(applied.keySet());
         boolean hasProgressed = false;
@@ -35,7 +36,7 @@ public final class ReportSender {
                     chains.computeIfAbsent(each.getKey(), id -> new ReportChain(id, numbers));
             hasProgressed |= chain.onAcknowledgment(each.getValue());
         }
-        return hasProgressed && !pending().isEmpty();
+        return hasProgressed && chains.values().stream().anyMatch(ReportChain::isUrgent);
     }
 
     /// Sets the latest sample of a broker, unless the controller wants no reports on it.

@@ -49,10 +49,10 @@ class ReportSenderTest {
 
     private List<LoadReport> deliverAll() {
         var reports = new ArrayList<LoadReport>();
-        do {
+        while (!pending().isEmpty()) {
             reports.add(pending().getFirst());
-        } while (acknowledge(reports.getLast().number()));
-        assertThat(pending()).isEmpty();
+            acknowledge(reports.getLast().number());
+        }
         return reports;
     }
 
@@ -75,6 +75,18 @@ class ReportSenderTest {
                 .isSortedAccordingTo(Comparator.reverseOrder());
         assertThat(reports.removeLast().metadataOffset()).isEqualTo(40);
         assertThat(reports).allMatch(each -> each.metadataOffset() == LoadReport.INCOMPLETE);
+    }
+
+    @Test
+    void requestsEarlyHeartbeatsOnlyForControllersFirstSample() {
+        sample(40, manyReplicas(1 << 20));
+        assertThat(acknowledge(pending().getFirst().number())).isTrue();
+        deliverAll();
+
+        sample(41, manyReplicas(1 << 30));
+        assertThat(acknowledge(pending().getFirst().number())).isFalse();
+
+        assertThat(acknowledge(LoadReport.NONE)).as("a new controller").isTrue();
     }
 
     @Test

@@ -34,9 +34,9 @@ final class LoadReporter {
     /// Spreads the polls of several brokers over time.
     private static final long POLL_STAGGER_MS = 200;
 
-    /// The pause between the heartbeats of a long report. It spreads the work of a new controller,
-    /// to which all brokers send everything.
-    private static final long BACKLOG_PAUSE_MS = 250;
+    /// The pause between the heartbeats of a long first report. It spreads the work of a new
+    /// controller, to which all brokers send everything.
+    private static final long BACKLOG_PAUSE_MS = 500;
 
     private final NodeContext node;
     private final LoadThread thread;
