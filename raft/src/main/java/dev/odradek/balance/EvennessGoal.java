@@ -12,8 +12,14 @@ interface EvennessGoal {
     /// Whether the goal does not wait to see if an imbalance lasts.
     boolean startsAtOnce();
 
-    /// Schedules moves until the load is within [Share#STOP], or no move improves it.
-    void plan();
+    /// The result of a search for moves.
+    ///
+    /// @param isComplete false if the search reached its limit on moves
+    /// @param imbalance a sentence about a deviation beyond [Share#START] that the moves leave
+    record Outcome(boolean hasMoves, boolean isComplete, @Nullable String imbalance) {}
+
+    /// Finds moves until the load is within [Share#STOP], or no move improves it.
+    Outcome plan();
 
     /// Describes the share that is furthest beyond `tolerance`, or returns null if none is.
     static @Nullable String worst(Stream<Share> shares, double tolerance) {

@@ -23,6 +23,10 @@ final class Hysteresis {
     void pursue(Goal goal, EvennessGoal evenness) {
         long nowMs = input.nowMs();
         long sinceMs = input.memory().unevenSinceMs().getOrDefault(goal, nowMs);
+        if (goal == Goal.LEADERS) {
+            // Replicas take their leaderships along, so leaders are kept even while replicas move.
+            sinceMs = Math.min(sinceMs, startedSinceMs(Goal.REPLICAS));
+        }
         String imbalance = evenness.imbalance(Share.START);
         if (imbalance != null && evenness.startsAtOnce()) {
             sinceMs = Math.min(sinceMs, nowMs - WAIT_MS);
@@ -50,20 +54,26 @@ final class Hysteresis {
         }
     }
 
+    /// Returns the time since which a goal that has started has been uneven, or else the present.
+    private long startedSinceMs(Goal goal) {
+        long sinceMs = input.memory().unevenSinceMs().getOrDefault(goal, input.nowMs());
+        return input.nowMs() - sinceMs >= WAIT_MS ? sinceMs : input.nowMs();
+    }
+
     /// Returns whether the goal has more to do.
     private boolean plan(Goal goal, EvennessGoal evenness) {
-        int before = draft.schedule.size();
-        evenness.plan();
-        if (draft.schedule.isFull()) {
+        EvennessGoal.Outcome outcome = evenness.plan();
+        if (!outcome.isComplete()) {
             return true;
         }
         report(
                 goal,
-                evenness.imbalance(Share.START),
+                outcome.imbalance(),
                 "No further move improves this: partitions are too large, excluded or moved within the past hour, or racks, full disks or Apache Kafka brokers prevent it.");
-        // Partitions that are catching up will be able to move again.
-        return draft.schedule.size() > before
-                || (!draft.cluster.impaired.isEmpty() && evenness.imbalance(Share.STOP) != null);
+        // Partitions that are catching up or resting will be able to move again.
+        boolean areAnyBusy =
+                !draft.cluster.impaired.isEmpty() || !input.memory().movedMs().isEmpty();
+        return outcome.hasMoves() || (areAnyBusy && evenness.imbalance(Share.STOP) != null);
     }
 
     /// Returns a sentence on why evenness has to wait, or null if it does not.

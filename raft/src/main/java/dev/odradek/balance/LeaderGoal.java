@@ -1,6 +1,7 @@
 package dev.odradek.balance;
 
 import java.util.List;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Evens out the traffic that brokers serve as leaders, by reordering replica lists. It counts
@@ -15,9 +16,13 @@ final class LeaderGoal implements EvennessGoal {
     private final Projection cluster;
     private final PartitionTable partitions;
     private final List<ProjectedBroker> brokers;
+    private final IntPredicate isToBeCopied;
 
-    LeaderGoal(Draft draft) {
+    /// @param isToBeCopied matches the partitions that [ReplicaGoal] wants to move. They are the
+    ///   last resort, because a new leader delays their move by an hour, and other moves copy more.
+    LeaderGoal(Draft draft, IntPredicate isToBeCopied) {
         this.draft = draft;
+        this.isToBeCopied = isToBeCopied;
         cluster = draft.cluster;
         partitions = draft.partitions;
         brokers = cluster.brokers(ProjectedBroker::mayLead);
@@ -35,17 +40,29 @@ final class LeaderGoal implements EvennessGoal {
     }
 
     @Override
-    public void plan() {
-        if (imbalance(Share.STOP) == null) {
+    public Outcome plan() {
+        int before = draft.schedule.size();
+        evenOut(Share.STOP, isToBeCopied.negate());
+        evenOut(Share.START, isToBeCopied);
+        return new Outcome(
+                draft.schedule.size() > before, !draft.schedule.isFull(), imbalance(Share.START));
+    }
+
+    private void evenOut(double tolerance, IntPredicate isCandidate) {
+        if (imbalance(tolerance) == null) {
             return;
         }
         int[] busiestFirst =
                 PartitionTable.descending(
-                        partitions.all().filter(draft.rules::mayEvenOut).toArray(),
+                        partitions
+                                .all()
+                                .filter(draft.rules::mayEvenOut)
+                                .filter(isCandidate)
+                                .toArray(),
                         partitions::traffic);
         // The first pass overshoots nowhere. Later ones may pass load on through an even broker.
         pass(busiestFirst, true);
-        for (int pass = 1; pass < MAX_PASSES && imbalance(Share.STOP) != null; pass++) {
+        for (int pass = 1; pass < MAX_PASSES && imbalance(tolerance) != null; pass++) {
             if (!pass(busiestFirst, false)) {
                 return;
             }

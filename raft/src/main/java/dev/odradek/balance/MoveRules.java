@@ -114,8 +114,12 @@ final class MoveRules {
 
     /// Whether the partition may move merely to even out load.
     boolean mayEvenOut(int partition) {
+        return !isResting(partition) && mayEvenOutAfterRest(partition);
+    }
+
+    /// Like [#mayEvenOut], but regardless of when the partition last moved.
+    boolean mayEvenOutAfterRest(int partition) {
         return !planned.get(partition)
-                && !resting.get(partition)
                 && !cluster.impaired.get(partition)
                 && check(Goal.REPLICAS, partition) == null;
     }

@@ -30,8 +30,13 @@ public final class Planner {
         new RackGoal(draft).plan();
         var hysteresis = new Hysteresis(draft);
         if (input.settings().mode().plans(Goal.LEADERS)) {
-            hysteresis.pursue(Goal.LEADERS, new LeaderGoal(draft));
-            hysteresis.pursue(Goal.REPLICAS, new ReplicaGoal(draft));
+            // Replicas are searched first, so that the leaders can be evened out with other
+            // partitions.
+            var replicas = new ReplicaGoal(draft);
+            var leaders = new LeaderGoal(draft, replicas::wants);
+            hysteresis.pursue(Goal.REPLICAS, replicas);
+            hysteresis.pursue(Goal.LEADERS, leaders);
+            replicas.schedule();
         }
         return new Plan(
                 draft.schedule.ready,

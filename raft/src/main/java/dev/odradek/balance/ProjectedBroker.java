@@ -94,6 +94,13 @@ final class ProjectedBroker {
         return mayLead() && !isAwaited && !isCordoned;
     }
 
+    /// Returns the sum of the penalties of [#replicaShares] after a change by these amounts.
+    double penalty(double bytesDelta, double writesDelta, int replicasDelta) {
+        return bytes.penalty(bytesDelta)
+                + writes.penalty(writesDelta)
+                + replicas.penalty(replicasDelta);
+    }
+
     boolean isOnline(Uuid directory) {
         return registration != null && registration.hasOnlineDirectory(directory);
     }

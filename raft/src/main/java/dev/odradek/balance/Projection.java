@@ -12,7 +12,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The cluster as it will be after the running moves and those planned so far. Each goal reads it
@@ -176,6 +178,26 @@ final class Projection {
         copy.volumes().forEach(volume -> volume.projectedBytes += copy.bytes() / choices);
         volumes[position] = choices == 1 ? copy.volumes().getFirst() : null;
         return copy;
+    }
+
+    /// Returns an action that takes back the next [#replace] of the partition, given its result,
+    /// and any change of its preferred leader.
+    Consumer<Copy> undoOfReplace(int partition, ProjectedBroker source) {
+        int start = start(partition);
+        var oldReplicas = Arrays.copyOfRange(replicas, start, end(partition));
+        var oldVolumes = Arrays.copyOfRange(volumes, start, end(partition));
+        ProjectedVolume sourceVolume = volumes[position(partition, source)];
+        return copy -> {
+            IntStream.range(start, end(partition)).forEach(each -> account(partition, each, -1));
+            System.arraycopy(oldReplicas, 0, replicas, start, oldReplicas.length);
+            System.arraycopy(oldVolumes, 0, volumes, start, oldVolumes.length);
+            IntStream.range(start, end(partition)).forEach(each -> account(partition, each, 1));
+            topicCounts.moved(partitions.topicOf(partition), copy.target(), source);
+            copy.volumes().forEach(it -> it.projectedBytes -= copy.bytes() / copy.volumes().size());
+            if (sourceVolume != null) {
+                sourceVolume.projectedBytes += copy.bytes();
+            }
+        };
     }
 
     /// Moves the broker's replica to another of its volumes.

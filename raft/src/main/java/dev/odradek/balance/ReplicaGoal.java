@@ -1,52 +1,46 @@
 package dev.odradek.balance;
 
-import java.util.ArrayList;
-import java.util.Collections;
+import dev.odradek.balance.TentativeMoves.Transfer;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.function.BiPredicate;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Evens out disk usage, write rate and replica counts, and then spreads each topic.
+/// Evens out disk usage, write rate and replica counts, and spreads each topic.
 ///
-/// The search is greedy. It takes the broker with the highest [Share#penalty], and makes the move
-/// to or from it with the greatest gain per byte. Every move lowers the sum of all penalties, so
-/// the moves end.
+/// The gain of a move is the amount by which it lowers the penalties of [Share] and [TopicSpread].
+/// The search is greedy: it accepts the moves whose gain per byte exceeds a threshold, and lowers
+/// the threshold until the brokers are even. Each pass also revises the moves found so far, because
+/// later ones often make an earlier one unnecessary or misplaced. The planned moves together lower
+/// the sum of all penalties, so they end (`BalancerRests`).
 final class ReplicaGoal implements EvennessGoal {
-    /// The number of brokers that are compared as the other end, once one of them has a move.
-    private static final int PARTNERS = 4;
+    private static final double FIRST_THRESHOLD = 8;
 
-    /// The cost of any move, as a fraction of the mean partition size. Without it, the smallest
-    /// partitions would always win, and many more would move.
-    private static final double OVERHEAD = 0.5;
+    /// Below this gain per cost, a large partition would travel for a slight advantage.
+    private static final double LAST_THRESHOLD = 0.002;
 
-    /// Gains below this are rounding errors.
-    private static final double MIN_GAIN = 1e-9;
+    private static final double THRESHOLD_STEP = 0.7;
+    private static final int PASSES_PER_THRESHOLD = 2;
 
-    /// The bonus for a move that spreads its topic, which decides between similar moves.
-    private static final double SPREAD_BONUS = 0.05;
-
-    /// The loss of a move that crowds its topic on the target, in replicas. It cancels the gain of
-    /// a move that only evens out counts.
-    private static final double CROWDING_LOSS = 2;
-
-    private record Candidate(
-            int partition, ProjectedBroker source, ProjectedBroker target, double score) {}
+    private record Found(Transfer move, String reason) {}
 
     private final Draft draft;
+    private final Projection cluster;
     private final PartitionTable partitions;
     private final List<ProjectedBroker> brokers;
-    private final EveningMoves moves;
     private final TopicSpread spread;
-    private @Nullable Candidate best;
+    private final TentativeMoves moves;
+    private final Map<Integer, Found> found = new LinkedHashMap<>();
 
     ReplicaGoal(Draft draft) {
         this.draft = draft;
+        cluster = draft.cluster;
         partitions = draft.partitions;
-        brokers = draft.cluster.brokers(ProjectedBroker::mayReceive);
-        moves = new EveningMoves(draft);
-        spread = new TopicSpread(draft, brokers, moves);
+        brokers = cluster.brokers(ProjectedBroker::mayReceive);
+        spread = new TopicSpread(draft, brokers);
+        moves = new TentativeMoves(draft);
         FairShares.ofReplicas(brokers);
     }
 
@@ -59,167 +53,144 @@ final class ReplicaGoal implements EvennessGoal {
         return worst != null ? worst : spread.imbalance();
     }
 
+    private boolean isEven() {
+        return imbalance(Share.STOP) == null;
+    }
+
     @Override
     public boolean startsAtOnce() {
         return brokers.stream().anyMatch(broker -> broker.hostedReplicas == 0);
     }
 
+    /// Leaves the projection unchanged. [#schedule()] adds the moves to the plan.
     @Override
-    public void plan() {
-        if (draft.schedule.isFull() || imbalance(Share.STOP) == null) {
-            return;
-        }
-        var movable = new MovableReplicas(draft.cluster, draft.rules);
-        boolean hasProgress = true;
-        while (hasProgress) {
-            hasProgress = sweep(movable, this::move) || sweep(movable, this::exchange);
-        }
-        spread.plan(movable);
+    public Outcome plan() {
+        boolean isComplete =
+                !draft.schedule.isFull()
+                        && (isEven() || search(new EveningCandidates(draft, brokers)));
+        var outcome = new Outcome(moves.size() > 0, isComplete, imbalance(Share.START));
+        moves.takeBack()
+                .forEach(move -> found.put(move.partition(), new Found(move, reason(move))));
+        return outcome;
     }
 
-    /// Improves the worst broker until each one is even or has been found without a move.
-    ///
-    /// @return whether any broker has improved
-    private boolean sweep(
-            MovableReplicas movable, BiPredicate<ProjectedBroker, MovableReplicas> improve) {
-        boolean hasProgress = false;
-        var open = new ArrayList<>(brokers);
-        while (!open.isEmpty() && !draft.schedule.isFull() && !movable.isExhausted()) {
-            ProjectedBroker worst =
-                    Collections.max(open, Comparator.comparingDouble(ReplicaGoal::penalty));
-            if (penalty(worst) == 0) {
-                break;
-            }
-            if (improve.test(worst, movable)) {
-                hasProgress = true;
-            } else {
-                open.remove(worst);
+    /// Whether [#plan()] has found a move for the partition.
+    boolean wants(int partition) {
+        return found.containsKey(partition);
+    }
+
+    /// Schedules the moves that were found, except those of partitions that have to rest.
+    void schedule() {
+        int waiting = 0;
+        for (Found each : found.values()) {
+            Transfer move = each.move();
+            int partition = move.partition();
+            if (!draft.rules.mayEvenOut(partition)) {
+                waiting++;
+            } else if (moves.isPossible(partition, move.source(), move.target())) {
+                Copy copy = draft.placement.move(partition, move.source(), move.target());
+                draft.schedule.reassign(Goal.REPLICAS, partition, List.of(copy), each.reason());
             }
         }
-        return hasProgress;
-    }
-
-    private static double penalty(ProjectedBroker broker) {
-        return broker.bytes.penalty(0) + broker.writes.penalty(0) + broker.replicas.penalty(0);
-    }
-
-    private static Share worstShare(ProjectedBroker broker) {
-        return Collections.max(
-                broker.replicaShares, Comparator.comparingDouble(each -> each.penalty(0)));
-    }
-
-    /// Returns the other brokers, first those that deviate in the opposite direction.
-    private List<ProjectedBroker> partners(ProjectedBroker broker) {
-        Share share = worstShare(broker);
-        int measure = broker.replicaShares.indexOf(share);
-        double sign = Math.signum(share.deviation());
-        var partners = new ArrayList<>(brokers);
-        partners.remove(broker);
-        partners.sort(
-                Comparator.comparingDouble(
-                        each -> sign * each.replicaShares.get(measure).deviation()));
-        return partners;
-    }
-
-    private double cost(int partition) {
-        return partitions.bytes(partition) + OVERHEAD * partitions.meanBytes + 1;
-    }
-
-    private boolean move(ProjectedBroker broker, MovableReplicas movable) {
-        List<ProjectedBroker> partners = partners(broker);
-        best = null;
-        for (int i = 0, compared = 0; i < partners.size() && compared < PARTNERS; i++) {
-            search(broker, partners.get(i), movable);
-            search(partners.get(i), broker, movable);
-            compared += best == null ? 0 : 1;
+        if (waiting > 0) {
+            String explanation =
+                    "Further moves wait for "
+                            + Phrases.count(waiting, "partition")
+                            + ", because a partition is balanced at most once an hour.";
+            draft.obstacles.add(new Obstacle(Goal.REPLICAS, -1, waiting, false, explanation));
         }
-        if (best == null) {
-            return false;
+    }
+
+    /// Returns false if the search stopped at the limit on moves.
+    private boolean search(EveningCandidates candidates) {
+        for (double threshold = FIRST_THRESHOLD;
+                threshold >= LAST_THRESHOLD;
+                threshold *= THRESHOLD_STEP) {
+            boolean hasChanged = true;
+            for (int pass = 0; pass < PASSES_PER_THRESHOLD && hasChanged; pass++) {
+                hasChanged = pass(candidates, threshold);
+            }
+            if (moves.size() >= candidates.maxMoves) {
+                return false;
+            }
+            if (isEven()) {
+                return true;
+            }
         }
-        moves.move(best.partition(), best.source(), best.target(), reason(best));
+        var exchanges = new Exchanges(draft, brokers, spread, moves, candidates.partitions);
+        boolean hasChanged = true;
+        while (hasChanged && !isEven()) {
+            hasChanged = exchanges.makeOne(LAST_THRESHOLD);
+        }
         return true;
     }
 
-    private void search(ProjectedBroker source, ProjectedBroker target, MovableReplicas movable) {
-        if (source.replicaShares.stream().anyMatch(share -> share.isHigh(0))
-                || target.replicaShares.stream().anyMatch(share -> share.isLow(0))) {
-            movable.visit(source, partition -> consider(partition, source, target));
+    /// Returns whether any move has changed.
+    private boolean pass(EveningCandidates candidates, double threshold) {
+        boolean hasChanged = false;
+        for (int i = 0;
+                i < candidates.partitions.length && moves.size() < candidates.maxMoves;
+                i++) {
+            hasChanged |= moves.revise(candidates.partitions[i], each -> bestMove(each, threshold));
         }
+        return hasChanged;
     }
 
-    private void consider(int partition, ProjectedBroker source, ProjectedBroker target) {
-
-        double gain = moves.gain(partition, source, target);
-        double cost = cost(partition);
-        double toBeat = best == null ? 0 : best.score();
-        if (gain < MIN_GAIN
-                || gain * (1 + SPREAD_BONUS) / cost <= toBeat
-                || !moves.isPossible(partition, source, target)
-                || !moves.keepsLeadersEven(partition, source, target)) {
-            return;
+    /// Returns the partition's move with the greatest gain, or null if none is worth its cost.
+    private @Nullable Transfer bestMove(int partition, double threshold) {
+        double bytes = partitions.bytes(partition);
+        double writes = partitions.writeRate[partition];
+        var topic = spread.of(partitions.topicOf(partition));
+        int start = cluster.start(partition);
+        var leavingGains = new double[cluster.end(partition) - start];
+        double bestLeavingGain = Double.NEGATIVE_INFINITY;
+        for (int i = 0; i < leavingGains.length; i++) {
+            ProjectedBroker source = cluster.brokerAt(start + i);
+            leavingGains[i] =
+                    source.mayReceive()
+                            ? source.penalty(0, 0, 0)
+                                    - source.penalty(-bytes, -writes, -1)
+                                    + topic.gainOfLeaving(source)
+                            : Double.NEGATIVE_INFINITY;
+            bestLeavingGain = Math.max(bestLeavingGain, leavingGains[i]);
         }
-        TopicCounts counts = draft.cluster.topicCounts;
-        int topic = partitions.topicOf(partition);
-        int onSource = counts.on(topic, source);
-        int onTarget = counts.on(topic, target);
-        if (onTarget >= onSource && onTarget >= counts.limit(topic, brokers.size())) {
-            gain -= target.replicas.fraction(CROWDING_LOSS);
-        }
-        double score =
-                gain * (1 + SPREAD_BONUS * (onSource - onTarget) / (onSource + onTarget)) / cost;
-        if (gain >= MIN_GAIN && score > toBeat) {
-            best = new Candidate(partition, source, target, score);
-        }
-    }
-
-    /// Exchanges two replicas, which helps where any single move would upset another measure.
-    private boolean exchange(ProjectedBroker broker, MovableReplicas movable) {
-        int compared = 0;
-        for (ProjectedBroker partner : partners(broker)) {
-            int[] given = moves.candidates(movable, broker, partner);
-            int[] taken = moves.candidates(movable, partner, broker);
-            movable.charge(given.length * taken.length);
-            if (exchange(broker, given, partner, taken)) {
-                return true;
+        Transfer best = null;
+        double bestGain = threshold * moves.cost(partition, brokers.getFirst());
+        for (ProjectedBroker target : brokers) {
+            double penalty = target.penalty(0, 0, 0);
+            if (bestLeavingGain + penalty <= bestGain) {
+                continue;
             }
-            if (given.length > 0 && taken.length > 0 && ++compared == PARTNERS) {
-                break;
-            }
-        }
-        return false;
-    }
-
-    private boolean exchange(
-            ProjectedBroker broker, int[] given, ProjectedBroker partner, int[] taken) {
-        int bestGiven = -1;
-        int bestTaken = -1;
-        double bestScore = 0;
-        for (int partition : given) {
-            for (int other : taken) {
-                double gain = moves.gain(partition, broker, partner, other);
-                double score = gain / (cost(partition) + cost(other));
-                if (gain >= MIN_GAIN
-                        && score > bestScore
-                        && moves.keepLeadersEven(partition, broker, partner, other)) {
-                    bestGiven = partition;
-                    bestTaken = other;
-                    bestScore = score;
+            double joiningGain =
+                    penalty - target.penalty(bytes, writes, 1) + topic.gainOfJoining(target);
+            for (int i = 0; i < leavingGains.length; i++) {
+                ProjectedBroker source = cluster.brokerAt(start + i);
+                if (leavingGains[i] + joiningGain > bestGain
+                        && moves.isPossible(partition, source, target)
+                        && moves.keepsLeadersEven(partition, source, target, 0)) {
+                    best = new Transfer(partition, source, target);
+                    bestGain = leavingGains[i] + joiningGain;
                 }
             }
         }
-        if (bestGiven >= 0) {
-            moves.exchange(bestGiven, broker, partner, bestTaken, worstShare(broker).describe());
-        }
-        return bestGiven >= 0;
+        return best;
     }
 
-    /// Describes the worst share that the move improves.
-    private static String reason(Candidate move) {
+    /// Describes the worst share that the move improves, or else its topic.
+    private String reason(Transfer move) {
+        int topic = partitions.topicOf(move.partition());
         return Stream.concat(
                         move.source().replicaShares.stream().filter(share -> share.isHigh(0)),
                         move.target().replicaShares.stream().filter(share -> share.isLow(0)))
                 .max(Comparator.comparingDouble(share -> share.penalty(0)))
-                .orElseThrow()
-                .describe();
+                .map(Share::describe)
+                .orElseGet(() ->
+                        spread.of(topic).isCrowded(move.source())
+                                ? spread.describe(topic, move.source())
+                                : "This keeps brokers "
+                                        + move.source().id
+                                        + " and "
+                                        + move.target().id
+                                        + " even while other replicas move.");
     }
 }

@@ -8,6 +8,10 @@ final class Share {
     /// The deviation at which balancing stops.
     static final double STOP = 0.05;
 
+    /// The deviation from which [#penalty] rises. It is a little below [#STOP], because the penalty
+    /// starts too flat to pay for a move.
+    private static final double AIM = 0.04;
+
     private final int brokerId;
     private final String measure;
     double load;
@@ -17,6 +21,8 @@ final class Share {
     private double grain;
     private double low;
     private double high;
+    private double aimLow;
+    private double aimHigh;
 
     /// @param measure the name of the load in messages
     Share(int brokerId, String measure) {
@@ -36,6 +42,8 @@ final class Share {
         unit = Math.max(mean, floor);
         low = lowest(STOP);
         high = highest(STOP);
+        aimLow = lowest(AIM);
+        aimHigh = highest(AIM);
     }
 
     private double lowest(double tolerance) {
@@ -73,12 +81,12 @@ final class Share {
         return amount / unit;
     }
 
-    /// Rates the load after a change by `delta`. The penalty is zero within the stopping tolerance,
-    /// so no byte is moved for more evenness than required. It is convex outside, so the worst
-    /// broker comes first.
+    /// Rates the load after a change by `delta`. The penalty is zero near the fair load, so no byte
+    /// is moved for more evenness than required. It is quadratic outside, so the worst broker comes
+    /// first.
     double penalty(double delta) {
-        double excess = Math.max(load + delta - high, low - load - delta);
-        return excess <= 0 ? 0 : excess / unit * (1 + excess / scale);
+        double excess = Math.max(load + delta - aimHigh, aimLow - load - delta);
+        return excess <= 0 ? 0 : excess * excess / (unit * scale);
     }
 
     /// Returns the cost of adding `amount`, which is lowest on the relatively emptiest broker.

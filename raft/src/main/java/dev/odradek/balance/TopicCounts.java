@@ -29,20 +29,21 @@ final class TopicCounts {
             }
             return count;
         }
+        return byBroker(topic)[broker.index];
+    }
+
+    /// Returns the topic's replica counts, indexed like [Projection#brokers]. The caller must not
+    /// modify them, or keep them across a move.
+    int[] byBroker(int topic) {
         int[] counts = cached[topic];
         if (counts == null) {
             counts = new int[cluster.brokers.size()];
-            addTo(counts, topic);
-            cached[topic] = counts;
+            for (int position = start(topic); position < start(topic + 1); position++) {
+                counts[cluster.brokerAt(position).index]++;
+            }
+            cached[topic] = total(topic) < MIN_CACHED_REPLICAS ? null : counts;
         }
-        return counts[broker.index];
-    }
-
-    /// Adds the topic's replicas to `counts`, which is indexed like [Projection#brokers].
-    void addTo(int[] counts, int topic) {
-        for (int position = start(topic); position < start(topic + 1); position++) {
-            counts[cluster.brokerAt(position).index]++;
-        }
+        return counts;
     }
 
     /// Returns the most replicas that one of `brokers` brokers has if the topic is well spread.

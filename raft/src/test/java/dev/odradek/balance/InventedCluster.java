@@ -276,6 +276,20 @@ public final class InventedCluster {
         return all;
     }
 
+    /// Repeats [#settle()] hourly until it moves nothing, since moves may wait for a resting
+    /// partition.
+    public List<Move> settleForGood() {
+        var all = new ArrayList<Move>();
+        for (var more = settle(); !more.isEmpty(); more = settle()) {
+            all.addAll(more);
+            if (all.size() > 10 * partitions().size()) {
+                throw new AssertionError("The moves do not end: " + all.getLast());
+            }
+            nowMs += 60 * MINUTE_MS;
+        }
+        return all;
+    }
+
     /// Starts moves as the controller does. A move that copies nothing between brokers completes at
     /// once.
     public void start(List<Move> moves) {

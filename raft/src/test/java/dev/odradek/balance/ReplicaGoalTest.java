@@ -42,7 +42,7 @@ class ReplicaGoalTest {
         }
         cluster.addBrokers(3, "a", "b", "c");
         assertThat(cluster.plan().ready()).hasSize(3 * MoveSlots.PER_BROKER);
-        assertThat(copies(cluster.settle())).isLessThanOrEqualTo(1080 * 28 / 100);
+        assertThat(copies(cluster.settleForGood())).isLessThanOrEqualTo(1080 * 28 / 100);
         assertEven(each -> (double) each.sizeBytes, Share.STOP);
         assertThat(List.of(10, 11, 12))
                 .allSatisfy(id -> {
@@ -76,10 +76,26 @@ class ReplicaGoalTest {
                 .forEach(each ->
                         each.size(each.leader == 1 ? 4 * GIB : GIB)
                                 .traffic(each.leader == 2 ? 4 << 20 : 1 << 20, 0));
-        cluster.settle();
+        cluster.settleForGood();
+
         assertEven(each -> (double) each.sizeBytes, Share.STOP);
-        // The last steps would move partitions a second time within the hour.
-        assertEven(each -> (double) each.bytesInPerSecond, 2 * Share.STOP);
+        assertEven(each -> (double) each.bytesInPerSecond, Share.STOP);
+    }
+
+    @Test
+    void waitsForSmallRestingPartitionsRatherThanCopyLargeOnes() {
+        cluster.addBrokers(2);
+        for (int i = 0; i < 10; i++) {
+            cluster.addPartition("large-" + i, 1 + i % 2).size(50 * GIB);
+            var small = cluster.addPartition("small-" + i, 1).size(GIB / 100);
+            cluster.memory = cluster.memory.touched(List.of(small.id), cluster.nowMs);
+        }
+
+        assertThat(cluster.settle()).isEmpty();
+        assertThat(obstacle(cluster.plan(), Goal.REPLICAS).explanation()).contains("once an hour");
+
+        cluster.nowMs += MoveRules.REST_MS;
+        assertThat(cluster.settle()).hasSize(5).allMatch(move -> move.topic().startsWith("small"));
     }
 
     @Test
