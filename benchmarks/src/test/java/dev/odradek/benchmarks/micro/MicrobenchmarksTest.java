@@ -15,8 +15,10 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
 class MicrobenchmarksTest {
-    /// These have no Kafka counterpart: Kafka relies on a Java agent for the Prometheus format.
-    private static final Set<String> WITHOUT_KAFKA_COUNTERPART = Set.of("ScrapeBenchmark");
+    /// These have no Kafka counterpart: Kafka has no balancer, and relies on a Java agent for the
+    /// Prometheus format.
+    private static final Set<String> WITHOUT_KAFKA_COUNTERPART =
+            Set.of("PlannerBenchmark", "ScrapeBenchmark");
 
     @Test
     void everyBenchmarkRunsAndHasKafkaCounterpart() throws RunnerException {
@@ -45,6 +47,7 @@ class MicrobenchmarksTest {
                         "IndexBenchmark",
                         "MessageBenchmark",
                         "OffsetCommitBenchmark",
+                        "PlannerBenchmark",
                         "ScrapeBenchmark",
                         "ValidationBenchmark");
         parts.removeAll(WITHOUT_KAFKA_COUNTERPART);
