@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
@@ -64,19 +65,27 @@ final class BalancedCluster implements AutoCloseable {
     void grow() {
         enable(admin, "balance", BYTES_PER_SECOND);
         Member spare = cluster.members().getLast();
-        long startNanos = System.nanoTime();
+        var lastEmptyNanos = new AtomicLong(System.nanoTime());
         spare.start();
-        Await.until("a reassignment starts", () -> admin.placement().replicasOn(spare.id()) > 0);
-        long shareBytes = BACKLOG.records() * BACKLOG.valueBytes() / 2;
-        Await.until(
-                "the new broker has half of the backlog",
-                () ->
-                        admin.sizes(spare.id(), BACKLOG.topic()).values().stream()
-                                .mapToLong(size -> size)
-                                .sum(),
-                bytes -> bytes >= shareBytes);
-        assertThat(Duration.ofNanos(System.nanoTime() - startNanos))
-                .isGreaterThan(Duration.ofSeconds(shareBytes / BYTES_PER_SECOND));
+        long copiedBytes =
+                Await.until(
+                        "the new broker has a third of the backlog",
+                        () -> {
+                            long nowNanos = System.nanoTime();
+                            long bytes =
+                                    admin.sizes(spare.id(), BACKLOG.topic()).values().stream()
+                                            .mapToLong(size -> size)
+                                            .sum();
+                            if (bytes == 0) {
+                                lastEmptyNanos.set(nowNanos);
+                            }
+                            return bytes;
+                        },
+                        bytes -> bytes >= BACKLOG.records() * BACKLOG.valueBytes() / 3);
+        double seconds = (System.nanoTime() - lastEmptyNanos.get()) / 1e9;
+        assertThat(copiedBytes / seconds)
+                .as("bytes per second")
+                .isLessThan(BYTES_PER_SECOND * 1.25);
         check(admin.awaitRest(QUIET), "after growing");
         // The later steps need to know which replicas may move.
         admin.setBalancer("mode", "heal");
@@ -85,7 +94,7 @@ final class BalancedCluster implements AutoCloseable {
     /// Requests a drain that cannot succeed, and waits for the active controller to say why.
     void assertDrainMovesNothing(String brokerIds, String explanation) {
         Placement before = admin.awaitRest(Duration.ofSeconds(1));
-        Member controller = cluster.member(new Topics(cluster.bootstrap()).activeController());
+        Member controller = cluster.member(admin.quorum().leaderId());
         admin.setBalancer("drain", brokerIds);
         Await.until(
                 "the controller logs: " + explanation,

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 /// rate. Kafka's throttle lets up to ten seconds of its rate pass at once, so each step should take
 /// much longer than that.
 @Tag("long")
+@Tag("alone")
 class BalancerSpeedIT {
     private static final long MIB = 1 << 20;
     private static final long BYTES = Integer.getInteger("odradek.balancer.mib", 100) * MIB;

@@ -10,7 +10,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -18,12 +21,15 @@ import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.PartitionReassignment;
+import org.apache.kafka.clients.admin.QuorumInfo;
+import org.apache.kafka.clients.admin.RaftVoterEndpoint;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.TimeoutException;
 
 /// The admin calls with which an operator steers and watches the balancer, on one stock client.
 final class ClusterAdmin implements AutoCloseable {
@@ -142,6 +148,51 @@ final class ClusterAdmin implements AutoCloseable {
                 .filter(entry -> entry.source().name().startsWith("DYNAMIC_"))
                 .filter(entry -> entry.name().matches(".*(throttled|io\\.max\\.bytes).*"))
                 .toList();
+    }
+
+    QuorumInfo quorum() {
+        return get(admin.describeMetadataQuorum().quorumInfo());
+    }
+
+    void removeVoter(QuorumInfo.ReplicaState voter) {
+        changeVoter(
+                voter,
+                false,
+                () -> admin.removeRaftVoter(voter.replicaId(), voter.replicaDirectoryId()).all());
+    }
+
+    void addVoter(QuorumInfo.ReplicaState voter, int port) {
+        var endpoints = Set.of(new RaftVoterEndpoint("CONTROLLER", "127.0.0.1", port));
+        changeVoter(
+                voter,
+                true,
+                () ->
+                        admin.addRaftVoter(voter.replicaId(), voter.replicaDirectoryId(), endpoints)
+                                .all());
+    }
+
+    /// A controller returns REQUEST_TIMED_OUT while an earlier change is uncommitted or the node
+    /// has not caught up, and expects the request again (KIP-853).
+    private void changeVoter(
+            QuorumInfo.ReplicaState voter, boolean isVoter, Supplier<KafkaFuture<Void>> request) {
+        Await.until(
+                "node " + voter.replicaId() + (isVoter ? " is a voter" : " is no voter"),
+                () -> {
+                    if (quorum().voters().stream()
+                                    .anyMatch(each -> each.replicaId() == voter.replicaId())
+                            == isVoter) {
+                        return true;
+                    }
+                    try {
+                        request.get().get();
+                        return true;
+                    } catch (ExecutionException e) {
+                        if (e.getCause() instanceof TimeoutException) {
+                            return false;
+                        }
+                        throw e;
+                    }
+                });
     }
 
     private Collection<String> topics() {

@@ -12,10 +12,11 @@ import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.Member;
 import dev.odradek.compat.harness.Shape;
-import dev.odradek.compat.traffic.Topics;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.PartitionReassignment;
+import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,19 +55,28 @@ class MixedBalancerIT {
         }
     }
 
-    /// Restarts the active Kafka controller until the Odradek voter wins the election.
+    /// Removes the Kafka voters, the active one last, and adds them again. Unlike an election, this
+    /// leaves no choice of the next active controller.
     private static void activateOwnController(BalancedCluster balanced) {
-        var topics = new Topics(balanced.cluster.bootstrap());
+        ClusterAdmin admin = balanced.admin;
+        QuorumInfo quorum = admin.quorum();
+        if (quorum.leaderId() == OWN_CONTROLLER) {
+            return;
+        }
+        List<QuorumInfo.ReplicaState> kafkaVoters =
+                quorum.voters().stream()
+                        .filter(voter -> voter.replicaId() != OWN_CONTROLLER)
+                        .sorted(
+                                Comparator.comparing(
+                                        voter -> voter.replicaId() == quorum.leaderId()))
+                        .toList();
+        kafkaVoters.forEach(admin::removeVoter);
         Await.until(
                 "the Odradek controller is active",
-                () -> {
-                    int active = topics.activeController();
-                    if (active != OWN_CONTROLLER) {
-                        balanced.cluster.member(active).stop().start();
-                        balanced.admin.awaitPlacement("all replicas are in sync", _ -> true);
-                    }
-                    return active == OWN_CONTROLLER;
-                });
+                () -> admin.quorum().leaderId() == OWN_CONTROLLER);
+        for (QuorumInfo.ReplicaState voter : kafkaVoters) {
+            admin.addVoter(voter, balanced.cluster.member(voter.replicaId()).controllerPort());
+        }
     }
 
     private static void failOverDuringDrain(BalancedCluster balanced, Member drained) {
