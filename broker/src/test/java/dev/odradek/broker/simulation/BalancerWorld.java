@@ -12,10 +12,8 @@ import dev.odradek.sim.SimTasks;
 import dev.odradek.sim.ViolationException;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /// A small, unbalanced cluster with racks and finite disks whose balancer is on, determined by a
 /// seed. It runs with the faults of [FaultSwarm] and [FleetFaults] while a [BalancerOperator]
@@ -42,7 +40,7 @@ final class BalancerWorld implements SimulatedRun {
     private final BalancerLedger ledger;
     private final FaultSwarm swarm;
     private final FleetFaults faults;
-    private @Nullable Throwable failure;
+    private final Timeline timeline;
 
     BalancerWorld(long seed) {
         this.random = new SplittableRandom(seed);
@@ -50,6 +48,7 @@ final class BalancerWorld implements SimulatedRun {
         this.network = new SimNetwork(tasks, random.split());
         this.plan = BalancerPlan.draw(random.split());
         this.queue = tasks.queue("operator", Integer.MAX_VALUE);
+        this.timeline = new Timeline(tasks, clock, queue, PROGRESS_TIMEOUT_MS, this::inspect);
         this.fleet =
                 new Fleet(
                         plan,
@@ -68,7 +67,7 @@ final class BalancerWorld implements SimulatedRun {
         this.workload = new BalancerWorkload(plan, cluster, client, random.split());
         this.operator =
                 new BalancerOperator(plan, cluster, workload, client.loop(), random.split());
-        this.ledger = new BalancerLedger(plan, fleet, operator, clock, events, this::failed);
+        this.ledger = new BalancerLedger(plan, fleet, operator, clock, events, timeline::fail);
         this.faults = new FleetFaults(plan, fleet, network, queue, events, random.split());
         this.swarm =
                 new FaultSwarm(
@@ -94,17 +93,11 @@ final class BalancerWorld implements SimulatedRun {
                 random.split(),
                 queue,
                 true,
-                this::failed);
+                timeline::fail);
     }
 
     private SimMachine newMachine(String name) {
         return new SimMachine(tasks, network, name, random.split(), MetadataOrder.JOURNALLED);
-    }
-
-    private void failed(Throwable cause) {
-        if (failure == null) {
-            failure = cause;
-        }
     }
 
     @Override
@@ -135,9 +128,9 @@ final class BalancerWorld implements SimulatedRun {
 
     private void start() {
         fleet.begin();
-        await(cluster::isServing, "the brokers start");
+        timeline.await(cluster::isServing, "the brokers start");
         workload.createTopics();
-        await(workload::isReady, "the first records are replicated");
+        timeline.await(workload::isReady, "the first records are replicated");
         faults.limitDisks();
         sample();
     }
@@ -153,7 +146,7 @@ final class BalancerWorld implements SimulatedRun {
         operator.begin();
         faults.begin();
         swarm.begin();
-        runFor(plan.faultsMs());
+        timeline.runFor(plan.faultsMs());
         ledger.onFaultsEnded();
     }
 
@@ -162,83 +155,44 @@ final class BalancerWorld implements SimulatedRun {
         faults.end();
         swarm.heal();
         workload.becomeSteady();
-        awaitPassing(() ->
-                ViolationException.check(
-                        operator.confirmSettings()
-                                && fleet.recoverDirectories()
-                                && cluster.isServing(),
-                        ClusterWorld.PROGRESS,
-                        "the healed cluster does not start or accept settings"));
+        timeline.awaitPassing(
+                CHECK_MS,
+                () ->
+                        ViolationException.check(
+                                operator.confirmSettings()
+                                        && fleet.recoverDirectories()
+                                        && cluster.isServing(),
+                                ClusterWorld.PROGRESS,
+                                "the healed cluster does not start or accept settings"));
         if (plan.isLong()) {
-            runFor(LONG_RUN_MS);
+            timeline.runFor(LONG_RUN_MS);
         }
-        awaitPassing(() -> new HealedBalance(fleet, ledger, operator).check(events));
+        timeline.awaitPassing(
+                CHECK_MS, () -> new HealedBalance(fleet, ledger, operator).check(events));
     }
 
     private void readEverything() {
         workload.end();
-        awaitPassing(() -> {
-            if (cluster.partitions()
-                    .anyMatch(each -> each.isr().size() < plan.cluster().minIsr())) {
-                workload.lowerMinIsr();
-            }
-            ViolationException.check(
-                    workload.isDone(),
-                    ClusterWorld.PROGRESS,
-                    "the healed cluster has not finished writing and reading: %s",
-                    workload);
-        });
+        timeline.awaitPassing(
+                CHECK_MS,
+                () -> {
+                    if (cluster.partitions()
+                            .anyMatch(each -> each.isr().size() < plan.cluster().minIsr())) {
+                        workload.lowerMinIsr();
+                    }
+                    ViolationException.check(
+                            workload.isDone(),
+                            ClusterWorld.PROGRESS,
+                            "the healed cluster has not finished writing and reading: %s",
+                            workload);
+                });
         workload.check();
         new ReplicaContents().check(cluster.nodes());
     }
 
-    /// Repeats a check that is too expensive for every step until it passes, or time is up.
-    private void awaitPassing(Runnable check) {
-        long endMs = clock.monotonicMs() + PROGRESS_TIMEOUT_MS;
-        while (true) {
-            runFor(CHECK_MS);
-            try {
-                check.run();
-                return;
-            } catch (ViolationException notYet) {
-                if (clock.monotonicMs() >= endMs) {
-                    throw notYet;
-                }
-            }
-        }
-    }
-
-    private void await(BooleanSupplier condition, String goal) {
-        ViolationException.check(
-                runUntil(condition, PROGRESS_TIMEOUT_MS),
-                ClusterWorld.PROGRESS,
-                "timed out after %d ms waiting until %s",
-                PROGRESS_TIMEOUT_MS,
-                goal);
-    }
-
-    private void runFor(long durationMs) {
-        long endMs = clock.monotonicMs() + durationMs;
-        queue.schedule(durationMs, () -> {});
-        runUntil(() -> clock.monotonicMs() >= endMs, durationMs);
-    }
-
-    private boolean runUntil(BooleanSupplier condition, long withinMs) {
-        boolean met =
-                tasks.runUntil(
-                        () -> {
-                            replication.inspect();
-                            ledger.inspect();
-                            return failure != null || condition.getAsBoolean();
-                        },
-                        withinMs);
-        if (failure instanceof ViolationException violation) {
-            throw violation;
-        }
-        if (failure != null) {
-            throw new IllegalStateException(failure);
-        }
-        return met;
+    private void inspect() {
+        replication.inspect();
+        ledger.inspect();
     }
 
     BalancerEvents events() {

@@ -18,9 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// A small cluster with tiered topics on a faulty object store, determined by a seed. It runs for a
 /// few seconds with the faults of [FaultSwarm] and [StoreFaults]. It is then healed, after which it
@@ -56,7 +54,7 @@ final class TierWorld implements SimulatedRun {
     private final FaultSwarm faults;
     private final UncleanElections elections;
     private final TierWorkload workload;
-    private @Nullable Throwable failure;
+    private final Timeline timeline;
 
     TierWorld(long seed) {
         this.random = new SplittableRandom(seed);
@@ -64,6 +62,7 @@ final class TierWorld implements SimulatedRun {
         this.network = new SimNetwork(tasks, random.split());
         this.plan = TierPlan.draw(random.split());
         this.operator = tasks.queue("operator", Integer.MAX_VALUE);
+        this.timeline = new Timeline(tasks, clock, operator, PROGRESS_TIMEOUT_MS, this::inspect);
         this.ledger = new TierLedger(cluster, plan, stored, events);
         this.storeFaults = new StoreFaults(operator, plan.cluster().nodes(), random.split());
         this.store =
@@ -112,7 +111,7 @@ final class TierWorld implements SimulatedRun {
                         random.split(),
                         operator,
                         plan.cluster().flushes(),
-                        cause -> failure = failure == null ? cause : failure);
+                        timeline::fail);
         if (plan.cluster().brokerIds().contains(id)) {
             node.connectTo(store);
         }
@@ -172,9 +171,9 @@ final class TierWorld implements SimulatedRun {
     private void start() {
         nodes.forEach(node -> node.format(TRANSACTION_VERSION, false, false));
         nodes.forEach(ClusterNode::start);
-        await(cluster::isServing, "the brokers start");
+        timeline.await(cluster::isServing, "the brokers start");
         workload.createTopics();
-        await(workload::isReady, "the first records are replicated");
+        timeline.await(workload::isReady, "the first records are replicated");
     }
 
     private void runWithFaults() {
@@ -184,7 +183,7 @@ final class TierWorld implements SimulatedRun {
         if (plan.hasUncleanElections()) {
             elections.begin();
         }
-        runFor(FAULTS_MS);
+        timeline.runFor(FAULTS_MS);
     }
 
     private void heal() {
@@ -194,21 +193,23 @@ final class TierWorld implements SimulatedRun {
         faults.heal();
         nodes.forEach(node -> node.machine.skewWallMs(0));
         var healed = new HealedTier(cluster, plan, ledger, store, stored);
-        awaitPassing(() -> {
-            ViolationException.check(
-                    cluster.isServing()
-                            && cluster.isInSync()
-                            && workload.isDone()
-                            && cluster.areTransactionsComplete(),
-                    ClusterWorld.PROGRESS,
-                    "the healed cluster has not finished writing and replicating: %s, not in sync %s",
-                    workload,
-                    cluster.notInSync());
-            if (plan.hasUncleanElections()) {
-                ledger.settle();
-            }
-            healed.check();
-        });
+        timeline.awaitPassing(
+                CHECK_MS,
+                () -> {
+                    ViolationException.check(
+                            cluster.isServing()
+                                    && cluster.isInSync()
+                                    && workload.isDone()
+                                    && cluster.areTransactionsComplete(),
+                            ClusterWorld.PROGRESS,
+                            "the healed cluster has not finished writing and replicating: %s, not in sync %s",
+                            workload,
+                            cluster.notInSync());
+                    if (plan.hasUncleanElections()) {
+                        ledger.settle();
+                    }
+                    healed.check();
+                });
     }
 
     private void readEverything() {
@@ -234,7 +235,7 @@ final class TierWorld implements SimulatedRun {
                                         ObservedPartition.COMMITTED_READABLE,
                                         "the healed cluster does not serve %s",
                                         read)));
-        await(
+        timeline.await(
                 () -> reads.values().stream().allMatch(CatchUpRead::isComplete),
                 "all replicas are read");
         ledger.checkReplicas();
@@ -259,12 +260,12 @@ final class TierWorld implements SimulatedRun {
             storeFaults.hang();
         }
         workload.readOnce();
-        runFor(random.nextLong(READS_MS_MAX));
+        timeline.runFor(random.nextLong(READS_MS_MAX));
         List<Replica> replicas = ledger.replicas();
         List<ClusterNode> brokers = replicas.stream().map(Replica::node).distinct().toList();
         brokers.forEach(ClusterNode::stop);
         ViolationException.check(
-                runUntil(
+                timeline.runUntil(
                         () -> brokers.stream().noneMatch(node -> node.machine.isRunning()),
                         STOP_MS_MAX),
                 STOPS_PROMPTLY,
@@ -281,52 +282,11 @@ final class TierWorld implements SimulatedRun {
         }
     }
 
-    /// Repeats a check that is too expensive for every step until it passes, or time is up.
-    private void awaitPassing(Runnable check) {
-        long endMs = clock.monotonicMs() + PROGRESS_TIMEOUT_MS;
-        while (true) {
-            runFor(CHECK_MS);
-            try {
-                check.run();
-                return;
-            } catch (ViolationException notYet) {
-                if (clock.monotonicMs() >= endMs) {
-                    throw notYet;
-                }
-            }
+    private void inspect() {
+        if (!plan.hasUncleanElections()) {
+            replication.inspect();
         }
-    }
-
-    private void await(BooleanSupplier condition, String goal) {
-        ViolationException.check(
-                runUntil(condition, PROGRESS_TIMEOUT_MS),
-                ClusterWorld.PROGRESS,
-                "timed out after %d ms waiting until %s",
-                PROGRESS_TIMEOUT_MS,
-                goal);
-    }
-
-    private void runFor(long durationMs) {
-        long endMs = clock.monotonicMs() + durationMs;
-        operator.schedule(durationMs, () -> {});
-        runUntil(() -> clock.monotonicMs() >= endMs, durationMs);
-    }
-
-    private boolean runUntil(BooleanSupplier condition, long withinMs) {
-        boolean met =
-                tasks.runUntil(
-                        () -> {
-                            if (!plan.hasUncleanElections()) {
-                                replication.inspect();
-                            }
-                            ledger.inspect();
-                            return failure != null || condition.getAsBoolean();
-                        },
-                        withinMs);
-        if (failure != null) {
-            throw new IllegalStateException(failure);
-        }
-        return met;
+        ledger.inspect();
     }
 
     TierEvents events() {

@@ -1,0 +1,85 @@
+package dev.odradek.broker.simulation;
+
+import dev.odradek.base.task.TaskQueue;
+import dev.odradek.sim.SimClock;
+import dev.odradek.sim.SimTasks;
+import dev.odradek.sim.ViolationException;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Advances the virtual time of a run, checks invariants after each step, and ends the run at the
+/// first failure that a node reports.
+final class Timeline {
+    private final SimTasks tasks;
+    private final SimClock clock;
+    private final TaskQueue queue;
+    private final long timeoutMs;
+    private final Runnable inspect;
+    private @Nullable Throwable failure;
+
+    /// @param queue a queue that belongs to no node
+    /// @param timeoutMs the limit of each wait for progress
+    /// @param inspect runs after each step
+    Timeline(SimTasks tasks, SimClock clock, TaskQueue queue, long timeoutMs, Runnable inspect) {
+        this.tasks = tasks;
+        this.clock = clock;
+        this.queue = queue;
+        this.timeoutMs = timeoutMs;
+        this.inspect = inspect;
+    }
+
+    /// Ends the run after the current step.
+    void fail(Throwable cause) {
+        if (failure == null) {
+            failure = cause;
+        }
+    }
+
+    /// Repeats a check that is too expensive for every step until it passes, or time is up.
+    void awaitPassing(long intervalMs, Runnable check) {
+        long endMs = clock.monotonicMs() + timeoutMs;
+        while (true) {
+            runFor(intervalMs);
+            try {
+                check.run();
+                return;
+            } catch (ViolationException notYet) {
+                if (clock.monotonicMs() >= endMs) {
+                    throw notYet;
+                }
+            }
+        }
+    }
+
+    void await(BooleanSupplier condition, String goal) {
+        ViolationException.check(
+                runUntil(condition, timeoutMs),
+                ClusterWorld.PROGRESS,
+                "timed out after %d ms waiting until %s",
+                timeoutMs,
+                goal);
+    }
+
+    void runFor(long durationMs) {
+        long endMs = clock.monotonicMs() + durationMs;
+        queue.schedule(durationMs, () -> {});
+        runUntil(() -> clock.monotonicMs() >= endMs, durationMs);
+    }
+
+    boolean runUntil(BooleanSupplier condition, long withinMs) {
+        boolean met =
+                tasks.runUntil(
+                        () -> {
+                            inspect.run();
+                            return failure != null || condition.getAsBoolean();
+                        },
+                        withinMs);
+        if (failure instanceof ViolationException violation) {
+            throw violation;
+        }
+        if (failure != null) {
+            throw new IllegalStateException(failure);
+        }
+        return met;
+    }
+}
