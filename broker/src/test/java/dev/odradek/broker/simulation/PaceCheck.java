@@ -6,7 +6,9 @@ import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.sim.ViolationException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /// Measures how fast the replicas that are being added to each broker grow, and checks the rate.
 final class PaceCheck {
@@ -19,6 +21,8 @@ final class PaceCheck {
     private final BalancerEvents events;
     private final Map<ClusterNode, Long> debtBytes = new HashMap<>();
     private Map<Partition, Progress> copies = Map.of();
+    // A replica at the high watermark may join the ISR, so it is not paced from then on.
+    private final Set<Partition> caughtUp = new HashSet<>();
     private long sampledMs;
 
     private record Progress(long copiedBytes, long totalBytes) {}
@@ -37,7 +41,14 @@ final class PaceCheck {
             for (Partition replica : node.partitions()) {
                 Progress earlier = copies.get(replica);
                 boolean isCopying = isBeingAdded(image, node, replica);
-                if (isCopying || earlier != null) {
+                if (!isCopying) {
+                    caughtUp.remove(replica);
+                } else if (hasPassedHighWatermark(replica)) {
+                    caughtUp.add(replica);
+                }
+                if ((isCopying || earlier != null)
+                        && !caughtUp.contains(replica)
+                        && !hasPassedHighWatermark(replica)) {
                     var now = new Progress(replica.log().sizeBytes(), largestBytes(replica));
                     excessBytes += now.copiedBytes();
                     if (earlier != null) {
@@ -66,6 +77,11 @@ final class PaceCheck {
                 && partition.addingReplicas().contains(node.id)
                 && !partition.isr().contains(node.id)
                 && RequestedBalance.of(image).acts();
+    }
+
+    /// This happens early in a copy if the leader has restarted with an old high watermark.
+    private static boolean hasPassedHighWatermark(Partition replica) {
+        return replica.log().highWatermark() < replica.log().logEndOffset();
     }
 
     private long largestBytes(Partition replica) {
