@@ -178,6 +178,11 @@ final class MoveRules {
                 && hasOtherIn(target.rack, partition, source, isUp);
     }
 
+    /// Whether some rack has no replica of the partition, apart from that of `source`.
+    boolean isRackMissing(int partition, ProjectedBroker source) {
+        return stayingRacks.stream().anyMatch(rack -> !hasOtherIn(rack, partition, source));
+    }
+
     /// Whether a replica other than that of `source` keeps the partition in `rack`.
     boolean hasOtherIn(int rack, int partition, ProjectedBroker source) {
         return hasOtherIn(rack, partition, source, broker -> !broker.isDead);

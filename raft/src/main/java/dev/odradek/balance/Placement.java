@@ -13,6 +13,10 @@ final class Placement {
     /// Lets the spread of the topic decide between brokers whose load differs by a few percent.
     private static final double TOPIC_WEIGHT = 0.05;
 
+    /// The number of brokers that are compared once the plan is full. Most further replicas are
+    /// then placed only to show that they fit.
+    private static final int SAMPLE = 8;
+
     /// The result of a search: a target, or else the reason why there is none.
     record Choice(@Nullable ProjectedBroker target, Hindrance hindrance) {}
 
@@ -20,6 +24,7 @@ final class Placement {
     private final PartitionTable partitions;
     private final MoveRules rules;
     private final Schedule schedule;
+    private int nextSample;
 
     Placement(Projection cluster, MoveRules rules, Schedule schedule) {
         this.cluster = cluster;
@@ -36,19 +41,30 @@ final class Placement {
         ProjectedBroker best = null;
         double bestCost = Double.POSITIVE_INFINITY;
         Hindrance closest = Hindrance.NO_BROKER;
-        for (ProjectedBroker target : cluster.brokers) {
-            double cost = loadCost(partition, target);
-            if (cost >= bestCost || !target.stays()) {
+
+        int count = cluster.brokers.size();
+        int first = schedule.isFull() ? nextSample : 0;
+        int wanted = schedule.isFull() ? SAMPLE : count;
+        // A sample goes on until it has a target, in a further rack if there is one.
+        double acceptable =
+                rules.isRackMissing(partition, source) ? SHARED_RACK_COST : Double.MAX_VALUE;
+        for (int i = 0; i < count && (wanted > 0 || bestCost >= acceptable); i++) {
+            ProjectedBroker target = cluster.brokers.get((first + i) % count);
+            nextSample = target.index + 1;
+            if (!target.stays()) {
                 continue;
             }
-            if (rules.areRacksComplete() && rules.hasOtherIn(target.rack, partition, source)) {
-                if (goal == Goal.RACKS) {
-                    closest = closest.or(Hindrance.RACKS);
-                    continue;
-                }
-                cost += SHARED_RACK_COST;
+            boolean sharesRack =
+                    rules.areRacksComplete() && rules.hasOtherIn(target.rack, partition, source);
+            if (sharesRack && goal == Goal.RACKS) {
+                closest = closest.or(Hindrance.RACKS);
+                continue;
             }
-            cost += isUrgent && !schedule.hasFreeSlot(target) ? WAITING_COST : 0;
+            wanted--;
+            double cost =
+                    loadCost(partition, target)
+                            + (sharesRack ? SHARED_RACK_COST : 0)
+                            + (isUrgent && !schedule.hasFreeSlot(target) ? WAITING_COST : 0);
             if (cost >= bestCost) {
                 continue;
             }

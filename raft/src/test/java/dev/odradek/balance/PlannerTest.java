@@ -2,6 +2,7 @@ package dev.odradek.balance;
 
 import static dev.odradek.balance.InventedCluster.GIB;
 import static dev.odradek.balance.Plans.all;
+import static dev.odradek.balance.Plans.target;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -74,6 +75,18 @@ class PlannerTest {
         Plan plan = cluster.plan();
         assertThat(plan.ready()).hasSize(MoveSlots.PER_BROKER);
         assertThat(plan.later()).hasSize(Schedule.MAX_LATER);
+    }
+
+    @Test
+    void findsTheOnlySuitableBrokerForMovesBeyondTheBound() {
+        cluster.addBrokers(2, "a", "b").addTopic("t", Schedule.MAX_LATER + 100, 2, 0);
+        cluster.addBrokers(20, "a").addBrokers(1, "b").drain.add(2);
+        cluster.mode = BalancerMode.ADVISE;
+        Plan plan = cluster.plan();
+        assertThat(all(plan))
+                .hasSizeGreaterThan(Schedule.MAX_LATER)
+                .allMatch(move -> target(move).contains(23));
+        assertThat(plan.obstacles()).noneMatch(each -> each.goal() == Goal.DRAIN);
     }
 
     @Test
