@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
 
 /// Chooses brokers for new partitions. Leaders are assigned round-robin across racks, and across
@@ -33,10 +34,12 @@ final class ReplicaPlacer {
     /// fenced broker.
     ///
     /// @param avoided the IDs of the brokers to use only if too few others remain, in this order
+    /// @param isDraining matches the avoided brokers to which even a fenced broker is preferred
     /// @param replicationFactor the requested replication factor, which this method validates
     Placement place(
             Collection<BrokerRegistration> brokers,
             List<Integer> avoided,
+            IntPredicate isDraining,
             int partitionCount,
             int replicationFactor) {
         var usable =
@@ -63,7 +66,7 @@ final class ReplicaPlacer {
                             + " broker(s) are registered or some brokers have all their log"
                             + " directories cordoned.");
         }
-        var racks = new Racks(avoiding(usable, avoided, replicationFactor));
+        var racks = new Racks(avoiding(usable, avoided, isDraining, replicationFactor));
         var placed = new ArrayList<List<Integer>>(partitionCount);
         for (int i = 0; i < partitionCount; i++) {
             placed.add(racks.next(replicationFactor));
@@ -72,17 +75,24 @@ final class ReplicaPlacer {
     }
 
     /// Returns `usable` without the avoided brokers, except those that are needed to reach the
-    /// replication factor and to have a leader.
+    /// replication factor. A slow or full broker is also used before a fenced one, which would
+    /// leave the new partition with a smaller ISR. A drained broker is used before a fenced one
+    /// only if there would be no leader.
     private static List<BrokerRegistration> avoiding(
-            List<BrokerRegistration> usable, List<Integer> avoided, int replicationFactor) {
+            List<BrokerRegistration> usable,
+            List<Integer> avoided,
+            IntPredicate isDraining,
+            int replicationFactor) {
         var chosen = new ArrayList<>(usable);
         chosen.removeIf(broker -> avoided.contains(broker.id()));
         var reserve = new ArrayList<>(usable);
         reserve.removeIf(broker -> !avoided.contains(broker.id()));
         reserve.sort(Comparator.comparingInt(broker -> avoided.indexOf(broker.id())));
         for (var broker : reserve) {
+            long unfenced = chosen.stream().filter(each -> !each.fenced()).count();
+            int unfencedWanted = isDraining.test(broker.id()) ? 1 : replicationFactor;
             if (chosen.size() < replicationFactor
-                    || (!broker.fenced() && chosen.stream().allMatch(BrokerRegistration::fenced))) {
+                    || (!broker.fenced() && unfenced < unfencedWanted)) {
                 chosen.add(broker);
             }
         }

@@ -564,6 +564,10 @@ public final class TopicControl {
 
     private ReplicaPlacer.Placement place(ClusterView view, int count, int factor) {
         return placer.place(
-                view.image().brokers().values(), avoidedBrokers.apply(view), count, factor);
+                view.image().brokers().values(),
+                avoidedBrokers.apply(view),
+                view::isDraining,
+                count,
+                factor);
     }
 }

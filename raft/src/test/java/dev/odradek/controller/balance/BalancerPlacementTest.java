@@ -45,6 +45,39 @@ class BalancerPlacementTest {
     }
 
     @Test
+    void avoidsASlowBrokerUnlessItIsNeeded() {
+        var slow = new ReportingCluster(TestCluster.fresh(), 4, "heal");
+        slow.slowDown(2);
+        slow.runFor(BrokerHealth.SLOW_AFTER_MS + 2_000);
+
+        slow.cluster.create("t", 20, 3);
+
+        assertThat(slow.topic("t").partitions().values())
+                .hasSize(20)
+                .noneMatch(partition -> partition.replicas().contains(2));
+        assertThat(slow.cluster.create("everywhere", 1, 4).errorCode()).isZero();
+    }
+
+    @Test
+    void prefersAFullBrokerToAFencedOne() {
+        cluster.foreignBytes.put(2, BalancedCluster.CAPACITY_BYTES * 9 / 10);
+        cluster.start("heal").kill(3);
+
+        cluster.base.create("t", 1, 3);
+
+        assertThat(cluster.partition(0).isr()).containsExactlyInAnyOrder(1, 2, 4);
+    }
+
+    @Test
+    void prefersAFencedBrokerToADrainedOne() {
+        cluster.set("drain", 2).start("heal").kill(3);
+
+        cluster.base.create("t", 1, 3);
+
+        assertThat(cluster.partition(0).replicas()).containsExactlyInAnyOrder(1, 3, 4);
+    }
+
+    @Test
     void avoidsADeadBrokerThatIsAloneInItsRack() {
         var racks =
                 TestCluster.fresh()
