@@ -44,6 +44,12 @@ final class LeaderHandover {
         electedByOperator.add(partition);
     }
 
+    /// Forgets the operator's elections, which were made before a log directory stalled.
+    void onNewStall() {
+        electedByOperator.clear();
+        hurry();
+    }
+
     /// Skips the pause before the next scan, because more leaderships have to move.
     void hurry() {
         nextScanMs = Long.MIN_VALUE;
@@ -109,7 +115,7 @@ final class LeaderHandover {
         if (partition.preferredLeader() != brokerId
                 || partition.leader() == brokerId
                 || !partition.isr().contains(brokerId)
-                || view.balancer().drain().contains(brokerId)
+                || view.isDraining(brokerId)
                 || returnable++ % stepsLeft != 0) {
             return Optional.empty();
         }

@@ -4,6 +4,7 @@ import dev.odradek.balance.Move;
 import dev.odradek.balance.PartitionId;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.controller.decision.ClusterView;
+import dev.odradek.controller.decision.LeaderFitness;
 import dev.odradek.controller.decision.PartitionChange;
 import dev.odradek.controller.partition.ReassignmentControl;
 import dev.odradek.metadata.PartitionRegistration;
@@ -80,7 +81,8 @@ final class MoveStarter {
                         ReassignmentControl.redirect(view, topic, index, partition, replicas.to());
                 replicas.directories().forEach(change::directory);
                 boolean copies = !partition.isr().containsAll(Survey.receivers(replicas));
-                if (!copies && mayLead(view, partition, replicas.to().getFirst())) {
+                if (!copies
+                        && mayLead(view, move.partition(), partition, replicas.to().getFirst())) {
                     change.election(PartitionChange.Election.PREFERRED);
                 }
                 yield change.record().map(records::add).orElse(false);
@@ -128,7 +130,7 @@ final class MoveStarter {
         PartitionRegistration partition = topic == null ? null : topic.partition(id.index());
         if (topic == null
                 || partition == null
-                || !mayLead(view, partition, partition.preferredLeader())) {
+                || !mayLead(view, id, partition, partition.preferredLeader())) {
             return Optional.empty();
         }
         return view.change(topic, id.index(), partition)
@@ -137,9 +139,14 @@ final class MoveStarter {
     }
 
     /// Whether the leadership may be handed to a broker. Such an election is always clean.
-    private boolean mayLead(ClusterView view, PartitionRegistration partition, int brokerId) {
+    private boolean mayLead(
+            ClusterView view, PartitionId id, PartitionRegistration partition, int brokerId) {
+        // The rating also covers a stalled metadata directory, and slowness that this controller
+        // has not seen for long enough to call the broker slow.
+        LeaderFitness fitness = view.ratings().of(brokerId, id.topicId(), id.index(), partition);
         return partition.hasLeader()
                 && partition.isr().contains(brokerId)
+                && fitness.compareTo(LeaderFitness.SLOW) < 0
                 && !view.isDraining(brokerId)
                 && !observations.slow().brokers().contains(brokerId);
     }

@@ -115,7 +115,9 @@ public final class SlowBrokers implements HeartbeatHandler, LeaderFitness.Rating
                     health.computeIfAbsent(id, BrokerHealth::new).onStalls(image, report, nowMs);
             stalls += added;
             LeaderHandover handover = handovers.get(id);
-            if (handover != null && (added > 0 || !report.stalledLeaders().isEmpty())) {
+            if (handover != null && added > 0) {
+                handover.onNewStall();
+            } else if (handover != null && !report.stalledLeaders().isEmpty()) {
                 handover.hurry();
             }
         }

@@ -121,6 +121,31 @@ class SlowBrokersTest {
     }
 
     @Test
+    void newStallOverridesOperatorsEarlierElection() {
+        var test = withFirstBrokerDemoted(3);
+        test.cluster.elect(PREFERRED, TOPIC, 0);
+
+        test.stall(1);
+        test.runFor(1_000);
+
+        assertThat(test.led(1)).isZero();
+    }
+
+    @Test
+    void finishedReassignmentDoesNotElectBrokerWithStalledMetadata() {
+        var test = start(4, "heal");
+        test.cluster.reassign(TOPIC, List.of(2, 1, 4));
+        test.stallMetadata(2);
+        test.runFor(1_000);
+
+        test.cluster.expandIsr(test.topic(TOPIC).id(), 0, test.cluster.partition(TOPIC, 0));
+        test.runFor(1_000);
+
+        assertThat(test.cluster.partition(TOPIC, 0).replicas()).containsExactly(2, 1, 4);
+        assertThat(test.leader(TOPIC)).isOne();
+    }
+
+    @Test
     void failoverElectsSlowBrokerOnlyAsLastResort() {
         var test = withFirstBrokerDemoted(3);
 
