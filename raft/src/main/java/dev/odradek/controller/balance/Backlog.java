@@ -31,6 +31,7 @@ final class Backlog {
     private static final int COUNTED_MAX = 1_000;
 
     private final PlanInput input;
+    private final BrokerChanges brokerChanges;
 
     /// The partitions that may be occupying slots.
     private final Set<PartitionId> reassigning = new LinkedHashSet<>();
@@ -51,6 +52,7 @@ final class Backlog {
 
     Backlog(PlanInput input) {
         this.input = input;
+        brokerChanges = new BrokerChanges(input);
     }
 
     PlanInput input() {
@@ -60,6 +62,10 @@ final class Backlog {
     /// Makes [#fill] ignore the plan.
     void discard() {
         isDiscarded = true;
+    }
+
+    void onBrokersChange(ClusterImage image) {
+        brokerChanges.update(image.brokers());
     }
 
     /// Notes moves of the previous plan that started after [#input()] was taken.
@@ -88,8 +94,11 @@ final class Backlog {
     }
 
     /// Removes and returns up to `max` moves that have slots and room. A ready move that has lost
-    /// either is left to the next plan.
+    /// either is left to the next plan, as is a move that a broker's change has outdated.
     List<Move> take(ClusterImage image, DirectoryMoveOrders directoryMoves, int max) {
+        if (brokerChanges.isSuspended()) {
+            return List.of();
+        }
         MoveSlots slots = countsSlots ? slots(image, directoryMoves) : null;
         var taken = new ArrayList<Move>();
         while (taken.size() < max && ready.hasNext()) {
@@ -97,18 +106,20 @@ final class Backlog {
             boolean hasRoom =
                     Survey.receivers(move.change()).stream()
                             .allMatch(id -> !unforeseenBytes.containsKey(id) || hasRoom(id, 0));
-            if (hasRoom && (slots == null || slots.tryOccupy(move))) {
+            if (hasRoom
+                    && !brokerChanges.outdates(move, image)
+                    && (slots == null || slots.tryOccupy(move))) {
                 taken.add(move);
             }
         }
         if (slots != null) {
-            takeLater(slots, taken, max);
+            takeLater(image, slots, taken, max);
         }
         taken.forEach(move -> reassigning.add(move.partition()));
         return taken;
     }
 
-    private void takeLater(MoveSlots slots, List<Move> taken, int max) {
+    private void takeLater(ClusterImage image, MoveSlots slots, List<Move> taken, int max) {
         while (waiting.size() < WAITING_MAX && later.hasNext()) {
             Move move = later.next();
             if (move.change() instanceof Move.Replicas) {
@@ -120,7 +131,10 @@ final class Backlog {
             List<Integer> receivers = Survey.receivers(move.change());
             // Only the planner can estimate a replica of unknown size.
             long bytes = move.bytes() < 0 ? Long.MAX_VALUE : move.bytes();
-            if (receivers.stream().allMatch(id -> hasRoom(id, bytes)) && slots.tryOccupy(move)) {
+            if (brokerChanges.outdates(move, image)) {
+                moves.remove();
+            } else if (receivers.stream().allMatch(id -> hasRoom(id, bytes))
+                    && slots.tryOccupy(move)) {
                 receivers.forEach(id -> spend(id, bytes));
                 taken.add(move);
                 moves.remove();

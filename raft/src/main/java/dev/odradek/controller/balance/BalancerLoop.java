@@ -30,8 +30,7 @@ final class BalancerLoop {
     /// How long no goal moves a partition after an operator has canceled its reassignment.
     static final long HOLD_AFTER_CANCEL_MS = 10 * 60_000;
 
-    /// The pause after a full batch of moves, which spreads out the leader changes that clients
-    /// see.
+    /// The pause between batches of moves, which spreads out the leader changes that clients see.
     private static final long BATCH_PAUSE_MS = 25;
 
     private static final String PLANNER_FAILED =
@@ -107,8 +106,7 @@ final class BalancerLoop {
     void onAppended(ClusterImage before, List<VersionedRecord> records) {
         ClusterImage after = metadata.view().image();
         if (after.brokers() != before.brokers()) {
-            // Any broker can matter to any move, if only through the brakes on rebuilding.
-            discardPlans();
+            onBrokersChange(after);
         }
         if (after.topics() == before.topics()) {
             return;
@@ -129,6 +127,19 @@ final class BalancerLoop {
             mayStartMoves = true;
             stepAfter(0);
         }
+    }
+
+    private void onBrokersChange(ClusterImage image) {
+        if (planning != null) {
+            planning.onBrokersChange(image);
+        }
+        if (backlog != null) {
+            backlog.onBrokersChange(image);
+        }
+        schedule.onChange();
+        // The change may have ended the suspension of the backlog.
+        mayStartMoves = true;
+        stepAfter(0);
     }
 
     private void onOperatorChange(List<PartitionId> altered, List<PartitionId> canceled) {
@@ -205,7 +216,8 @@ final class BalancerLoop {
         if (planning != null) {
             planning.onUnforeseen(started);
         }
-        mayStartMoves = batch.size() == MoveStarter.BATCH_MAX;
+        // A dropped move frees its slots, and no end of a move will announce that.
+        mayStartMoves = batch.size() == MoveStarter.BATCH_MAX || started.size() < batch.size();
         return mayStartMoves;
     }
 

@@ -20,11 +20,13 @@ final class PlanSchedule {
     /// broker without figures has room.
     static final long FIGURES_WAIT_MS = 20_000;
 
-    private static final long WARM_UP_PAUSE_MS = 1_000;
+    /// The pause while figures are awaited, whose arrival changes no metadata.
+    private static final long WAITING_PAUSE_MS = 1_000;
 
     private final long startMs;
     private final long brokersKnownMs;
     private boolean isWarm;
+    private boolean isWaiting;
     private boolean hasChanged = true;
     private long busyDueMs;
     private long idleDueMs;
@@ -59,15 +61,16 @@ final class PlanSchedule {
         isWarm |=
                 input.nowMs() >= brokersKnownMs
                         && (input.nowMs() - startMs >= FIGURES_WAIT_MS || hasAllFigures(input));
+        isWaiting = !isWarm || !input.conditions().awaited().isEmpty();
         return isWarm;
     }
 
     void onPlanned(long durationMs, long nowMs) {
         busyDueMs = nowMs + Math.max(BUSY_PAUSE_MS, BUSY_PAUSE_FACTOR * durationMs);
         idleDueMs =
-                isWarm
-                        ? nowMs + Math.max(IDLE_PAUSE_MS, IDLE_PAUSE_FACTOR * durationMs)
-                        : Math.max(busyDueMs, nowMs + WARM_UP_PAUSE_MS);
+                isWaiting
+                        ? Math.max(busyDueMs, nowMs + WAITING_PAUSE_MS)
+                        : nowMs + Math.max(IDLE_PAUSE_MS, IDLE_PAUSE_FACTOR * durationMs);
     }
 
     private static boolean hasAllFigures(PlanInput input) {

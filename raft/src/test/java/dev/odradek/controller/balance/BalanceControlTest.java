@@ -207,6 +207,81 @@ class BalanceControlTest {
     }
 
     @Test
+    void dropsAPlanWhoseTargetHasBeenFencedInBetween() {
+        planADrainSlowly();
+
+        cluster.kill(4);
+        cluster.revive(4);
+        cluster.releasePlan();
+
+        assertThat(cluster.partitionChanges()).isZero();
+    }
+
+    @Test
+    void flappingBrokerOnlySuspendsThePlanForOtherBrokers() {
+        var five = new BalancedCluster(5);
+        five.create("t", 2, 1, 2, 3);
+        five.foreignBytes.put(5, BalancedCluster.CAPACITY_BYTES);
+        five.start("heal").holdPlans();
+        five.set("drain", 3).runUntilPlanning();
+
+        five.kill(5);
+        five.revive(5);
+        five.kill(5);
+        five.releasePlan();
+        assertThat(five.reassigning()).isEmpty();
+        five.revive(5);
+
+        assertThat(five.reassigning()).containsExactly(0, 1);
+    }
+
+    @Test
+    void flappingBrokerCanBeDrained() {
+        cluster.create("t", 2, 1, 2, 3);
+        cluster.start("heal").kill(3);
+        cluster.holdPlans();
+        cluster.set("drain", 3).runUntilPlanning();
+
+        cluster.revive(3);
+        cluster.kill(3);
+        cluster.releasePlan();
+
+        assertThat(cluster.reassigning()).containsExactly(0, 1);
+    }
+
+    @Test
+    void doesNotRebuildABrokerThatWasUnfencedDuringPlanning() {
+        cluster.create("t", 2, 1, 2, 3);
+        cluster.start("heal").kill(3);
+        cluster.run(10_000);
+        cluster.holdPlans();
+        cluster.set("dead.ms", 5_000).runUntilPlanning();
+
+        cluster.revive(3);
+        cluster.kill(3);
+        cluster.releasePlan();
+
+        assertThat(cluster.status().planned()).isNotEmpty();
+        assertThat(cluster.reassigning()).isEmpty();
+    }
+
+    @Test
+    void givesTheSlotsOfDroppedMovesToWaitingOnes() {
+        cluster.create("t", 2 * MoveSlots.PER_BROKER, 1, 2, 3);
+        cluster.start("heal").holdPlans();
+        cluster.set("drain", 3).runUntilPlanning();
+        var id = cluster.base.image().topics().byName().firstEntry().getValue().id();
+        for (int index = 0; index < MoveSlots.PER_BROKER; index++) {
+            cluster.base.expandIsr(id, index, cluster.partition(index), List.of(1, 3));
+        }
+
+        cluster.releasePlan();
+        cluster.run(1_000);
+
+        assertThat(cluster.reassigning()).hasSize(MoveSlots.PER_BROKER);
+    }
+
+    @Test
     void dropsAMoveWhosePartitionEpochHasChanged() {
         planADrainSlowly();
         var id = cluster.base.image().topics().byName().firstEntry().getValue().id();
