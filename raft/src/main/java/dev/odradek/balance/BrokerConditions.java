@@ -1,6 +1,5 @@
 package dev.odradek.balance;
 
-import java.util.Collections;
 import java.util.SortedMap;
 import java.util.SortedSet;
 
@@ -16,12 +15,4 @@ public record BrokerConditions(
         SortedMap<Integer, Long> fencedSinceMs,
         SortedSet<Integer> slow,
         SortedSet<Integer> paced,
-        SortedSet<Integer> awaited) {
-    /// Creates conditions in which no figures are awaited.
-    public BrokerConditions(
-            SortedMap<Integer, Long> fencedSinceMs,
-            SortedSet<Integer> slow,
-            SortedSet<Integer> paced) {
-        this(fencedSinceMs, slow, paced, Collections.emptySortedSet());
-    }
-}
+        SortedSet<Integer> awaited) {}

@@ -62,7 +62,7 @@ final class BrokerDisks {
                         return;
                     }
                     ProjectedVolume volume = byNumber.get(each.volume());
-                    if (volume == null || each.volume() == DirectoryLoad.UNKNOWN_VOLUME) {
+                    if (volume == null) {
                         volume = new ProjectedVolume(each, diskPercent);
                         byNumber.put(each.volume(), volume);
                         volumes.add(volume);

@@ -10,12 +10,9 @@ import java.util.Map;
 /// @param isPolled whether another broker collected the figures, because this one is Apache Kafka
 /// @param isComplete whether every replica has been reported at least once
 /// @param reportedMs the controller's monotonic time at which the latest figures arrived
-/// @param metadataOffset the metadata offset that the broker had applied when it measured; later
-///   reassignments are not reflected in the figures
 public record BrokerLoad(
         Map<Uuid, DirectoryLoad> directories,
         Map<PartitionId, ReplicaLoad> replicas,
         boolean isPolled,
         boolean isComplete,
-        long reportedMs,
-        long metadataOffset) {}
+        long reportedMs) {}

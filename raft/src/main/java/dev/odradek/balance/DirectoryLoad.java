@@ -4,11 +4,5 @@ package dev.odradek.balance;
 /// figures, which must not be added up.
 ///
 /// @param usedBytes includes files that do not belong to the broker
-/// @param volume equal for the directories of a broker that share a volume, or [#UNKNOWN_VOLUME]
-public record DirectoryLoad(String path, long capacityBytes, long usedBytes, int volume) {
-    public static final int UNKNOWN_VOLUME = -1;
-
-    public DirectoryLoad(String path, long capacityBytes, long usedBytes) {
-        this(path, capacityBytes, usedBytes, UNKNOWN_VOLUME);
-    }
-}
+/// @param volume equal for the directories of a broker that share a volume
+public record DirectoryLoad(String path, long capacityBytes, long usedBytes, int volume) {}

@@ -22,15 +22,4 @@ public record PlanInput(
     public PlanInput withMemory(PlannerMemory newMemory) {
         return new PlanInput(image, loads, conditions, directoryMoves, settings, newMemory, nowMs);
     }
-
-    /// An input without running directory moves.
-    public PlanInput(
-            ClusterImage image,
-            SortedMap<Integer, BrokerLoad> loads,
-            BrokerConditions conditions,
-            BalancerSettings settings,
-            PlannerMemory memory,
-            long nowMs) {
-        this(image, loads, conditions, List.of(), settings, memory, nowMs);
-    }
 }

@@ -74,8 +74,7 @@ class DiskGoalTest {
         directories.forEach(each ->
                 shared.put(each.id, new DirectoryLoad(each.path, 1000 * GIB, 850 * GIB, 0)));
         loads.put(
-                1,
-                new BrokerLoad(shared, requireNonNull(loads.get(1)).replicas(), false, true, 0, 0));
+                1, new BrokerLoad(shared, requireNonNull(loads.get(1)).replicas(), false, true, 0));
         assertThat(all(Planner.plan(cluster.input(loads))))
                 .extracting(Plans::target)
                 .containsExactly(List.of(2));

@@ -382,7 +382,9 @@ public final class InventedCluster {
 
     /// Returns the current state with other figures, such as those of an earlier [#loads()].
     public PlanInput input(SortedMap<Integer, BrokerLoad> loads) {
-        var conditions = new BrokerConditions(new TreeMap<>(), new TreeSet<>(), new TreeSet<>());
+        var conditions =
+                new BrokerConditions(
+                        new TreeMap<>(), new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
         for (Broker broker : brokers.values()) {
             if (broker.fencedSinceMs != null) {
                 conditions.fencedSinceMs().put(broker.id, broker.fencedSinceMs);
@@ -429,13 +431,13 @@ public final class InventedCluster {
                     if (!each.isFailed) {
                         long bytes = each.foreignBytes + used.getOrDefault(each.id, 0L);
                         directories.put(
-                                each.id, new DirectoryLoad(each.path, each.capacityBytes, bytes));
+                                each.id,
+                                new DirectoryLoad(
+                                        each.path, each.capacityBytes, bytes, directories.size()));
                     }
                 }
                 var own = replicas.getOrDefault(broker.id, Map.of());
-                loads.put(
-                        broker.id,
-                        new BrokerLoad(directories, own, broker.isKafka, true, nowMs, offset));
+                loads.put(broker.id, new BrokerLoad(directories, own, broker.isKafka, true, nowMs));
             }
         }
         return loads;

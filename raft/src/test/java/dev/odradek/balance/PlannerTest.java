@@ -104,8 +104,8 @@ class PlannerTest {
         var directory =
                 Map.of(
                         cluster.broker(1).directories.getFirst().id,
-                        new DirectoryLoad("/data", 0, -1));
-        loads.put(1, new BrokerLoad(directory, replicas, false, true, 0, 0));
+                        new DirectoryLoad("/data", 0, -1, 0));
+        loads.put(1, new BrokerLoad(directory, replicas, false, true, 0));
         loads.put(77, requireNonNull(loads.get(2)));
         Plan plan = Planner.plan(cluster.input(loads));
         assertThat(all(plan)).isEmpty();

@@ -87,7 +87,9 @@ public class PlannerBenchmark {
     @Setup
     public void prepare() {
         var changed = IntStream.range(BROKERS - CHANGED_BROKERS, BROKERS).boxed().toList();
-        var conditions = new BrokerConditions(new TreeMap<>(), new TreeSet<>(), new TreeSet<>());
+        var conditions =
+                new BrokerConditions(
+                        new TreeMap<>(), new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
         IntStream.range(0, BROKERS).forEach(conditions.paced()::add);
         if (scenario == Scenario.REBUILDING) {
             changed.forEach(id -> conditions.fencedSinceMs().put(id, 0L));
@@ -109,6 +111,7 @@ public class PlannerBenchmark {
                         image,
                         loads(image, nowMs),
                         conditions,
+                        List.of(),
                         settings,
                         PlannerMemory.EMPTY,
                         nowMs);
@@ -187,9 +190,9 @@ public class PlannerBenchmark {
         for (int id = 0; id < BROKERS; id++) {
             long usedBytes = reports.get(id).stream().mapToLong(it -> it.load().sizeBytes()).sum();
             var directories =
-                    Map.of(directory(id), new DirectoryLoad("/data", capacityBytes, usedBytes));
+                    Map.of(directory(id), new DirectoryLoad("/data", capacityBytes, usedBytes, 0));
             var replicas = ReplicaTable.EMPTY.with(reports.get(id)).asMap();
-            loads.put(id, new BrokerLoad(directories, replicas, false, true, nowMs, 1));
+            loads.put(id, new BrokerLoad(directories, replicas, false, true, nowMs));
         }
         return loads;
     }

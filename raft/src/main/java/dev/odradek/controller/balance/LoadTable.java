@@ -205,8 +205,7 @@ public final class LoadTable implements HeartbeatHandler {
                         broker.replicas.asMap(),
                         !broker.reportsItself(),
                         broker.metadataOffset != LoadReport.INCOMPLETE,
-                        nowMs,
-                        broker.metadataOffset);
+                        nowMs);
         rates.forgetDeletedTopics(image.topics());
     }
 

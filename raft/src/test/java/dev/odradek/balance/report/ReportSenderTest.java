@@ -151,7 +151,8 @@ class ReportSenderTest {
         var directories = new TreeMap<Uuid, DirectoryLoad>();
         IntStream.range(0, 300)
                 .forEach(i ->
-                        directories.put(new Uuid(1, i), new DirectoryLoad("d".repeat(250), 1, 1)));
+                        directories.put(
+                                new Uuid(1, i), new DirectoryLoad("d".repeat(250), 1, 1, 0)));
         sender.onSample(
                 BROKER,
                 new LoadSample(

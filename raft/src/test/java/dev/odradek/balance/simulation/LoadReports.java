@@ -67,18 +67,14 @@ final class LoadReports {
         var replicas = new LinkedHashMap<>(load.replicas());
         replicas.keySet().removeIf(_ -> random.nextBoolean());
         return new BrokerLoad(
-                load.directories(),
-                replicas,
-                load.isPolled(),
-                false,
-                load.reportedMs(),
-                load.metadataOffset());
+                load.directories(), replicas, load.isPolled(), false, load.reportedMs());
     }
 
     private BrokerLoad wrong(BrokerLoad load) {
         var directories = new LinkedHashMap<>(load.directories());
         directories.replaceAll((_, it) ->
-                new DirectoryLoad(it.path(), wrong(it.capacityBytes()), wrong(it.usedBytes())));
+                new DirectoryLoad(
+                        it.path(), wrong(it.capacityBytes()), wrong(it.usedBytes()), it.volume()));
         var replicas = new LinkedHashMap<>(load.replicas());
         replicas.replaceAll((_, it) ->
                 new ReplicaLoad(
@@ -86,13 +82,7 @@ final class LoadReports {
                         wrong(it.bytesInPerSecond()),
                         wrong(it.bytesOutPerSecond())));
         replicas.put(new PartitionId(new Uuid(9, 9), 0), new ReplicaLoad(GIB, 1, 1));
-        return new BrokerLoad(
-                directories,
-                replicas,
-                load.isPolled(),
-                true,
-                load.reportedMs(),
-                load.metadataOffset());
+        return new BrokerLoad(directories, replicas, load.isPolled(), true, load.reportedMs());
     }
 
     private long wrong(long figure) {

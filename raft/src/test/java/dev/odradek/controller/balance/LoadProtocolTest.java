@@ -8,6 +8,7 @@ import dev.odradek.balance.InventedCluster;
 import dev.odradek.balance.PartitionId;
 import dev.odradek.balance.ReplicaLoad;
 import dev.odradek.balance.report.LoadField;
+import dev.odradek.balance.report.LoadReport;
 import dev.odradek.balance.report.LoadSample;
 import dev.odradek.balance.report.ReplicaReport;
 import dev.odradek.balance.report.ReplicaRole;
@@ -76,6 +77,7 @@ class LoadProtocolTest {
         final List<Runnable> network = new ArrayList<>();
         ClusterImage image;
         long offset;
+        long nowMs;
 
         World(long seed, int topics) {
             random = new SplittableRandom(seed);
@@ -104,7 +106,6 @@ class LoadProtocolTest {
             table.snapshot(image)
                     .forEach((id, load) -> {
                         var latest = requireNonNull(samples.get(id)).lastEntry();
-                        assertThat(load.metadataOffset()).isEqualTo(latest.getKey());
                         assertThat(load.replicas()).isEqualTo(latest.getValue().asMap());
                         assertThat(load.isPolled()).isEqualTo(id == KAFKA);
                     });
@@ -179,22 +180,25 @@ class LoadProtocolTest {
             assertThat(field == null ? 0 : field.length).isLessThanOrEqualTo(LoadField.BYTES_MAX);
             network.add(() -> {
                 var request = new BrokerHeartbeatRequest().brokerId(broker).brokerEpoch(1);
-                var before = table.snapshot(image);
-                byte[] response = table.onHeartbeat(image, request, field, 0);
-                table.snapshot(image)
-                        .forEach((id, load) -> checkCompletedSample(id, before.get(id), load));
+                byte[] response = table.onHeartbeat(image, request, field, ++nowMs);
+                if (field != null) {
+                    LoadField.readRequest(field).forEach(this::checkCompletedSample);
+                }
                 if (reporter != null) {
                     network.add(() -> reporter.onResponse(number, response));
                 }
             });
         }
 
-        void checkCompletedSample(int broker, @Nullable BrokerLoad before, BrokerLoad load) {
-            if (load.isComplete()
-                    && (before == null || before.metadataOffset() != load.metadataOffset())) {
-                ReplicaTable sampled =
-                        requireNonNull(
-                                requireNonNull(samples.get(broker)).get(load.metadataOffset()));
+        void checkCompletedSample(LoadReport report) {
+            BrokerLoad load = table.snapshot(image).get(report.brokerId());
+            // The time shows whether the table has applied the report.
+            if (load != null
+                    && load.reportedMs() == nowMs
+                    && report.metadataOffset() != LoadReport.INCOMPLETE) {
+                var history = requireNonNull(samples.get(report.brokerId()));
+                ReplicaTable sampled = requireNonNull(history.get(report.metadataOffset()));
+                assertThat(load.isComplete()).isTrue();
                 assertThat(load.replicas()).isEqualTo(sampled.asMap());
             }
         }

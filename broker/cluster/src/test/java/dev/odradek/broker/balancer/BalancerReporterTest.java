@@ -155,8 +155,8 @@ class BalancerReporterTest {
                 new BalancerSettings(BalancerMode.ADVISE, new TreeSet<>(), _ -> false, 1, 80, 1, 0);
         var directories =
                 Map.of(
-                        FIRST_DISK, new DirectoryLoad("/a", 100, 90),
-                        SECOND_DISK, new DirectoryLoad("/b", 100, 10));
+                        FIRST_DISK, new DirectoryLoad("/a", 100, 90, 0),
+                        SECOND_DISK, new DirectoryLoad("/b", 100, 10, 1));
         var load = new BalancerStatus.Load(100, 0, 0, directories, false, 0);
         var broker =
                 new BalancerStatus.Broker(
