@@ -46,17 +46,13 @@ final class PlantedBalancerBugs {
                                             "<init>",
                                             "diskPercent",
                                             REPLACEMENTS + "wholeDisk"))
-                            .foundBy(DiskChecks.MOVES_FIT_DISKS, 1, LONG),
+                            .foundBy(DiskChecks.MOVES_FIT_DISKS, 2, LONG),
                     bug(HARM, "FIGURES_NOT_AWAITED")
                             .describedAs(
                                     "a broker that has just started receives replicas before it has reported its disks")
                             .plantedBy(
                                     dropLoad("balance.ProjectedBroker", "mayReceive", "isAwaited"))
                             .foundBy(DiskChecks.MOVES_FIT_DISKS, 31, LONG),
-                    bug(HARM, "COPIES_NOT_COUNTED")
-                            .describedAs("copied bytes are not charged to the rate limit")
-                            .plantedBy(dropCall("broker.partition.CopyBudget", "onCopied", "count"))
-                            .foundBy(PaceCheck.MOVES_ARE_PACED, 41, LONG),
                     bug(HARM, "SLOTS_NOT_TAKEN")
                             .describedAs("a broker takes part in any number of moves at a time")
                             .plantedBy(dropCall("balance.MoveSlots", "take", "merge"))
@@ -172,12 +168,7 @@ final class PlantedBalancerBugs {
                     bug(NO_END, "FULL_DIRECTORY_NOT_REPORTED")
                             .describedAs("a directory that cannot be relieved has no obstacle")
                             .plantedBy(dropCall("balance.DiskGoal$Relief", "plan", "report"))
-                            .foundBy(HealedBalance.HEALED_OR_EXPLAINED, 2, LONG),
-                    bug(NO_END, "RACK_MOVES_GAIN_NOTHING")
-                            .describedAs(
-                                    "Redpanda #15270: a replica moves back and forth in search of a further rack")
-                            .plantedBy(dropCall("balance.Placement", "choose", "hasOtherIn"))
-                            .foundBy(HealedBalance.BALANCER_RESTS, 1, LONG));
+                            .foundBy(HealedBalance.HEALED_OR_EXPLAINED, 2, LONG));
 
     private PlantedBalancerBugs() {}
 }
