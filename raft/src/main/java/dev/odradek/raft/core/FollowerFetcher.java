@@ -107,6 +107,18 @@ final class FollowerFetcher {
         state.update(r.withLeaderSuspected(deadlineMs));
     }
 
+    /// Handles the fetch timeout of a voter. With [RaftCore#setFastFailover], it grants pre-votes
+    /// from now on, but waits for its turn to run. Even the first voter waits, because the others
+    /// reject it until their own timeouts have expired, and it may be the only one that can win.
+    void onFetchTimeout(Role.Follower r, long nowMs) {
+        if (state.isFastFailover() && r.hasFetched()) {
+            long delayMs = candidacyStepMs() + candidacyDelayMs(r.leaderId());
+            state.update(r.withLeaderSuspected(nowMs + delayMs));
+        } else {
+            state.becomeProspective(nowMs);
+        }
+    }
+
     private long candidacyDelayMs(int leaderId) {
         VoterSet voters = state.voters();
         if (!voters.contains(local)) {
@@ -114,8 +126,11 @@ final class FollowerFetcher {
         }
         int before = voters.ids().headSet(local.id()).size();
         int position = leaderId < local.id() && voters.get(leaderId) != null ? before - 1 : before;
-        long stepMs = config.electionBackoffMsMax() / CANDIDACY_DELAY_DIVISOR;
-        return Math.min(config.electionBackoffMsMax(), position * stepMs);
+        return Math.min(config.electionBackoffMsMax(), position * candidacyStepMs());
+    }
+
+    private long candidacyStepMs() {
+        return config.electionBackoffMsMax() / CANDIDACY_DELAY_DIVISOR;
     }
 
     private Effect.Request fetchRequest() {
@@ -161,8 +176,7 @@ final class FollowerFetcher {
             leaderHighWatermark = e.highWatermark();
         }
         state.onFollowedLeader();
-        long staggerMs = state.isFastFailover() ? candidacyDelayMs(r.leaderId()) : 0;
-        state.update(r.withSuccessfulFetch(nowMs + config.fetchTimeoutMs() + staggerMs));
+        state.update(r.withSuccessfulFetch(nowMs + config.fetchTimeoutMs()));
     }
 
     private boolean hasResigned(RaftEvent.FetchResponded e) {

@@ -76,8 +76,9 @@ public final class RaftCore {
     }
 
     /// Shortens the failover from a leader that is frozen, and so refuses no connections. Voters
-    /// stagger their fetch timeouts, which otherwise expire together and split the vote. A replica
-    /// that looks for the new leader does not wait out its query to the frozen one. Off by default.
+    /// run one after another, because their fetch timeouts expire together and would split the
+    /// vote. A replica that looks for the new leader does not wait for the timeout of its query to
+    /// the frozen one. Off by default.
     public void setFastFailover(boolean isEnabled) {
         state.setFastFailover(isEnabled);
     }
@@ -188,7 +189,7 @@ public final class RaftCore {
             }
             case Role.Follower r -> {
                 if (state.mayRunForElection() && nowMs >= r.fetchDeadlineMs()) {
-                    state.becomeProspective(nowMs);
+                    following.onFetchTimeout(r, nowMs);
                     drive(nowMs);
                 } else if (!effects.changesLog()) {
                     following.drive(r, nowMs);

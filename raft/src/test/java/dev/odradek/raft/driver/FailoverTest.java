@@ -109,6 +109,67 @@ class FailoverTest {
         assertThat(old.leads()).isFalse();
     }
 
+    /// An isolated leader refuses no connections, so the fetch timeout of 2 s starts the election.
+    @ParameterizedTest
+    @ValueSource(ints = {3, 5})
+    void fastFailoverSplitsNoVote(int size) {
+        for (long seed = SEED; seed < SEED + 10; seed++) {
+            var cluster = withFastFailover(QuorumCluster.ofVoters(size, seed));
+            QuorumCluster.Node old = cluster.awaitLeader(0);
+
+            cluster.network.isolate(old.id);
+
+            assertThat(cluster.tasks.runUntil(() -> cluster.leader() != old, 2_300)).isTrue();
+            assertThat(cluster.awaitLeader(0).quorum().leader().epoch())
+                    .isEqualTo(old.quorum().leader().epoch() + 1);
+        }
+    }
+
+    /// Only the voter with the longer log can win, whether it runs first or last.
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void fastFailoverElectsVoterWithLongerLog(int laggingIndex) {
+        var cluster = withFastFailover(QuorumCluster.ofVoters(3, SEED));
+        QuorumCluster.Node old = cluster.awaitLeader(0);
+        List<Integer> followers =
+                cluster.nodes.keySet().stream().filter(id -> id != old.id).toList();
+        cluster.network.isolate(followers.get(laggingIndex));
+        cluster.commitOne(20);
+        cluster.network.heal();
+
+        cluster.network.isolate(old.id);
+
+        assertThat(cluster.tasks.runUntil(() -> cluster.leader() != old, 2_300)).isTrue();
+        assertThat(cluster.awaitLeader(0).id).isEqualTo(followers.get(1 - laggingIndex));
+    }
+
+    /// Without fast failover, the observer would wait for its query to the former leader.
+    @Test
+    void fastFailoverLetsObserverFindNewLeader() {
+        for (long seed = SEED; seed < SEED + 10; seed++) {
+            var cluster = QuorumCluster.ofVoters(3, seed);
+            QuorumCluster.Node broker = cluster.add(9, false);
+            broker.bootstrapServers = List.of(QuorumCluster.endpoint(1));
+            broker.start();
+            QuorumCluster.Node old = withFastFailover(cluster).awaitLeader(0);
+
+            cluster.network.isolate(old.id);
+            cluster.tasks.runForMs(2_800);
+
+            assertThat(broker.quorum().leader().leaderId())
+                    .isEqualTo(cluster.awaitLeader(0).id)
+                    .isNotEqualTo(old.id);
+        }
+    }
+
+    private static QuorumCluster withFastFailover(QuorumCluster cluster) {
+        cluster.enableFastFailover();
+        cluster.commitOne(5_000);
+        cluster.converge(3_000);
+        cluster.tasks.runForMs(10);
+        return cluster;
+    }
+
     /// The leader's endpoints can be read from any thread.
     @Test
     void everyNodeKnowsLeaderEndpoints() {

@@ -41,6 +41,7 @@ final class QuorumCluster {
     final TreeMap<Integer, Node> nodes = new TreeMap<>();
     private final RandomGenerator random;
     private long retentionBytes = -1;
+    private boolean fastFailover;
     private int valueCount;
 
     QuorumCluster(long seed) {
@@ -88,6 +89,14 @@ final class QuorumCluster {
         var node = new Node(id, mayBecomeVoter);
         nodes.put(id, node);
         return node;
+    }
+
+    /// Applies to the running nodes, and to those that start later.
+    void enableFastFailover() {
+        fastFailover = true;
+        nodes.values().stream()
+                .filter(Node::isUp)
+                .forEach(node -> node.quorum().setFastFailover(true));
     }
 
     static QuorumEndpoint endpoint(int id) {
@@ -278,6 +287,7 @@ final class QuorumCluster {
                                 new SplittableRandom(random.nextLong()),
                                 failures::add);
                 recorder.clear();
+                started.setFastFailover(fastFailover);
                 started.register(recorder);
                 started.start();
                 quorum = started;

@@ -42,6 +42,9 @@ class RandomFaultsTest {
     private void run(long seed) {
         var random = new SplittableRandom(seed);
         var cluster = QuorumCluster.ofVoters(3, seed, 1);
+        if (seed % 2 == 0) {
+            cluster.enableFastFailover();
+        }
         for (int id = 4; id <= NODES; id++) {
             QuorumCluster.Node node = cluster.add(id, true);
             node.bootstrapServers =
