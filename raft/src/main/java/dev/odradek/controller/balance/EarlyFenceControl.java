@@ -36,6 +36,7 @@ import org.slf4j.LoggerFactory;
 /// 2. A replication partner on another machine reports the broker as overdue ([SilenceReports]).
 /// 3. This controller was running meanwhile. The partner checks the same for itself.
 /// 4. No other broker was fenced early just before ([FenceHistory]).
+/// 5. The fence helps some partition, and endangers none ([FenceEffect]).
 ///
 /// The broker's session is left as it is, so no other process can register with its ID any sooner.
 /// A standby controller runs the timer too, because it may have to judge its predecessor.
@@ -43,6 +44,10 @@ import org.slf4j.LoggerFactory;
 public final class EarlyFenceControl implements HeartbeatHandler {
     private static final Logger LOG = LoggerFactory.getLogger(EarlyFenceControl.class);
     private static final BugLog bugs = new BugLog(LOG);
+
+    /// The silence from which a broker is not relied on to take over partitions. It is twice the
+    /// interval of metadata fetches.
+    private static final long SUSPICIOUS_MS = 1_000;
 
     private final int nodeId;
     private final TaskQueue queue;
@@ -92,6 +97,10 @@ public final class EarlyFenceControl implements HeartbeatHandler {
     /// Called when this controller has become active, after `sessions` was reset.
     public void activate(BrokerSessions sessions) {
         isActive = true;
+        bugs.run("taking over the early fences", () -> takeOver(sessions));
+    }
+
+    private void takeOver(BrokerSessions sessions) {
         // Only the predecessor had a reason to be in contact with this node so far.
         for (BrokerRegistration broker : newest.get().image().brokers().values()) {
             if (broker.id() != predecessor) {
@@ -139,6 +148,10 @@ public final class EarlyFenceControl implements HeartbeatHandler {
 
     /// Called after a snapshot has replaced the state.
     public void onSnapshot(ClusterImage image) {
+        bugs.run("reading the fences of a metadata snapshot", () -> read(image));
+    }
+
+    private void read(ClusterImage image) {
         if (startIfEnabled()
                 && !image.brokers().isEmpty()
                 && !isForgotten(image.provenance().timestampMs())) {
@@ -251,10 +264,18 @@ public final class EarlyFenceControl implements HeartbeatHandler {
             return "another broker may have been fenced early within the last %d ms"
                     .formatted(FenceHistory.BRAKE_MS);
         }
-        return switch (FenceEffect.of(view, brokerId)) {
+        return switch (FenceEffect.of(view, brokerId, silentBrokers(view, brokerId))) {
             case HELPS -> null;
             case NONE -> "no other broker could take over any of its partitions";
             case LOSES_RECORDS -> "that would cause an unclean leader election";
+            case LEAVES_SILENT_ISR ->
+                    "the other in-sync replicas of one of its partitions are silent too";
         };
+    }
+
+    private Set<Integer> silentBrokers(ClusterView view, int frozenId) {
+        return view.image().brokers().keySet().stream()
+                .filter(id -> id == frozenId || contacts.silenceMs(id) >= SUSPICIOUS_MS)
+                .collect(Collectors.toSet());
     }
 }

@@ -240,6 +240,24 @@ class EarlyFenceControlTest {
         assertThat(msUntilFenced(1) < SESSION_MS).isEqualTo(isFencedEarly);
     }
 
+    /// Broker 2 cannot be fenced early, so it stays in the ISR after it has died.
+    @Test
+    void keepsPausedBrokerWhoseOnlyInSyncPartnerIsSilent() {
+        kafkaBrokers.add(2);
+        cluster.create(assigned("b", assignment(0, 1, 2)));
+        run(STEP_MS);
+        running.remove(2);
+
+        freeze(1);
+        run(2 * FROZEN_MS);
+        running.add(1);
+        overdue.clear();
+        msUntilFenced(2);
+
+        assertThat(cluster.partition("b", 0).leader()).isEqualTo(1);
+        assertThat(cluster.controller.balancerStatus().earlyFences().fences()).isZero();
+    }
+
     @Test
     void malformedReportDoesNotFailHeartbeat() {
         var response = heartbeat(3, new byte[] {100, 1});
