@@ -216,7 +216,9 @@ public final class RealDisk implements Disk {
 
     @Override
     public long device(Path path) throws IOException {
-        return (long) Files.getAttribute(path, "unix:dev");
+        return path.getFileSystem().supportedFileAttributeViews().contains("unix")
+                ? (long) Files.getAttribute(path, "unix:dev")
+                : UNKNOWN_DEVICE;
     }
 
     @Override

@@ -9,10 +9,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystems;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +31,22 @@ class RealDiskTest {
             assertThat(written).isEqualTo(5);
             assertThat(file.sizeBytes()).isEqualTo(8);
             assertThat(readAll(file, 3)).isEqualTo("abcde");
+        }
+    }
+
+    @Test
+    void directoriesOfOneFileSystemShareDevice() throws IOException {
+        disk.createDirectories(directory.resolve("a"));
+
+        assertThat(disk.device(directory.resolve("a"))).isEqualTo(disk.device(directory));
+    }
+
+    /// Like the file systems of Windows, that of a ZIP file has no Unix attributes.
+    @Test
+    void deviceIsUnknownWithoutUnixAttributes() throws IOException {
+        try (var zip =
+                FileSystems.newFileSystem(directory.resolve("a.zip"), Map.of("create", "true"))) {
+            assertThat(disk.device(zip.getPath("/"))).isEqualTo(Disk.UNKNOWN_DEVICE);
         }
     }
 
