@@ -466,8 +466,6 @@ tests:
               runbook_url: docs/operating/sasl.md#find-failed-authentications
       - {eval_time: 18m, alertname: OdradekAuthenticationFailures, exp_alerts: []}
 
-  # The nodes stop at minutes 5, 10 and 15, each for four minutes. Partitions are under-replicated without a break, and the
-  # last node is in sync at minute 20. The controller changes at minute 15.
   - name: the balancer is blocked, and the active controller changes meanwhile
     interval: 1m
     input_series:
@@ -491,6 +489,8 @@ tests:
               runbook_url: docs/operating/balancing.md#when-the-balancer-is-blocked
       - {eval_time: 22m, alertname: OdradekBalancerBlocked, exp_alerts: []}
 
+  # The nodes stop at minutes 5, 10 and 15, each for four minutes. Partitions are under-replicated without a break, and the
+  # last node is in sync at minute 20. The controller changes at minute 15.
   - name: a rolling restart fires no alert
     interval: 1m
     input_series:

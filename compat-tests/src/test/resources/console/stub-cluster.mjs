@@ -232,6 +232,7 @@ function balancerStatus(drain) {
     runningMoves: 2,
     plannedMoves: 1,
     remainingBytes: 7e9,
+    earlyFences: { fences: 2, falseAlarms: 1, longestSilenceMs: 640 },
     problems: [MARKUP],
     obstacles: [{ needsOperator: false, explanation: 'Broker 4 is fenced.' }],
     slowBrokers: [{ id: 1, state: 'recovering', forMs: 95_000, reason: 'Its flushes took 900 ms.' }],

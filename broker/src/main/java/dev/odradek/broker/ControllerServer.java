@@ -130,11 +130,18 @@ final class ControllerServer implements NodePart {
 
     /// Returns the in-process channel to this controller.
     ControllerChannel channel() {
-        var local = new LocalController(
-                controller,
-                node.metadata().quorum().requests(),
-                node.config().listeners().controllerNames().getFirst());
-        return new BalancerReporter(local, node.nodeId(), controller::balancerStatus, controller::committedImage, reports, node.clock());
+        var local =
+                new LocalController(
+                        controller,
+                        node.metadata().quorum().requests(),
+                        node.config().listeners().controllerNames().getFirst());
+        return new BalancerReporter(
+                local,
+                node.nodeId(),
+                controller::balancerStatus,
+                controller::committedImage,
+                reports,
+                node.clock());
     }
 
     /// Wraps the request handlers with a [BrokerExitDetector], so that this controller immediately

@@ -50,6 +50,10 @@ class BalancerReportsTest {
             awaitStatus(browser, "finishedMoves", 2L);
             assertThat(field(browser.get("balancer").list("brokers").getLast(), "replicas"))
                     .isEqualTo(0L);
+
+            assertThat(browser.post("balancer/drain", "{'broker':3,'stop':true}").status())
+                    .isEqualTo(200);
+            awaitStatus(browser, "drain", List.of());
         }
     }
 

@@ -83,7 +83,13 @@ public final class BalancerReporter implements ControllerChannel {
     private void write(
             BalancerReport report, ListPartitionReassignmentsResponse response, Runnable respond) {
         try {
-            BalancerReport.attach(json(report), response);
+            BalancerStatus current = status.get();
+            if (current.isActive()) {
+                BalancerReport.attach(json(report, current), response);
+            } else {
+                // A standby's status is empty. The caller retries with the next controller.
+                fail(response, ErrorCode.NOT_CONTROLLER, "The active controller has changed");
+            }
         } catch (BalancerReport.UnavailableException e) {
             fail(response, ErrorCode.INVALID_REQUEST, String.valueOf(e.getMessage()));
         } catch (RuntimeException | VirtualMachineError e) {
@@ -95,10 +101,11 @@ public final class BalancerReporter implements ControllerChannel {
         respond.run();
     }
 
-    private String json(BalancerReport report) throws BalancerReport.UnavailableException {
+    private String json(BalancerReport report, BalancerStatus current)
+            throws BalancerReport.UnavailableException {
         return switch (report) {
-            case STATUS -> new StatusJson(status.get(), nodeId, clock.monotonicMs()).text();
-            case PLAN -> new PlanJson(status.get(), image.get()).text();
+            case STATUS -> new StatusJson(current, nodeId, clock.monotonicMs()).text();
+            case PLAN -> new PlanJson(current, image.get()).text();
         };
     }
 

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Writes the planned moves in the format of `kafka-reassign-partitions.sh --execute`.
 final class PlanJson {
+    /// The tool sends all moves in one request, and a controller rejects a larger one.
+    static final int MOVES_MAX = 10_000;
+
     private static final String ANY_DIRECTORY = "any";
 
     private final BalancerStatus status;
@@ -38,7 +41,8 @@ final class PlanJson {
         if (status.plannedMs() < 0) {
             throw new UnavailableException("The first plan is not ready yet; try again");
         }
-        List<Move> moves = status.planned().stream().filter(this::isCurrent).toList();
+        List<Move> moves =
+                status.planned().stream().filter(this::isCurrent).limit(MOVES_MAX).toList();
         return new JsonLines()
                 .line(json -> json.field("version", 1))
                 .list("partitions", moves, this::write)

@@ -6,6 +6,7 @@ import dev.odradek.balance.Move;
 import dev.odradek.balance.Obstacle;
 import dev.odradek.balance.PartitionId;
 import dev.odradek.controller.balance.BalancerStatus;
+import dev.odradek.controller.balance.EarlyFenceCounts;
 import dev.odradek.controller.balance.SlownessStatus;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.json.JsonText;
@@ -36,6 +37,7 @@ final class StatusJson {
         return new JsonLines()
                 .line(this::settings)
                 .line(this::totals)
+                .line(this::earlyFences)
                 .line(json -> json.list("problems", status.problems()))
                 .list("obstacles", status.obstacles(), StatusJson::obstacle)
                 .list("slowBrokers", status.slowness().brokers(), this::slowBroker)
@@ -61,6 +63,16 @@ final class StatusJson {
                 .field("remainingBytes", BalancerMetrics.remainingBytes(status))
                 .field("finishedMoves", status.counters().finished())
                 .field("movedBytes", status.counters().movedBytes());
+    }
+
+    private void earlyFences(JsonText json) {
+        EarlyFenceCounts counts = status.earlyFences();
+        json.name("earlyFences")
+                .open()
+                .field("fences", counts.fences())
+                .field("falseAlarms", counts.falseAlarms())
+                .field("longestSilenceMs", counts.longestSilenceMs())
+                .close();
     }
 
     private static void obstacle(JsonText json, Obstacle obstacle) {

@@ -53,6 +53,7 @@ class BalancerReporterTest {
                     .image();
     private final List<Move> planned = new ArrayList<>();
     private final List<ListPartitionReassignmentsResponse> responses = new ArrayList<>();
+    private boolean isActive = true;
     private ErrorCode controllerError = ErrorCode.NONE;
     private final BalancerReporter reporter =
             new BalancerReporter(
@@ -116,6 +117,32 @@ class BalancerReporterTest {
     }
 
     @Test
+    void exportsNoMoreMovesThanOneRequestMayStart() throws UnavailableException {
+        Move move = move(0, EPOCH, new Move.Replicas(List.of(1, 2), List.of(2, 1)));
+        planned.addAll(Collections.nCopies(PlanJson.MOVES_MAX + 1, move));
+
+        assertThat((List<?>) Json.object(read(BalancerReport.PLAN)).get("partitions"))
+                .hasSize(PlanJson.MOVES_MAX);
+    }
+
+    @Test
+    void reportsTheTotalsOfEarlyFences() throws UnavailableException {
+        assertThat(Json.object(read(BalancerReport.STATUS)))
+                .containsEntry(
+                        "earlyFences",
+                        Map.of("fences", 3L, "falseAlarms", 1L, "longestSilenceMs", 700L));
+    }
+
+    @Test
+    void reportsNothingIfLeadershipIsLostBeforeTheReportIsWritten() {
+        send(BalancerReport.STATUS.request());
+        isActive = false;
+        tasks.runForMs(1_000);
+
+        assertThat(responses.getFirst().errorCode()).isEqualTo(ErrorCode.NOT_CONTROLLER.code());
+    }
+
+    @Test
     void explainsTheResponseOfAControllerWithoutBalancer() {
         send(new ListPartitionReassignmentsRequest());
 
@@ -162,7 +189,7 @@ class BalancerReporterTest {
                 new BalancerStatus.Broker(
                         1, null, false, -1, false, false, false, true, 2, 1, load);
         return new BalancerStatus(
-                true,
+                isActive,
                 settings,
                 List.of(),
                 planned,
@@ -171,7 +198,7 @@ class BalancerReporterTest {
                 List.of(broker),
                 BalancerStatus.Counters.ZERO,
                 SlownessStatus.NONE,
-                EarlyFenceCounts.ZERO,
+                new EarlyFenceCounts(3, 1, 700),
                 0,
                 0);
     }

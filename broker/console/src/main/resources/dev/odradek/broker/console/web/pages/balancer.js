@@ -1,7 +1,7 @@
 import { h } from '../ui/dom.js'
 import { DialogButton, Field, FormDialog, postAction } from '../ui/form.js'
 import { Page } from '../ui/layout.js'
-import { byteRate, bytes, count, duration } from '../ui/numbers.js'
+import { byteRate, bytes, count, duration, pluralize } from '../ui/numbers.js'
 import { save } from '../ui/save.js'
 import { get, useServer } from '../ui/server.js'
 import { Empty, Loaded, notify, Summary } from '../ui/states.js'
@@ -71,9 +71,12 @@ const Totals = ({ status }) =>
             ['Left to copy', bytes(status.remainingBytes)],
             ['Rate per broker', byteRate(status.bytesPerSecond)],
             ['Age of the plan', status.planAgeMs == null ? '–' : duration(status.planAgeMs)]
-          ])
+          ]),
+      ...(status.earlyFences.fences > 0 ? [['Early fences', earlyFences(status.earlyFences)]] : [])
     ]
   })
+
+const earlyFences = ({ fences, falseAlarms }) => `${count(fences)} (${pluralize(falseAlarms, 'false alarm')})`
 
 function Obstacles({ status }) {
   const all = [...status.problems.map(explanation => ({ explanation, needsOperator: true })), ...status.obstacles]
