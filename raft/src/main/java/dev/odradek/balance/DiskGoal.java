@@ -76,7 +76,12 @@ final class DiskGoal {
         private final ProjectedVolume volume;
         private final IntStream.Builder contents = IntStream.builder();
         private final String reason;
-        private @Nullable Hindrance closest;
+
+        /// The reason why some replicas must not move at all.
+        private @Nullable Hindrance pinned;
+
+        /// The reason why the other replicas have no target.
+        private @Nullable Hindrance unplaced;
 
         Relief(ProjectedBroker broker, ProjectedVolume volume) {
             this.broker = broker;
@@ -118,6 +123,11 @@ final class DiskGoal {
                             Arrays.stream(bySize)
                                     .filter(each -> !draft.rules.isPlanned(each))
                                     .count();
+            // One excluded or offline partition must not hide that no broker can take the others.
+            Hindrance closest =
+                    pinned == null || (pinned.needsOperator && unplaced != null)
+                            ? unplaced
+                            : pinned;
             if (closest == null) {
                 report(
                         left,
@@ -147,13 +157,9 @@ final class DiskGoal {
                             ? Hindrance.MOVING
                             : draft.rules.check(Goal.DISKS, partition);
             if (hindrance != null) {
-                note(hindrance);
+                pinned = hindrance.or(pinned);
             }
             return hindrance == null;
-        }
-
-        private void note(Hindrance hindrance) {
-            closest = closest == null ? hindrance : closest.or(hindrance);
         }
 
         /// Offers replicas to `move`, largest first, but passes over one that is larger than
@@ -199,7 +205,7 @@ final class DiskGoal {
             var choice = draft.placement.choose(Goal.DISKS, partition, broker, false);
             ProjectedBroker target = choice.target();
             if (target == null) {
-                note(choice.hindrance());
+                unplaced = choice.hindrance().or(unplaced);
             } else {
                 draft.schedule.reassign(
                         Goal.DISKS,

@@ -1,5 +1,7 @@
 package dev.odradek.balance;
 
+import org.jspecify.annotations.Nullable;
+
 /// The reasons why a replica cannot move. Those about a target broker come first, ordered by how
 /// close the broker is to qualifying, so the highest of all brokers is the one to report.
 enum Hindrance {
@@ -47,7 +49,7 @@ enum Hindrance {
     }
 
     /// Returns the higher of two hindrances.
-    Hindrance or(Hindrance other) {
-        return compareTo(other) >= 0 ? this : other;
+    Hindrance or(@Nullable Hindrance other) {
+        return other == null || compareTo(other) >= 0 ? this : other;
     }
 }

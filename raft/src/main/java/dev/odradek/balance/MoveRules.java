@@ -130,7 +130,8 @@ final class MoveRules {
         if (!target.stays() || target.isCordoned || hosts(partition, target)) {
             return Hindrance.NO_BROKER;
         }
-        if (!keepsRacks(partition, source, target)) {
+        if (!keepsRacks(partition, source, target)
+                || (goal == Goal.REPLICAS && crowdsRack(partition, source, target))) {
             return Hindrance.RACKS;
         }
         if (!target.isGone && !isEvacuation(goal) && !isPaced(partition, source, target)) {
@@ -174,22 +175,36 @@ final class MoveRules {
             Predicate<ProjectedBroker> isUp) {
         return isUp.test(source)
                 && !cluster.isInOfflineDirectory(partition, source)
-                && !hasOtherIn(source.rack, partition, source, isUp)
-                && hasOtherIn(target.rack, partition, source, isUp);
+                && othersIn(source.rack, partition, source, isUp) == 0
+                && othersIn(target.rack, partition, source, isUp) > 0;
     }
 
-    /// Whether some rack has no replica of the partition, apart from that of `source`.
-    boolean isRackMissing(int partition, ProjectedBroker source) {
-        return stayingRacks.stream().anyMatch(rack -> !hasOtherIn(rack, partition, source));
+    /// Whether a move that keeps all racks would fill them less evenly, such as from 2 + 2 replicas
+    /// to 3 + 1. A cluster that spans two sites relies on that split for `min.insync.replicas`.
+    private boolean crowdsRack(int partition, ProjectedBroker source, ProjectedBroker target) {
+        int remaining = othersIn(source.rack, partition, source);
+        return remaining > 0 && othersIn(target.rack, partition, source) > remaining;
     }
 
-    /// Whether a replica other than that of `source` keeps the partition in `rack`.
-    boolean hasOtherIn(int rack, int partition, ProjectedBroker source) {
-        return hasOtherIn(rack, partition, source, broker -> !broker.isDead);
+    /// Returns the lowest value of [#othersIn] among the racks that stay.
+    int fewestInAnyRack(int partition, ProjectedBroker source) {
+        int fewest = Integer.MAX_VALUE;
+        for (int rack = stayingRacks.nextSetBit(0);
+                rack >= 0 && fewest > 0;
+                rack = stayingRacks.nextSetBit(rack + 1)) {
+            fewest = Math.min(fewest, othersIn(rack, partition, source));
+        }
+        return fewest;
     }
 
-    private boolean hasOtherIn(
+    /// Counts the partition's replicas in `rack`, apart from that of `source` and lost ones.
+    int othersIn(int rack, int partition, ProjectedBroker source) {
+        return othersIn(rack, partition, source, broker -> !broker.isDead);
+    }
+
+    private int othersIn(
             int rack, int partition, ProjectedBroker source, Predicate<ProjectedBroker> isUp) {
+        int count = 0;
         for (int position = cluster.start(partition);
                 position < cluster.end(partition);
                 position++) {
@@ -198,10 +213,10 @@ final class MoveRules {
                     && other.id != source.id
                     && isUp.test(other)
                     && !cluster.isInOfflineDirectory(partition, other)) {
-                return true;
+                count++;
             }
         }
-        return false;
+        return count;
     }
 
     /// Whether the broker's existing replica may become the preferred leader.

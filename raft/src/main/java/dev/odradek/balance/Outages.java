@@ -18,9 +18,16 @@ final class Outages {
     private final PlanInput input;
     private final Obstacles obstacles;
 
+    /// The brokers that count toward the brake, although they are empty and may be long retired.
+    private final List<Integer> emptyAndGone;
+
     Outages(Projection cluster, Obstacles obstacles) {
         this.obstacles = obstacles;
         input = cluster.input;
+        emptyAndGone =
+                Phrases.ids(
+                        cluster.brokers(each ->
+                                each.isGone && !each.isDraining && each.hostedReplicas == 0));
         // A broker that was drained and then stopped has left the cluster.
         String brake =
                 brake(
@@ -80,7 +87,8 @@ final class Outages {
                         : state
                                 + ", but its replicas are not rebuilt, because "
                                 + brake
-                                + ", which suggests a network fault. If the broker will not return, add it to odradek.balancer.drain.";
+                                + ", which suggests a network fault. If the broker will not return, add it to odradek.balancer.drain."
+                                + retirementHint();
         obstacles.add(
                 new Obstacle(
                         Goal.REBUILD,
@@ -88,6 +96,14 @@ final class Outages {
                         broker.hostedReplicas,
                         remainingMs <= 0,
                         explanation));
+    }
+
+    private String retirementHint() {
+        return emptyAndGone.isEmpty()
+                ? ""
+                : " Brokers "
+                        + emptyAndGone
+                        + " have no replicas, but count as gone until they are unregistered.";
     }
 
     /// A broker withdraws replicas from a full or stalled directory, and restores them when the

@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Chooses the broker for a replica that has to move, and the leader of its partition afterwards.
 final class Placement {
-    /// Outweighs any difference in load, so that a further rack always wins.
+    /// The cost of each other replica in the target's rack. It outweighs any difference in load.
     private static final double SHARED_RACK_COST = 1e6;
 
     /// Outweighs any difference in load, but not a further rack.
@@ -33,8 +33,8 @@ final class Placement {
         partitions = cluster.partitions;
     }
 
-    /// Returns the least loaded broker that may replace `source`, in a further rack if possible.
-    /// For [Goal#RACKS], only further racks qualify.
+    /// Returns the least loaded broker that may replace `source`, in a rack with the fewest
+    /// replicas of the partition if possible. For [Goal#RACKS], only racks without one qualify.
     ///
     /// @param isUrgent whether a broker that can start at once is better than a less loaded one
     Choice choose(Goal goal, int partition, ProjectedBroker source, boolean isUrgent) {
@@ -45,25 +45,24 @@ final class Placement {
         int count = cluster.brokers.size();
         int first = schedule.isFull() ? nextSample : 0;
         int wanted = schedule.isFull() ? SAMPLE : count;
-        // A sample goes on until it has a target, in a further rack if there is one.
-        double acceptable =
-                rules.isRackMissing(partition, source) ? SHARED_RACK_COST : Double.MAX_VALUE;
+        // A sample goes on until it has a target, in one of the emptiest racks if possible.
+        double acceptable = (rules.fewestInAnyRack(partition, source) + 1.0) * SHARED_RACK_COST;
         for (int i = 0; i < count && (wanted > 0 || bestCost >= acceptable); i++) {
             ProjectedBroker target = cluster.brokers.get((first + i) % count);
             nextSample = target.index + 1;
             if (!target.stays()) {
                 continue;
             }
-            boolean sharesRack =
-                    rules.areRacksComplete() && rules.hasOtherIn(target.rack, partition, source);
-            if (sharesRack && goal == Goal.RACKS) {
+            int inRack =
+                    rules.areRacksComplete() ? rules.othersIn(target.rack, partition, source) : 0;
+            if (inRack > 0 && goal == Goal.RACKS) {
                 closest = closest.or(Hindrance.RACKS);
                 continue;
             }
             wanted--;
             double cost =
                     loadCost(partition, target)
-                            + (sharesRack ? SHARED_RACK_COST : 0)
+                            + inRack * SHARED_RACK_COST
                             + (isUrgent && !schedule.hasFreeSlot(target) ? WAITING_COST : 0);
             if (cost >= bestCost) {
                 continue;

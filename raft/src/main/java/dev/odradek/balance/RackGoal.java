@@ -99,7 +99,7 @@ final class RackGoal {
         return cluster.replicas(partition).stream()
                 .filter(broker ->
                         !broker.isGone && !cluster.isInOfflineDirectory(partition, broker))
-                .filter(broker -> draft.rules.hasOtherIn(broker.rack, partition, broker))
+                .filter(broker -> draft.rules.othersIn(broker.rack, partition, broker) > 0)
                 .max(
                         Comparator.comparingDouble(
                                 broker -> draft.placement.loadCost(partition, broker)))

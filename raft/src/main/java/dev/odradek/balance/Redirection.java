@@ -18,7 +18,8 @@ final class Redirection {
     private Redirection() {}
 
     /// Sends each new replica that is not in sync yet and meets the `objection` to another broker.
-    /// If there is none, the replica that it was to replace stays.
+    /// If there is none, the replica that it was to replace stays. A reassignment that raises the
+    /// replication factor replaces none, so it is left to the operator with an obstacle.
     static void plan(Draft draft, Goal goal, Objection objection) {
         draft.cluster.impaired.stream()
                 .filter(partition -> draft.partitions.registration(partition).isReassigning())
@@ -56,7 +57,8 @@ final class Redirection {
         if (source.id != unfit.id) {
             cluster.replace(partition, unfit, source);
         }
-        ProjectedBroker target = draft.placement.choose(goal, partition, source, true).target();
+        var choice = draft.placement.choose(goal, partition, source, true);
+        ProjectedBroker target = choice.target();
         if (target != null) {
             var copies = List.of(cluster.replace(partition, source, target));
             draft.schedule.reassign(
@@ -67,6 +69,8 @@ final class Redirection {
         } else if (source.id != unfit.id) {
             draft.schedule.reassign(
                     goal, partition, List.of(), reason + " Its new replica is abandoned.");
+        } else {
+            draft.obstacles.block(goal, unfit.id, partition, choice.hindrance());
         }
         return draft.rules.isPlanned(partition);
     }

@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import dev.odradek.metadata.DirectoryId;
 import dev.odradek.wire.codec.Uuid;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -203,5 +204,31 @@ class DiskGoalTest {
         assertThat(Planner.plan(cluster.input(loads)).ready())
                 .extracting(Move::goal, Plans::target)
                 .containsExactly(tuple(Goal.DISKS, List.of(2, 3)));
+    }
+
+    @Test
+    void reportsTheLackOfRoomRatherThanAnExcludedTopic() {
+        cluster.addBrokers(2).broker(2).directories.getFirst().foreignBytes = 760 * GIB;
+        fill(450, 400);
+        cluster.addPartition("excluded", 1).size(GIB);
+        cluster.isExcluded = "excluded"::equals;
+        assertThat(obstacle(cluster.plan(), Goal.DISKS).explanation()).contains("has room");
+    }
+
+    @Test
+    void relievesABrokerAtAMetadataVersionWithoutDirectoryIds() {
+        cluster.addBrokers(2);
+        fill(500, 250, 100);
+        var loads = cluster.loads();
+        loads.replaceAll((_, load) -> {
+            var total =
+                    Map.of(DirectoryId.MIGRATING, load.directories().values().iterator().next());
+            return new BrokerLoad(total, load.replicas(), false, true, 0);
+        });
+        cluster.brokers.values().forEach(broker -> broker.directories.clear());
+        cluster.partitions().forEach(each -> each.directories.put(1, DirectoryId.MIGRATING));
+        assertThat(Planner.plan(cluster.input(loads)).ready())
+                .extracting(Move::change, Move::bytes)
+                .containsExactly(tuple(new Move.Replicas(List.of(1), List.of(2)), 100 * GIB));
     }
 }

@@ -71,4 +71,35 @@ class RackGoalTest {
         assertThat(obstacle(plan, Goal.DISKS).explanation()).contains("racks");
         assertThat(obstacle(plan, Goal.RACKS).explanation()).contains("has room");
     }
+
+    /// Places two replicas of each partition in rack a (brokers 1 and 3) and two in rack b.
+    private void stretchOverTwoRacks() {
+        cluster.addBrokers(4, "a", "b").addTopic("t", 24, 4, GIB);
+    }
+
+    private void assertTwoReplicasInEachRack() {
+        assertThat(cluster.partitions())
+                .allSatisfy(partition ->
+                        assertThat(partition.replicas)
+                                .extracting(id -> cluster.broker(id).rack)
+                                .containsExactlyInAnyOrder("a", "a", "b", "b"));
+    }
+
+    @Test
+    void balancingKeepsAnEvenSplitBetweenRacks() {
+        cluster.mode = BalancerMode.BALANCE;
+        stretchOverTwoRacks();
+        cluster.addBrokers(2, "a").settle();
+        assertThat(cluster.replicaCount(5)).isPositive();
+        assertTwoReplicasInEachRack();
+    }
+
+    @Test
+    void drainingKeepsAnEvenSplitBetweenRacks() {
+        stretchOverTwoRacks();
+        cluster.addBrokers(2, "a", "b").drain.add(4);
+        cluster.settle();
+        assertThat(cluster.replicaCount(4)).isZero();
+        assertTwoReplicasInEachRack();
+    }
 }

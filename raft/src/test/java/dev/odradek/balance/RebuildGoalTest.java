@@ -216,4 +216,18 @@ class RebuildGoalTest {
                 .extracting(Plans::target)
                 .containsExactly(List.of(1, 2, 4));
     }
+
+    @Test
+    void namesRetiredBrokersThatCountTowardTheBrake() {
+        cluster.addBrokers(4).addTopic("t", 4, 3, GIB);
+        cluster.addBrokers(2);
+        List.of(4, 5, 6).forEach(cluster::fence);
+        cluster.nowMs += cluster.deadMs;
+        assertThat(obstacle(cluster.plan(), Goal.REBUILD).explanation())
+                .contains("3 of 6", "Brokers [5, 6] have no replicas");
+
+        cluster.brokers.keySet().removeAll(List.of(5, 6));
+        cluster.settle();
+        assertThat(cluster.replicaCount(4)).isZero();
+    }
 }

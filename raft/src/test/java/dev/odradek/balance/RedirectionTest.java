@@ -83,4 +83,32 @@ class RedirectionTest {
         cluster.drain.add(5);
         assertThat(obstacle(cluster.plan(), Goal.DRAIN).explanation()).contains("has room");
     }
+
+    @Test
+    void replacesADeadTargetOfAHigherReplicationFactorOrExplainsWhyNot() {
+        var partition = cluster.addBrokers(3).addPartition("t", 1, 2);
+        cluster.reassign(partition, List.of(1, 2, 3));
+        cluster.fence(3);
+        cluster.nowMs += cluster.deadMs;
+        Plan plan = cluster.plan();
+        assertThat(all(plan)).isEmpty();
+        assertThat(plan.obstacles())
+                .filteredOn(Obstacle::needsOperator)
+                .extracting(Obstacle::explanation)
+                .singleElement()
+                .asString()
+                .contains("broker 3", "Add a broker");
+
+        cluster.addBrokers(1);
+        assertThat(cluster.settle()).extracting(Plans::target).containsExactly(List.of(1, 2, 4));
+    }
+
+    @Test
+    void keepsALowerReplicationFactorWhenItAbandonsADeadTarget() {
+        var partition = cluster.addBrokers(4).addPartition("t", 1, 2, 3);
+        cluster.reassign(partition, List.of(1, 4));
+        cluster.fence(4);
+        cluster.nowMs += cluster.deadMs;
+        assertThat(cluster.plan().ready()).extracting(Plans::target).containsExactly(List.of(1, 2));
+    }
 }
