@@ -158,8 +158,7 @@ final class PartitionReader {
                 }
                 ReassignmentPace.Replica paced =
                         throttle.pace().find(partition, fetcher.replicaId());
-                // Producers may be waiting for a replica that has reached the high watermark.
-                if (paced != null && position.fetchOffset() < partition.log().highWatermark()) {
+                if (paced != null && !mayDelayProducers(partition, fetcher, position)) {
                     return readPaced(
                             paced,
                             requested,
@@ -202,6 +201,14 @@ final class PartitionReader {
             partition.meters().markNow(Traffic.FAILED_FETCH_REQUESTS, 1);
             return failed(requested, ErrorCode.UNKNOWN_SERVER_ERROR);
         }
+    }
+
+    /// Whether the high watermark may be waiting for the follower. It also waits for one that is
+    /// below it, if that follower has everything that the leader had at its previous fetch.
+    private static boolean mayDelayProducers(
+            Partition partition, Fetcher fetcher, FetchPosition position) {
+        return position.fetchOffset() >= partition.log().highWatermark()
+                || partition.isAboutToJoin(fetcher.replicaId());
     }
 
     /// Reads a small part of the backlog of a replica that is being added, if its pace allows.

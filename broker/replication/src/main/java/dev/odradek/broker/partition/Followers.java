@@ -96,6 +96,12 @@ final class Followers {
         return common;
     }
 
+    /// Whether the high watermark waits for a follower that is not in the ISR yet.
+    boolean isAboutToJoin(int brokerId, long leaderEnd) {
+        FollowerProgress follower = get(brokerId);
+        return follower != null && isAboutToJoin(follower, leaderEnd);
+    }
+
     /// Whether the follower is caught up and eligible for the ISR. Eligibility is checked because
     /// an ineligible replica must not hold back the high watermark (KAFKA-15021).
     private boolean isAboutToJoin(FollowerProgress follower, long leaderEnd) {

@@ -811,6 +811,17 @@ public final class Partition {
         }
     }
 
+    /// Whether this broker is the leader, and its high watermark waits for a follower that is not
+    /// in the ISR yet.
+    public boolean isAboutToJoin(int brokerId) {
+        lock.lock();
+        try {
+            return leader.isAboutToJoin(brokerId, leaderEnd());
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /// Deletes the records below `offset`, and notifies `waiter` once no live replica has them.
     /// Waits while the log is being replaced, but not for an append.
     ///

@@ -148,6 +148,11 @@ final class PartitionLeader {
         }
     }
 
+    /// Whether the high watermark waits for a follower that is not in the ISR yet.
+    boolean isAboutToJoin(int brokerId, long leaderEnd) {
+        return followers.isAboutToJoin(brokerId, leaderEnd);
+    }
+
     /// Returns the greatest offset below which no live replica has records.
     long lowWatermark(PartitionLog records) {
         return followers.lowWatermark(records.logStartOffset());

@@ -187,6 +187,24 @@ class PacedReassignmentTest {
         assertThat(cluster.replica(1, 1).log().highWatermark()).isOne();
     }
 
+    /// The replica receives the whole log, but a write overtakes its next fetch. It is then below
+    /// the high watermark, which nevertheless waits for it.
+    @ParameterizedTest
+    @EnumSource
+    void neverDelaysReplicaThatWasCaughtUpAtItsPreviousFetch(Side side) {
+        configure(side, BalancerMode.HEAL, 1_000);
+        addReplica(0, 1, BATCH_BYTES);
+        startCopying();
+        cluster.append(1, 0, "overtakes the next fetch");
+        cluster.tasks.runForMs(20);
+
+        cluster.append(1, 0, "x");
+        cluster.tasks.runForMs(5);
+
+        assertThat(cluster.replica(1, 0).log().highWatermark()).isEqualTo(3);
+        assertThat(hasJoined(0)).isTrue();
+    }
+
     @ParameterizedTest
     @EnumSource
     void followsNewRateAtOnce(Side side) {
