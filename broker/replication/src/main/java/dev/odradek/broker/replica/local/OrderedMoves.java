@@ -63,7 +63,8 @@ public final class OrderedMoves implements HeartbeatExtension {
 
     @Override
     public byte @Nullable [] requestField() {
-        if (!isBalancerOn.getAsBoolean()) {
+        // The controller takes an ordered move that is no longer reported for a canceled one.
+        if (!isBalancerOn.getAsBoolean() && started.isEmpty() && outcomes.isEmpty()) {
             return null;
         }
         List<Outcome> processed = new ArrayList<>();

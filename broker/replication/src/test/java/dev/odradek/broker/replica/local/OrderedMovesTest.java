@@ -261,6 +261,33 @@ class OrderedMovesTest {
     }
 
     @Test
+    void moveThatContinuesAfterOffDoesNotCountAsCanceled() {
+        order(A, B);
+        heartbeat();
+        heartbeat();
+
+        isBalancerOn = false;
+        heartbeat();
+
+        assertThat(obstacles()).isEmpty();
+        assertThat(running()).hasSize(1);
+        assertThat(directoryAfterMoves()).isEqualTo(B);
+        heartbeat();
+        assertThat(broker.requestField()).isNull();
+    }
+
+    @Test
+    void confirmsOrderEvenIfTheBalancerIsOffInItsOwnSettings() {
+        isBalancerOn = false;
+        order(C, B);
+
+        heartbeat();
+        heartbeat();
+
+        assertThat(running()).isEmpty();
+    }
+
+    @Test
     void forgetsMovesOfFencedBroker() {
         order(A, B);
 
