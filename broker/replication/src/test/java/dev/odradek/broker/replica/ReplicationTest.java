@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.broker.dispatch.FetchAuthorization;
 import dev.odradek.broker.partition.BrokerMeters;
 import dev.odradek.broker.partition.Leadership;
+import dev.odradek.broker.partition.PartitionTraffic;
 import dev.odradek.broker.partition.TestLogs;
 import dev.odradek.broker.partition.Traffic;
 import dev.odradek.log.FlushConfig;
@@ -420,5 +421,37 @@ class ReplicationTest {
         assertThat(selector.select(cluster.replica(1, 0), "rack-1", 1)).isEqualTo(-1);
         assertThat(selector.select(cluster.replica(1, 0), "rack-9", 1)).isEqualTo(-1);
         assertThat(selector.select(cluster.replica(1, 0), "rack-3", 2)).isEqualTo(-1);
+    }
+
+    @Test
+    void countsWritesOnEachReplicaAndReadsOnlyOfConsumers() {
+        cluster.create(0, 1, 1, 2, 3);
+        var onLeader = new PartitionTraffic();
+        var onFollower = new PartitionTraffic();
+        cluster.replica(1, 0).countTrafficIn(onLeader);
+        cluster.replica(2, 0).countTrafficIn(onFollower);
+        cluster.append(1, 0, "a");
+        cluster.tasks.runForMs(1_000);
+        var topic = new FetchRequest.FetchTopic().topicId(ReplicaCluster.TOPIC_ID);
+        topic.partitions().add(new FetchRequest.FetchPartition().partitionMaxBytes(1_000));
+        var request = new FetchRequest().maxBytes(1_000).sessionEpoch(-1).topics(List.of(topic));
+
+        ReplicaNode follower = cluster.node(2);
+        follower.loop.execute(() -> {
+            var _ =
+                    follower.fetches.fetch(
+                            request,
+                            (short) 17,
+                            FetchAuthorization.ALLOW_ALL,
+                            follower.loop,
+                            _ -> {});
+        });
+        cluster.tasks.runForMs(10);
+
+        assertThat(onLeader.readBytes()).isZero();
+        assertThat(cluster.replica(1, 0).log().sizeBytes())
+                .isEqualTo(onLeader.appendedBytes())
+                .isEqualTo(onFollower.appendedBytes())
+                .isEqualTo(onFollower.readBytes());
     }
 }
