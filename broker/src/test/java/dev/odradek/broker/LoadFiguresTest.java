@@ -110,6 +110,21 @@ class LoadFiguresTest {
         }
     }
 
+    @Test
+    void brokerWhosePropertiesLeaveTheBalancerOffCountsAsUnpaced() throws Exception {
+        try (var node = new RunningNode(root.resolve("1")).with(MODE, "heal").format().start();
+                var _ = node.secondBroker(root.resolve("2")).with(MODE, "off").format().start()) {
+            await(
+                    "that only one of two reporting brokers paces",
+                    () ->
+                            node.balancerStatus().brokers().stream()
+                                    .filter(each -> each.load() != null && !each.load().isPolled())
+                                    .map(BalancerStatus.Broker::isPaced)
+                                    .toList()
+                                    .equals(List.of(true, false)));
+        }
+    }
+
     private static void createTopic(RunningNode node) throws IOException {
         var request = new CreateTopicsRequest().timeoutMs(10_000);
         request.topics()

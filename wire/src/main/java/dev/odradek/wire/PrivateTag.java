@@ -21,7 +21,9 @@ public enum PrivateTag {
     /// BrokerHeartbeat: the replica moves between log directories that the balancer orders.
     DIRECTORY_MOVES(0x4F48),
     /// ListPartitionReassignments: a report of the balancer, for the HTTP port of any node.
-    BALANCER_REPORT(0x4F49);
+    BALANCER_REPORT(0x4F49),
+    /// BrokerHeartbeat: present if the broker's own settings do not make it pace reassignments.
+    UNPACED(0x4F4A);
 
     private final int number;
 

@@ -168,7 +168,7 @@ public final class BalanceControl {
             LOG.info("The balancer's mode is now {}", MoveLedger.lowerCase(mode));
         }
         slowLoop.setMode(mode);
-        observations.loads().setEnabled(mode != BalancerMode.OFF);
+        observations.loads().setMode(mode);
         if (!mode.acts()) {
             observations.directoryMoves().withdraw();
         }

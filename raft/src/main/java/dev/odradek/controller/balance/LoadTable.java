@@ -1,5 +1,6 @@
 package dev.odradek.controller.balance;
 
+import dev.odradek.balance.BalancerMode;
 import dev.odradek.balance.BrokerLoad;
 import dev.odradek.balance.PartitionId;
 import dev.odradek.balance.ReplicaLoad;
@@ -15,6 +16,7 @@ import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.metadata.TopicsImage;
+import dev.odradek.wire.PrivateTag;
 import dev.odradek.wire.codec.MalformedMessageException;
 import dev.odradek.wire.message.BrokerHeartbeatRequest;
 import java.util.ArrayList;
@@ -45,6 +47,10 @@ public final class LoadTable implements HeartbeatHandler {
     /// precedes the request for figures, and a response may be lost.
     private static final int HEARTBEATS_BEFORE_POLLING = 3;
 
+    /// The number of heartbeats after which a broker's own mode counts as different, rather than as
+    /// lagging behind a change in the metadata.
+    private static final int HEARTBEATS_BEFORE_UNPACED = 3;
+
     /// The state of one registration of a broker.
     private static final class Broker {
         final int id;
@@ -52,6 +58,7 @@ public final class LoadTable implements HeartbeatHandler {
         // The time of the last heartbeat that found the broker fenced, or else of the first one.
         long activeSinceMs;
         long heartbeatsWithoutField;
+        long heartbeatsWithoutPacing;
         // The broker itself, its poller, or null.
         @Nullable Broker reporter;
         long appliedReport = LoadReport.NONE;
@@ -66,6 +73,10 @@ public final class LoadTable implements HeartbeatHandler {
 
         boolean reportsItself() {
             return equals(reporter);
+        }
+
+        boolean paces() {
+            return reportsItself() && heartbeatsWithoutPacing < HEARTBEATS_BEFORE_UNPACED;
         }
 
         void assignTo(Broker newReporter) {
@@ -85,13 +96,13 @@ public final class LoadTable implements HeartbeatHandler {
 
     private final SortedMap<Integer, Broker> brokers = new TreeMap<>();
     private final PartitionRates rates = new PartitionRates();
-    private boolean isEnabled;
+    private BalancerMode mode = BalancerMode.OFF;
 
-    /// Starts or stops collecting figures. Stopping discards them, and brokers stop measuring after
-    /// their next heartbeat.
-    public void setEnabled(boolean enabled) {
-        isEnabled = enabled;
-        if (!enabled) {
+    /// Collects figures in every mode but `OFF`, which discards them. Brokers then stop measuring
+    /// after their next heartbeat.
+    public void setMode(BalancerMode newMode) {
+        mode = newMode;
+        if (mode == BalancerMode.OFF) {
             brokers.clear();
             rates.clear();
         }
@@ -109,13 +120,11 @@ public final class LoadTable implements HeartbeatHandler {
         return Collections.unmodifiableSortedMap(loads);
     }
 
-    /// Returns the brokers that report their own figures, for
+    /// Returns the brokers that pace reassignments, or would if the balancer acted, for
     /// [dev.odradek.balance.BrokerConditions#paced()].
     public SortedSet<Integer> paced(ClusterImage image) {
         var paced = new TreeSet<Integer>();
-        registered(image).stream()
-                .filter(Broker::reportsItself)
-                .forEach(each -> paced.add(each.id));
+        registered(image).stream().filter(Broker::paces).forEach(each -> paced.add(each.id));
         return Collections.unmodifiableSortedSet(paced);
     }
 
@@ -143,7 +152,7 @@ public final class LoadTable implements HeartbeatHandler {
             BrokerHeartbeatRequest request,
             byte @Nullable [] field,
             long nowMs) {
-        if (!isEnabled) {
+        if (mode == BalancerMode.OFF) {
             return null;
         }
         Broker sender = brokers.get(request.brokerId());
@@ -161,11 +170,25 @@ public final class LoadTable implements HeartbeatHandler {
             for (LoadReport report : read(sender, field)) {
                 apply(image, sender, report, nowMs);
             }
+            checkPacing(image, sender, request);
         } else if (!sender.reportsItself()
                 && ++sender.heartbeatsWithoutField >= HEARTBEATS_BEFORE_POLLING) {
             assignPoller(image, sender);
         }
         return LoadField.response(acknowledgments(image, sender));
+    }
+
+    /// Detects a broker whose own settings keep it from pacing. A fenced one may still be catching
+    /// up with the metadata, so it is judged only once it is active.
+    private void checkPacing(ClusterImage image, Broker sender, BrokerHeartbeatRequest request) {
+        if (!mode.acts() || PrivateTag.UNPACED.find(request.unknownTaggedFields()) == null) {
+            sender.heartbeatsWithoutPacing = 0;
+        } else if (sender.isActive(image)
+                && ++sender.heartbeatsWithoutPacing == HEARTBEATS_BEFORE_UNPACED) {
+            LOG.warn(
+                    "Broker {} does not pace reassignments, because its odradek.balancer.mode is off or advise. The balancer limits its moves like those of an Apache Kafka broker. Set the mode with kafka-configs.sh --entity-default, or in the properties file of every node",
+                    sender.id);
+        }
     }
 
     /// Returns no reports for a malformed field. The response must still be sent, because a broker

@@ -3,6 +3,7 @@ package dev.odradek.controller.balance;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.balance.BalancerMode;
 import dev.odradek.balance.BrokerLoad;
 import dev.odradek.balance.InventedCluster;
 import dev.odradek.balance.PartitionId;
@@ -89,14 +90,14 @@ class LoadProtocolTest {
             cluster.brokers
                     .keySet()
                     .forEach(id -> samples.put(id, new TreeMap<>(Map.of(0L, ReplicaTable.EMPTY))));
-            table.setEnabled(true);
+            table.setMode(BalancerMode.ADVISE);
         }
 
         void run() {
             for (int step = 0; step < 600; step++) {
                 step();
             }
-            table.setEnabled(true);
+            table.setMode(BalancerMode.ADVISE);
             REPORTING.forEach(cluster::unfence);
             image = cluster.image();
             exchangeWithoutFaults();
@@ -116,10 +117,10 @@ class LoadProtocolTest {
             int choice = random.nextInt(200);
             if (choice < 2) {
                 // A new controller, or the balancer is turned off.
-                table.setEnabled(false);
-                table.setEnabled(random.nextInt(4) > 0);
+                table.setMode(BalancerMode.OFF);
+                table.setMode(random.nextInt(4) > 0 ? BalancerMode.ADVISE : BalancerMode.OFF);
             } else if (choice < 8) {
-                table.setEnabled(true);
+                table.setMode(BalancerMode.ADVISE);
             } else if (choice < 11 && broker != KAFKA) {
                 REPORTING.forEach(cluster::unfence);
                 cluster.broker(broker).fencedSinceMs = 0L;

@@ -3,6 +3,7 @@ package dev.odradek.controller.balance;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.balance.BalancerMode;
 import dev.odradek.balance.BrokerLoad;
 import dev.odradek.balance.InventedCluster;
 import dev.odradek.balance.PartitionId;
@@ -47,7 +48,7 @@ class LoadTableScaleTest {
     @Test
     void holdsThreeMillionReplicasWithinBudget() {
         ClusterImage image = image();
-        table.setEnabled(true);
+        table.setMode(BalancerMode.ADVISE);
         long heapBefore = usedHeapBytes();
 
         for (int broker = 1; broker <= BROKERS; broker++) {

@@ -3,6 +3,7 @@ package dev.odradek.controller.balance;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.balance.BalancerMode;
 import dev.odradek.balance.BrokerLoad;
 import dev.odradek.balance.InventedCluster;
 import dev.odradek.balance.PartitionId;
@@ -11,6 +12,7 @@ import dev.odradek.balance.report.LoadField;
 import dev.odradek.balance.report.LoadReport;
 import dev.odradek.balance.report.ReplicaReport;
 import dev.odradek.balance.report.ReplicaRole;
+import dev.odradek.wire.PrivateTag;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.BrokerHeartbeatRequest;
 import java.util.HashMap;
@@ -32,7 +34,7 @@ class LoadTableTest {
 
     @BeforeEach
     void enable() {
-        table.setEnabled(true);
+        table.setMode(BalancerMode.ADVISE);
     }
 
     private static BrokerHeartbeatRequest from(int brokerId) {
@@ -80,7 +82,7 @@ class LoadTableTest {
     void forgetsEverythingAndRequestsNothingWhenOff() {
         report(1, ReplicaRole.LEADER, 10, 30);
 
-        table.setEnabled(false);
+        table.setMode(BalancerMode.OFF);
 
         assertThat(table.onHeartbeat(cluster.image(), from(1), nextReport(1, List.of()), 0))
                 .isNull();
@@ -256,5 +258,28 @@ class LoadTableTest {
 
         assertThat(assigned(1)).containsExactly(1);
         assertThat(load(2).isPolled()).isFalse();
+    }
+
+    @Test
+    void brokerWhoseOwnModeDoesNotActCountsAsUnpaced() {
+        unpacedHeartbeats(1, 3);
+        assertThat(table.paced(cluster.image())).containsExactly(1);
+
+        table.setMode(BalancerMode.HEAL);
+        unpacedHeartbeats(1, 2);
+        assertThat(table.paced(cluster.image())).containsExactly(1);
+        unpacedHeartbeats(1, 1);
+        assertThat(table.paced(cluster.image())).isEmpty();
+
+        assigned(1);
+        assertThat(table.paced(cluster.image())).containsExactly(1);
+    }
+
+    private void unpacedHeartbeats(int brokerId, int count) {
+        var request =
+                from(brokerId).unknownTaggedFields(List.of(PrivateTag.UNPACED.field(new byte[0])));
+        for (int i = 0; i < count; i++) {
+            table.onHeartbeat(cluster.image(), request, LoadField.request(List.of()), nowMs);
+        }
     }
 }

@@ -31,6 +31,14 @@ public final class LoadPart implements NodePart, HeartbeatExtension {
         this.replication = replication;
         this.thread = new LoadThread(node.tasks(), node.lifecycleQueue());
         lifecycle.extendHeartbeats(PrivateTag.LOAD, this);
+        lifecycle.extendHeartbeats(PrivateTag.UNPACED, this::unpacedField);
+    }
+
+    /// A broker that reports figures is expected to pace, but its properties file may set another
+    /// mode than that of the controller.
+    private byte @Nullable [] unpacedField() {
+        boolean paces = node.live().current().balancer().mode().acts();
+        return reporter == null || paces ? null : new byte[0];
     }
 
     @Override
