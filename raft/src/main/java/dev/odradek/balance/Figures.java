@@ -76,9 +76,11 @@ final class Figures {
                         readLeaving(partition, broker, load);
                     }
                     // The last figures of a broker that is gone are used only if there are no
-                    // others.
+                    // others. Without a leader,
+                    // the others may be those of an unfinished copy.
                     if (!broker.isGone
-                            || partitions.sizeBytes[partition] == PartitionTable.UNKNOWN_SIZE) {
+                            || partitions.sizeBytes[partition] == PartitionTable.UNKNOWN_SIZE
+                            || !partitions.registration(partition).hasLeader()) {
                         partitions.sizeBytes[partition] =
                                 Math.max(partitions.sizeBytes[partition], load.sizeBytes());
                         raise(partitions.writeRate, partition, load.bytesInPerSecond());
