@@ -1,5 +1,7 @@
 package dev.odradek.balance;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.odradek.balance.TentativeMoves.Transfer;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -68,10 +70,50 @@ final class ReplicaGoal implements EvennessGoal {
         boolean isComplete =
                 !draft.schedule.isFull()
                         && (isEven() || search(new EveningCandidates(draft, brokers)));
+        if (moves.size() > 0 && !isEven()) {
+            keepMovesThatHelpAlone();
+        }
         var outcome = new Outcome(moves.size() > 0, isComplete, imbalance(Share.START));
         moves.takeBack()
                 .forEach(move -> found.put(move.partition(), new Found(move, reason(move))));
         return outcome;
+    }
+
+    /// Only some moves of a plan start before the next plan is made. Where evenness is out of
+    /// reach, moves that depend on each other would leave something to repair each time, without
+    /// end.
+    private void keepMovesThatHelpAlone() {
+        for (Transfer move : moves.takeBack()) {
+            if (mayStart(move) && surplus(move) > 0) {
+                moves.apply(move);
+            }
+        }
+    }
+
+    private boolean mayStart(Transfer move) {
+        return draft.rules.mayEvenOut(move.partition())
+                && moves.isPossible(move.partition(), move.source(), move.target());
+    }
+
+    /// Returns the amount by which the gain of a move exceeds the least that is worth its cost.
+    private double surplus(Transfer move) {
+        int partition = move.partition();
+        var topic = spread.of(partitions.topicOf(partition));
+        return gainOfLeaving(partition, topic, move.source())
+                + gainOfJoining(partition, topic, move.target())
+                - LAST_THRESHOLD * moves.cost(partition, move.source());
+    }
+
+    private double gainOfLeaving(int partition, TopicSpread.Spread topic, ProjectedBroker source) {
+        return source.penalty(0, 0, 0)
+                - source.penalty(-partitions.bytes(partition), -partitions.writeRate[partition], -1)
+                + topic.gainOfLeaving(source);
+    }
+
+    private double gainOfJoining(int partition, TopicSpread.Spread topic, ProjectedBroker target) {
+        return target.penalty(0, 0, 0)
+                - target.penalty(partitions.bytes(partition), partitions.writeRate[partition], 1)
+                + topic.gainOfJoining(target);
     }
 
     /// Whether [#plan()] has found a move for the partition.
@@ -81,17 +123,15 @@ final class ReplicaGoal implements EvennessGoal {
 
     /// Schedules the moves that were found, except those of partitions that have to rest.
     void schedule() {
-        int waiting = 0;
-        for (Found each : found.values()) {
-            Transfer move = each.move();
-            int partition = move.partition();
-            if (!draft.rules.mayEvenOut(partition)) {
-                waiting++;
-            } else if (moves.isPossible(partition, move.source(), move.target())) {
-                Copy copy = draft.placement.move(partition, move.source(), move.target());
-                draft.schedule.reassign(Goal.REPLICAS, partition, List.of(copy), each.reason());
-            }
+        List<Transfer> startable = startable();
+        for (Transfer move : startable) {
+            Copy copy = draft.placement.move(move.partition(), move.source(), move.target());
+            String reason = requireNonNull(found.get(move.partition())).reason();
+            draft.schedule.reassign(Goal.REPLICAS, move.partition(), List.of(copy), reason);
         }
+        int waiting =
+                (int) found.keySet().stream().filter(each -> !draft.rules.mayEvenOut(each)).count()
+                        - startable.size();
         if (waiting > 0) {
             String explanation =
                     "Further moves wait for "
@@ -99,6 +139,21 @@ final class ReplicaGoal implements EvennessGoal {
                             + ", because a partition is balanced at most once an hour.";
             draft.obstacles.add(new Obstacle(Goal.REPLICAS, -1, waiting, false, explanation));
         }
+    }
+
+    /// Returns the moves that need not wait, unless they only help together with those that must. A
+    /// later plan might otherwise reverse them, and so on every hour.
+    private List<Transfer> startable() {
+        double surplus = 0;
+        for (Found each : found.values()) {
+            Transfer move = each.move();
+            if (mayStart(move)) {
+                surplus += surplus(move);
+                moves.apply(move);
+            }
+        }
+        List<Transfer> startable = moves.takeBack();
+        return surplus > 0 ? startable : List.of();
     }
 
     /// Returns false if the search stopped at the limit on moves.
@@ -138,8 +193,7 @@ final class ReplicaGoal implements EvennessGoal {
 
     /// Returns the partition's move with the greatest gain, or null if none is worth its cost.
     private @Nullable Transfer bestMove(int partition, double threshold) {
-        double bytes = partitions.bytes(partition);
-        double writes = partitions.writeRate[partition];
+
         var topic = spread.of(partitions.topicOf(partition));
         int start = cluster.start(partition);
         var leavingGains = new double[cluster.end(partition) - start];
@@ -148,21 +202,17 @@ final class ReplicaGoal implements EvennessGoal {
             ProjectedBroker source = cluster.brokerAt(start + i);
             leavingGains[i] =
                     source.mayReceive()
-                            ? source.penalty(0, 0, 0)
-                                    - source.penalty(-bytes, -writes, -1)
-                                    + topic.gainOfLeaving(source)
+                            ? gainOfLeaving(partition, topic, source)
                             : Double.NEGATIVE_INFINITY;
             bestLeavingGain = Math.max(bestLeavingGain, leavingGains[i]);
         }
         Transfer best = null;
         double bestGain = threshold * moves.cost(partition, brokers.getFirst());
         for (ProjectedBroker target : brokers) {
-            double penalty = target.penalty(0, 0, 0);
-            if (bestLeavingGain + penalty <= bestGain) {
+            if (bestLeavingGain + target.penalty(0, 0, 0) <= bestGain) {
                 continue;
             }
-            double joiningGain =
-                    penalty - target.penalty(bytes, writes, 1) + topic.gainOfJoining(target);
+            double joiningGain = gainOfJoining(partition, topic, target);
             for (int i = 0; i < leavingGains.length; i++) {
                 ProjectedBroker source = cluster.brokerAt(start + i);
                 if (leavingGains[i] + joiningGain > bestGain
