@@ -30,7 +30,9 @@ class BalancerReportsTest {
             }
             ConsoleBrowser browser = browsers.getFirst();
 
-            setMode(browser, "advise");
+            // The result must not depend on how full this machine's disk is.
+            set(browser, "disk.percent", "100");
+            set(browser, "mode", "advise");
             assertThat(browser.post("balancer/drain", "{'broker':3}").status()).isEqualTo(200);
             awaitStatus(browser, "plannedMoves", 2L);
             for (ConsoleBrowser each : browsers) {
@@ -46,10 +48,14 @@ class BalancerReportsTest {
 
             explainsImpossibleDrain(browser);
 
-            setMode(browser, "heal");
-            awaitStatus(browser, "finishedMoves", 2L);
-            assertThat(field(browser.get("balancer").list("brokers").getLast(), "replicas"))
-                    .isEqualTo(0L);
+            set(browser, "mode", "heal");
+            RunningCluster.await(
+                    "broker 3 is empty",
+                    () ->
+                            field(browser.get("balancer").list("brokers").getLast(), "replicas")
+                                    .equals(0L));
+            // Moving a leadership ahead of its replica counts as a further move.
+            assertThat((Long) browser.get("balancer").at("finishedMoves")).isBetween(2L, 4L);
 
             assertThat(browser.post("balancer/drain", "{'broker':3,'stop':true}").status())
                     .isEqualTo(200);
@@ -72,8 +78,9 @@ class BalancerReportsTest {
                 .isEqualTo(200);
     }
 
-    private static void setMode(ConsoleBrowser browser, String mode) throws Exception {
-        String change = "{'type':'broker','set':{'odradek.balancer.mode':'" + mode + "'}}";
+    private static void set(ConsoleBrowser browser, String name, String value) throws Exception {
+        String change =
+                "{'type':'broker','set':{'odradek.balancer.%s':'%s'}}".formatted(name, value);
         assertThat(browser.post("configs/alter", change).status()).isEqualTo(200);
     }
 
