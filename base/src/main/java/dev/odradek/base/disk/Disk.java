@@ -191,6 +191,12 @@ public interface Disk {
     /// Returns the size in bytes of the file system that contains `path`.
     long totalBytes(Path path) throws IOException;
 
+    /// Returns the free bytes of the file system that contains `path` that this process may not
+    /// use, such as the blocks reserved for root.
+    default long reservedBytes(Path path) throws IOException {
+        return 0;
+    }
+
     /// Returns the device number of the file system that contains `path`, or [#UNKNOWN_DEVICE].
     default long device(Path path) throws IOException {
         return UNKNOWN_DEVICE;

@@ -215,6 +215,11 @@ public final class RealDisk implements Disk {
     }
 
     @Override
+    public long reservedBytes(Path path) throws IOException {
+        return Math.max(0, path.toFile().getFreeSpace() - usableBytes(path));
+    }
+
+    @Override
     public long device(Path path) throws IOException {
         return path.getFileSystem().supportedFileAttributeViews().contains("unix")
                 ? (long) Files.getAttribute(path, "unix:dev")

@@ -192,6 +192,13 @@ public final class WatchedDisk implements Disk {
     }
 
     @Override
+    public long reservedBytes(Path path) throws IOException {
+        try (var _ = begin(STAT, path)) {
+            return disk.reservedBytes(path);
+        }
+    }
+
+    @Override
     public long device(Path path) throws IOException {
         try (var _ = begin(STAT, path)) {
             return disk.device(path);

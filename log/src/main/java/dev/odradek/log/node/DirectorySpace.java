@@ -39,7 +39,12 @@ public final class DirectorySpace {
 
     private void measure() {
         try {
-            last = new DiskSpace(disk.totalBytes(path), disk.usableBytes(path), disk.device(path));
+            last =
+                    new DiskSpace(
+                            disk.totalBytes(path),
+                            disk.usableBytes(path),
+                            disk.reservedBytes(path),
+                            disk.device(path));
         } catch (IOException e) {
             last = DiskSpace.UNKNOWN;
             failures.warn(() ->

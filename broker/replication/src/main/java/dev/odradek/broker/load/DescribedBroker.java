@@ -52,6 +52,7 @@ record DescribedBroker(SortedMap<Uuid, DirectoryLoad> directories, List<PolledLo
                             new DiskSpace(
                                     directory.totalBytes(),
                                     directory.usableBytes(),
+                                    0,
                                     Disk.UNKNOWN_DEVICE),
                             logs.get(i).stream().mapToLong(log -> log.sizeBytes).sum()));
             logs.get(i).forEach(log -> distinct.put(log.partition, log));

@@ -21,7 +21,7 @@ final class DirectoryLoads {
     /// @param logBytes the size of its logs
     record Measured(@Nullable Uuid id, String path, DiskSpace space, long logBytes) {
         long usedBytes() {
-            return Math.max(0, space.totalBytes() - space.usableBytes());
+            return Math.max(0, space.capacityBytes() - space.usableBytes());
         }
     }
 
@@ -33,7 +33,7 @@ final class DirectoryLoads {
     ///   all its replicas in [DirectoryId#MIGRATING], which gets the sum of its volumes
     static SortedMap<Uuid, DirectoryLoad> of(List<Measured> directories, boolean hasIds) {
         var loads = new TreeMap<Uuid, DirectoryLoad>();
-        if (directories.stream().anyMatch(each -> each.space().totalBytes() <= 0)) {
+        if (directories.stream().anyMatch(each -> each.space().capacityBytes() <= 0)) {
             return loads;
         }
         for (Measured directory : directories) {
@@ -46,7 +46,7 @@ final class DirectoryLoads {
             var load =
                     new DirectoryLoad(
                             directory.path(),
-                            first.space().totalBytes(),
+                            first.space().capacityBytes(),
                             first.usedBytes(),
                             volume);
             if (hasIds && directory.id() != null) {

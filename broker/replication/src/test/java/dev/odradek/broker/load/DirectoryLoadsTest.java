@@ -21,13 +21,24 @@ class DirectoryLoadsTest {
 
     private void add(long totalGib, long usedBytes, long device, long logBytes) {
         int index = directories.size();
-        var space = new DiskSpace(totalGib * GIB, totalGib * GIB - usedBytes, device);
+        var space = new DiskSpace(totalGib * GIB, totalGib * GIB - usedBytes, 0, device);
         directories.add(
                 new DirectoryLoads.Measured(new Uuid(1, index), "/d" + index, space, logBytes));
     }
 
     private Collection<DirectoryLoad> loads() {
         return DirectoryLoads.of(directories, true).values();
+    }
+
+    @Test
+    void reservedBlocksAreNeitherCapacityNorUsage() {
+        var space = new DiskSpace(100 * GIB, 30 * GIB, 10 * GIB, 1);
+        var id = new Uuid(1, 1);
+
+        assertThat(
+                        DirectoryLoads.of(
+                                List.of(new DirectoryLoads.Measured(id, "/a", space, 0)), true))
+                .containsEntry(id, new DirectoryLoad("/a", 90 * GIB, 60 * GIB, 0));
     }
 
     @Test

@@ -109,7 +109,8 @@ public final class AddedReplicaPlacement implements MetadataPublisher.Subscriber
                             ? DiskSpace.UNKNOWN
                             : logs.space(path);
             if (space.isKnown()) {
-                long reserveBytes = space.totalBytes() / 100 * (100 - settings.get().diskPercent());
+                long reserveBytes =
+                        space.capacityBytes() / 100 * (100 - settings.get().diskPercent());
                 candidates.put(path, new Candidate(path, space.usableBytes() - reserveBytes));
             }
         }
