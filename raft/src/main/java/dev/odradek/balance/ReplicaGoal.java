@@ -67,10 +67,11 @@ final class ReplicaGoal implements EvennessGoal {
     /// Leaves the projection unchanged. [#schedule()] adds the moves to the plan.
     @Override
     public Outcome plan() {
+        double penaltyBefore = penalty();
         boolean isComplete =
                 !draft.schedule.isFull()
                         && (isEven() || search(new EveningCandidates(draft, brokers)));
-        if (moves.size() > 0 && !isEven()) {
+        if (penalty() > penaltyBefore / 2 && !isEven()) {
             keepMovesThatHelpAlone();
         }
         var outcome = new Outcome(moves.size() > 0, isComplete, imbalance(Share.START));
@@ -79,9 +80,12 @@ final class ReplicaGoal implements EvennessGoal {
         return outcome;
     }
 
-    /// Only some moves of a plan start before the next plan is made. Where evenness is out of
-    /// reach, moves that depend on each other would leave something to repair each time, without
-    /// end.
+    private double penalty() {
+        return brokers.stream().mapToDouble(broker -> broker.penalty(0, 0, 0)).sum();
+    }
+
+    /// Only some moves of a plan start before the next plan is made. Where little can be gained,
+    /// moves that depend on each other would leave something to repair each time, without end.
     private void keepMovesThatHelpAlone() {
         for (Transfer move : moves.takeBack()) {
             if (mayStart(move) && surplus(move) > 0) {
