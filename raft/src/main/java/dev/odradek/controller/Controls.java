@@ -1,7 +1,7 @@
 package dev.odradek.controller;
 
 import dev.odradek.controller.balance.BalanceControl;
-import dev.odradek.controller.balance.SlowBrokers;
+import dev.odradek.controller.balance.slow.SlowBrokers;
 import dev.odradek.controller.broker.BrokerControl;
 import dev.odradek.controller.broker.BrokerSessions;
 import dev.odradek.controller.broker.ProducerIdControl;

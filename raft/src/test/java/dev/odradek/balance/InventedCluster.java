@@ -2,6 +2,7 @@ package dev.odradek.balance;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.odradek.balance.planner.Planner;
 import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.DirectoryId;

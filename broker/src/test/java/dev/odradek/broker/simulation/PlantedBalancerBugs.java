@@ -35,14 +35,16 @@ final class PlantedBalancerBugs {
                     bug(HARM, "RACKS_IGNORED")
                             .describedAs(
                                     "a replica moves out of the only broker that keeps its partition in a rack")
-                            .plantedBy(dropCall("balance.MoveRules", "keepsRacks", "losesRack"))
+                            .plantedBy(
+                                    dropCall(
+                                            "balance.planner.MoveRules", "keepsRacks", "losesRack"))
                             .foundBy(MoveChecks.MOVES_KEEP_RACKS, 4, LONG),
                     bug(HARM, "DISK_BOUND_IGNORED")
                             .describedAs(
                                     "Cruise Control #1590: the planner fills directories up to their capacity")
                             .plantedBy(
                                     replaceCall(
-                                            "balance.ProjectedBroker",
+                                            "balance.planner.ProjectedBroker",
                                             "<init>",
                                             "diskPercent",
                                             REPLACEMENTS + "wholeDisk"))
@@ -51,11 +53,14 @@ final class PlantedBalancerBugs {
                             .describedAs(
                                     "a broker that has just started receives replicas before it has reported its disks")
                             .plantedBy(
-                                    dropLoad("balance.ProjectedBroker", "mayReceive", "isAwaited"))
+                                    dropLoad(
+                                            "balance.planner.ProjectedBroker",
+                                            "mayReceive",
+                                            "isAwaited"))
                             .foundBy(DiskChecks.MOVES_FIT_DISKS, 31, LONG),
                     bug(HARM, "SLOTS_NOT_TAKEN")
                             .describedAs("a broker takes part in any number of moves at a time")
-                            .plantedBy(dropCall("balance.MoveSlots", "take", "merge"))
+                            .plantedBy(dropCall("balance.planner.MoveSlots", "take", "merge"))
                             .foundBy(PaceCheck.MOVES_ARE_PACED, 15, LONG),
                     bug(DISOBEDIENCE, "ADVICE_CARRIED_OUT")
                             .describedAs(
@@ -85,18 +90,19 @@ final class PlantedBalancerBugs {
                             .describedAs("mode heal pursues all goals")
                             .plantedBy(
                                     replaceCall(
-                                            "balance.Planner",
+                                            "balance.planner.Planner",
                                             "plan",
                                             "plans",
                                             REPLACEMENTS + "plansEverything"))
                             .foundBy(MoveChecks.OFF_MEANS_OFF, 10, LONG),
                     bug(DISOBEDIENCE, "EXCLUSION_IGNORED")
                             .describedAs("excluded topics move like all others")
-                            .plantedBy(dropCall("balance.MoveRules", "check", "isExcluded"))
+                            .plantedBy(dropCall("balance.planner.MoveRules", "check", "isExcluded"))
                             .foundBy(MoveChecks.OPERATOR_WINS, 19, LONG),
                     bug(DISOBEDIENCE, "REASSIGNMENT_OVERWRITTEN")
                             .describedAs("the planner moves a partition that is being reassigned")
-                            .plantedBy(dropCall("balance.MoveRules", "check", "isReassigning"))
+                            .plantedBy(
+                                    dropCall("balance.planner.MoveRules", "check", "isReassigning"))
                             .foundBy(MoveChecks.OPERATOR_WINS, 7, LONG),
                     bug(DISOBEDIENCE, "NEW_TOPIC_ON_DRAINED_BROKER")
                             .describedAs(
@@ -119,13 +125,13 @@ final class PlantedBalancerBugs {
                     bug(FALSE_ALARMS, "MASS_FAILURE_REBUILT")
                             .describedAs(
                                     "the replicas of a whole rack or of many brokers are rebuilt without the operator")
-                            .plantedBy(dropCall("balance.Outages", "<init>", "brake"))
+                            .plantedBy(dropCall("balance.planner.Outages", "<init>", "brake"))
                             .foundBy(MoveChecks.NO_EARLY_REBUILD, 7, LONG),
                     bug(FALSE_ALARMS, "EARLY_FENCES_UNBRAKED")
                             .describedAs("several brokers are fenced early within 30 seconds")
                             .plantedBy(
                                     dropCall(
-                                            "controller.balance.EarlyFenceControl",
+                                            "controller.balance.fence.EarlyFenceControl",
                                             "obstacle",
                                             "isBraking"))
                             .foundBy(FenceChecks.ONE_EARLY_FENCE, 11, LONG),
@@ -134,7 +140,7 @@ final class PlantedBalancerBugs {
                                     "the report of a partner fences a broker that the controller has heard from")
                             .plantedBy(
                                     dropCall(
-                                            "controller.balance.EarlyFenceControl",
+                                            "controller.balance.fence.EarlyFenceControl",
                                             "check",
                                             "allowanceMs"))
                             .foundBy(FenceChecks.ONE_EARLY_FENCE, 7, LONG),
@@ -152,7 +158,7 @@ final class PlantedBalancerBugs {
                             .describedAs("a slow broker is recognized, but keeps its leaderships")
                             .plantedBy(
                                     dropCall(
-                                            "controller.balance.SlowBrokers",
+                                            "controller.balance.slow.SlowBrokers",
                                             "check",
                                             "chooseDemoted"))
                             .foundBy(DemotionChecks.SLOW_BROKER_LEADS_NOTHING, 52, LONG),
@@ -161,13 +167,14 @@ final class PlantedBalancerBugs {
                                     "the replicas of a failed log directory are neither rebuilt nor reported")
                             .plantedBy(
                                     dropCall(
-                                            "balance.RebuildGoal",
+                                            "balance.planner.RebuildGoal",
                                             "isLost",
                                             "isInOfflineDirectory"))
                             .foundBy(HealedBalance.HEALED_OR_EXPLAINED, 3, LONG),
                     bug(NO_END, "FULL_DIRECTORY_NOT_REPORTED")
                             .describedAs("a directory that cannot be relieved has no obstacle")
-                            .plantedBy(dropCall("balance.DiskGoal$Relief", "plan", "report"))
+                            .plantedBy(
+                                    dropCall("balance.planner.DiskGoal$Relief", "plan", "report"))
                             .foundBy(HealedBalance.HEALED_OR_EXPLAINED, 2, LONG));
 
     private PlantedBalancerBugs() {}

@@ -1,10 +1,11 @@
 package dev.odradek.controller.balance;
 
 import dev.odradek.balance.Move;
-import dev.odradek.balance.MoveSlots;
 import dev.odradek.balance.PartitionId;
 import dev.odradek.balance.PlanInput;
+import dev.odradek.balance.planner.MoveSlots;
 import dev.odradek.base.check.OwnedBy;
+import dev.odradek.controller.balance.directory.DirectoryMoveOrders;
 import dev.odradek.metadata.ClusterImage;
 import java.util.ArrayList;
 import java.util.Collections;

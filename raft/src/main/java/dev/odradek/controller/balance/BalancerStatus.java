@@ -6,6 +6,8 @@ import dev.odradek.balance.Goal;
 import dev.odradek.balance.Move;
 import dev.odradek.balance.Obstacle;
 import dev.odradek.balance.PartitionId;
+import dev.odradek.controller.balance.fence.EarlyFenceCounts;
+import dev.odradek.controller.balance.slow.SlownessStatus;
 import dev.odradek.wire.codec.Uuid;
 import java.util.List;
 import java.util.Map;

@@ -3,6 +3,8 @@ package dev.odradek.controller.balance;
 import dev.odradek.balance.BrokerConditions;
 import dev.odradek.balance.PlanInput;
 import dev.odradek.balance.PlannerMemory;
+import dev.odradek.controller.balance.directory.DirectoryMoveOrders;
+import dev.odradek.controller.balance.slow.SlowBrokers;
 import dev.odradek.controller.decision.ClusterView;
 
 /// The parts of the controller that know what the metadata image does not. They are owned by the

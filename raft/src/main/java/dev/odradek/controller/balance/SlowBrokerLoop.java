@@ -5,6 +5,7 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
+import dev.odradek.controller.balance.slow.SlowBrokers;
 import dev.odradek.controller.decision.Decision;
 import java.util.SortedSet;
 

@@ -4,7 +4,7 @@ import dev.odradek.balance.Move;
 import dev.odradek.balance.PartitionId;
 import dev.odradek.balance.Plan;
 import dev.odradek.balance.PlanInput;
-import dev.odradek.balance.Planner;
+import dev.odradek.balance.planner.Planner;
 import dev.odradek.base.time.Clock;
 import java.util.List;
 import java.util.Map;

@@ -24,63 +24,69 @@ final class PlantedPlannerBugs {
             List.of(
                     bug(56, "RACK_GIVEN_UP")
                             .describedAs("Redpanda issue 15270: a move ignores racks")
-                            .plantedBy(dropCall("balance.MoveRules", "keepsRacks", "losesRack"))
+                            .plantedBy(
+                                    dropCall(
+                                            "balance.planner.MoveRules", "keepsRacks", "losesRack"))
                             .foundBy(MOVES_KEEP_RACKS.toString(), 2, BUILD),
                     bug(56, "REPLICA_LISTED_TWICE")
                             .describedAs("a replica moves to a broker that already has one")
-                            .plantedBy(dropCall("balance.MoveRules", "check", "hosts"))
+                            .plantedBy(dropCall("balance.planner.MoveRules", "check", "hosts"))
                             .foundBy(MOVES_KEEP_COPIES.toString(), 3, LONG),
                     bug(56, "ARRIVALS_NOT_COUNTED")
                             .describedAs(
                                     "Redpanda issue 29241: replicas that the figures do not show yet take no space")
-                            .plantedBy(dropCall("balance.Figures", "account", "expectRest"))
+                            .plantedBy(dropCall("balance.planner.Figures", "account", "expectRest"))
                             .foundBy(MOVES_FIT_DISKS.toString(), 8, LONG),
                     bug(56, "RUNNING_MOVES_NOT_COUNTED")
                             .describedAs("each plan starts four more moves per broker")
-                            .plantedBy(dropCall("balance.MoveSlots", "occupy", "forEach"))
+                            .plantedBy(dropCall("balance.planner.MoveSlots", "occupy", "forEach"))
                             .foundBy(MOVES_ARE_PACED.toString(), 2, BUILD),
                     bug(56, "HOURLY_LIMIT_IGNORED")
                             .describedAs("a partition is balanced again at once")
-                            .plantedBy(dropCall("balance.MoveRules", "isResting", "get"))
+                            .plantedBy(dropCall("balance.planner.MoveRules", "isResting", "get"))
                             .foundBy(MOVES_ARE_PACED.toString(), 2, LONG),
                     bug(56, "BALANCES_DURING_RESTART")
                             .describedAs("balancing continues while a broker is briefly away")
-                            .plantedBy(dropCall("balance.Hysteresis", "pursue", "pause"))
+                            .plantedBy(dropCall("balance.planner.Hysteresis", "pursue", "pause"))
                             .foundBy(MOVES_ARE_PACED.toString(), 2, LONG),
                     bug(57, "RUNNING_MOVE_REPLACED")
                             .describedAs("a goal replaces the target of a running reassignment")
-                            .plantedBy(dropCall("balance.MoveRules", "check", "isReassigning"))
+                            .plantedBy(
+                                    dropCall("balance.planner.MoveRules", "check", "isReassigning"))
                             .foundBy(OPERATOR_WINS.toString(), 14, LONG),
                     bug(58, "FENCED_TAKEN_FOR_DEAD")
                             .describedAs(
                                     "Redpanda issue 5894: a broker is rebuilt as soon as it is fenced")
-                            .plantedBy(dropCall("balance.Outages", "judgeGone", "remainingMs"))
+                            .plantedBy(
+                                    dropCall("balance.planner.Outages", "judgeGone", "remainingMs"))
                             .foundBy(NO_EARLY_REBUILD.toString(), 4, LONG),
                     bug(58, "MASS_FAILURE_REBUILT")
                             .describedAs("a lost rack, or over a third of the brokers, is rebuilt")
-                            .plantedBy(dropCall("balance.Outages", "<init>", "brake"))
+                            .plantedBy(dropCall("balance.planner.Outages", "<init>", "brake"))
                             .foundBy(NO_EARLY_REBUILD.toString(), 2, LONG),
                     bug(56, "SLOW_BROKER_FILLED")
                             .describedAs("AutoMQ issue 1120: a slow broker attracts partitions")
-                            .plantedBy(dropLoad("balance.ProjectedBroker", "mayLead", "isSlow"))
+                            .plantedBy(
+                                    dropLoad(
+                                            "balance.planner.ProjectedBroker", "mayLead", "isSlow"))
                             .foundBy(TARGETS_ARE_HEALTHY.toString(), 9, LONG),
                     bug(59, "LEADER_ORDER_UNCHANGED")
                             .describedAs(
                                     "a leader change has no effect, and is planned again every hour")
-                            .plantedBy(dropCall("balance.Projection", "prefer", "rotate"))
+                            .plantedBy(dropCall("balance.planner.Projection", "prefer", "rotate"))
                             .foundBy(BALANCER_RESTS.toString(), 2, LONG),
                     bug(59, "FAILED_DIRECTORY_IGNORED")
                             .describedAs("the replicas of a failed log directory are not rebuilt")
                             .plantedBy(
                                     dropCall(
-                                            "balance.RebuildGoal",
+                                            "balance.planner.RebuildGoal",
                                             "isLost",
                                             "isInOfflineDirectory"))
                             .foundBy(HEALED_OR_EXPLAINED.toString(), 7, LONG),
                     bug(59, "OBSTACLE_NOT_REPORTED")
                             .describedAs(
                                     "a replica that cannot be rebuilt stays without an explanation")
-                            .plantedBy(dropCall("balance.Draft", "evacuate", "block"))
+                            .plantedBy(dropCall("balance.planner.Draft", "evacuate", "block"))
                             .foundBy(HEALED_OR_EXPLAINED.toString(), 7, LONG));
 
     private PlantedPlannerBugs() {}

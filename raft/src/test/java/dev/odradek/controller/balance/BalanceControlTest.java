@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.balance.Goal;
 import dev.odradek.balance.Move;
-import dev.odradek.balance.MoveSlots;
 import dev.odradek.balance.Obstacle;
+import dev.odradek.balance.planner.MoveSlots;
 import dev.odradek.controller.TestCluster;
 import dev.odradek.wire.ErrorCode;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.odradek.controller.balance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.balance.MoveSlots;
+import dev.odradek.balance.planner.MoveSlots;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.raft.driver.CommittedBatch;
 import dev.odradek.raft.driver.SnapshotContents;

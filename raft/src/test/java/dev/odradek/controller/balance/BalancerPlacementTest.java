@@ -3,6 +3,7 @@ package dev.odradek.controller.balance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.controller.TestCluster;
+import dev.odradek.controller.balance.slow.BrokerHealth;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.CreatePartitionsRequest;

@@ -3,9 +3,10 @@ package dev.odradek.controller.balance;
 import static java.util.Objects.requireNonNull;
 
 import dev.odradek.balance.PartitionId;
-import dev.odradek.balance.SlownessReport;
-import dev.odradek.balance.SlownessReport.StalledDirectory;
+import dev.odradek.balance.report.SlownessReport;
+import dev.odradek.balance.report.SlownessReport.StalledDirectory;
 import dev.odradek.controller.TestCluster;
+import dev.odradek.controller.balance.slow.SlownessStatus;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.wire.PrivateTag;
 import dev.odradek.wire.message.CreateTopicsRequest.CreatableReplicaAssignment;

@@ -1,16 +1,20 @@
 package dev.odradek.controller.balance;
 
-import static dev.odradek.controller.balance.BrokerHealth.GOOD_AFTER_SLOWNESS_MS;
-import static dev.odradek.controller.balance.BrokerHealth.GOOD_AFTER_STALL_MS;
-import static dev.odradek.controller.balance.BrokerHealth.SLOW_AFTER_MS;
-import static dev.odradek.controller.balance.LeaderHandover.RETURN_STEPS;
-import static dev.odradek.controller.balance.LeaderHandover.RETURN_STEP_MS;
 import static dev.odradek.controller.balance.ReportingCluster.TOPIC;
+import static dev.odradek.controller.balance.slow.BrokerHealth.GOOD_AFTER_SLOWNESS_MS;
+import static dev.odradek.controller.balance.slow.BrokerHealth.GOOD_AFTER_STALL_MS;
+import static dev.odradek.controller.balance.slow.BrokerHealth.SLOW_AFTER_MS;
+import static dev.odradek.controller.balance.slow.LeaderHandover.RETURN_STEPS;
+import static dev.odradek.controller.balance.slow.LeaderHandover.RETURN_STEP_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.balance.PartitionId;
 import dev.odradek.controller.TestCluster;
-import dev.odradek.controller.balance.SlownessStatus.State;
+import dev.odradek.controller.balance.slow.LeaderHandover;
+import dev.odradek.controller.balance.slow.SlicedScan;
+import dev.odradek.controller.balance.slow.SlowBrokers;
+import dev.odradek.controller.balance.slow.SlownessStatus;
+import dev.odradek.controller.balance.slow.SlownessStatus.State;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.MetadataVersion;
 import dev.odradek.wire.ErrorCode;

@@ -1,6 +1,6 @@
 package dev.odradek.broker.replica.slow;
 
-import dev.odradek.balance.SlownessReport;
+import dev.odradek.balance.report.SlownessReport;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskActivity;

@@ -1,8 +1,8 @@
 package dev.odradek.broker.replica.slow;
 
 import dev.odradek.balance.PartitionId;
-import dev.odradek.balance.SlownessReport;
-import dev.odradek.balance.SlownessReport.StalledDirectory;
+import dev.odradek.balance.report.SlownessReport;
+import dev.odradek.balance.report.SlownessReport.StalledDirectory;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.disk.DiskActivity;
 import dev.odradek.broker.node.NodeContext;

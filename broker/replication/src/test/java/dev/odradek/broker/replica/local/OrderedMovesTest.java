@@ -15,7 +15,7 @@ import dev.odradek.balance.Move;
 import dev.odradek.balance.Obstacle;
 import dev.odradek.balance.PartitionId;
 import dev.odradek.balance.RunningDirectoryMove;
-import dev.odradek.controller.balance.DirectoryMoveOrders;
+import dev.odradek.controller.balance.directory.DirectoryMoveOrders;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.producer.AppendOrigin;

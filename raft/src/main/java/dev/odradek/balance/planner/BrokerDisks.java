@@ -1,0 +1,168 @@
+package dev.odradek.balance.planner;
+
+import dev.odradek.balance.BrokerLoad;
+import dev.odradek.balance.PlannerMemory.DiskBaseline;
+import dev.odradek.metadata.BrokerRegistration;
+import dev.odradek.metadata.DirectoryId;
+import dev.odradek.wire.codec.Uuid;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// The projected volumes of one broker. A broker without figures has none, and is assumed to have
+/// room.
+///
+/// The planner chooses the directory of a new replica on an Odradek broker. Apache Kafka chooses by
+/// the number of logs, regardless of space, so there a replica must fit on every volume with an
+/// open directory.
+final class BrokerDisks {
+    /// Exceeds the default `log.segment.delete.delay.ms` by more than a reporting interval.
+    private static final long BASELINE_HOLD_MS = 3 * 60_000;
+
+    /// Bounds the time for which continuous moves hide the growth of foreign data.
+    private static final long BASELINE_MAX_AGE_MS = 15 * 60_000;
+
+    final List<ProjectedVolume> volumes = new ArrayList<>();
+    private final List<ProjectedVolume> open;
+    private final boolean acceptsDirectory;
+
+    /// Whether a running or planned move takes a replica off one of the volumes.
+    boolean hasDepartures;
+
+    private @Nullable DiskBaseline baseline;
+
+    BrokerDisks(
+            @Nullable BrokerRegistration broker,
+            @Nullable BrokerLoad load,
+            boolean isPaced,
+            int diskPercent) {
+        List<Uuid> online = broker == null ? List.of() : broker.directories();
+        if (broker != null && load != null) {
+            addVolumes(broker, load, diskPercent);
+        }
+        open = volumes.stream().filter(each -> !each.openDirectories.isEmpty()).toList();
+        acceptsDirectory =
+                isPaced && volumes.size() > 1 && online.contains(volumes.getFirst().id());
+    }
+
+    private void addVolumes(BrokerRegistration broker, BrokerLoad load, int diskPercent) {
+        List<Uuid> cordoned = Objects.requireNonNullElse(broker.cordonedDirectories(), List.of());
+        // Figures may still list a failed directory. Polled ones may lack the real IDs.
+        boolean hasIds = broker.directories().stream().anyMatch(load.directories()::containsKey);
+        var byNumber = new HashMap<Integer, ProjectedVolume>();
+        load.directories()
+                .forEach((id, each) -> {
+                    if ((hasIds && !broker.directories().contains(id))
+                            || each.capacityBytes() <= 0
+                            || each.usedBytes() < 0) {
+                        return;
+                    }
+                    ProjectedVolume volume = byNumber.get(each.volume());
+                    if (volume == null) {
+                        volume = new ProjectedVolume(each, diskPercent);
+                        byNumber.put(each.volume(), volume);
+                        volumes.add(volume);
+                    }
+                    volume.directories.add(id);
+                    if (!cordoned.contains(id)) {
+                        volume.openDirectories.add(id);
+                    }
+                });
+    }
+
+    boolean isMeasured() {
+        return !volumes.isEmpty();
+    }
+
+    double capacityBytes() {
+        return volumes.stream().mapToDouble(each -> each.capacityBytes).sum();
+    }
+
+    /// Whether the broker follows the planner's choice among its volumes.
+    boolean acceptsDirectory() {
+        return acceptsDirectory;
+    }
+
+    /// Returns the volume of the directory `id`, or null if it is unknown. Brokers withdraw
+    /// replicas from a full directory as lost, so those count on the fullest one.
+    @Nullable ProjectedVolume find(Uuid id) {
+        for (ProjectedVolume each : volumes) {
+            if (each.directories.contains(id)) {
+                return each;
+            }
+        }
+        if (id.equals(DirectoryId.LOST)) {
+            return volumes.stream()
+                    .max(Comparator.comparingDouble(each -> each.usedBytes / each.capacityBytes))
+                    .orElse(null);
+        }
+        return volumes.size() == 1 && DirectoryId.isReserved(id) ? volumes.getFirst() : null;
+    }
+
+    /// Returns the volumes on which a new replica may end up.
+    List<ProjectedVolume> destinations() {
+        if (!acceptsDirectory || open.size() < 2) {
+            return open;
+        }
+        ProjectedVolume roomiest = open.getFirst();
+        for (ProjectedVolume each : open) {
+            if (each.room(1) > roomiest.room(1)) {
+                roomiest = each;
+            }
+        }
+        return List.of(roomiest);
+    }
+
+    /// Whether a new replica leaves its volume within `fill` times the bound.
+    boolean fits(double bytes, double fill) {
+        for (ProjectedVolume each : destinations()) {
+            if (bytes > each.room(fill)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /// Counts bytes that a running move copies to a directory that the broker has yet to report.
+    void expectAnywhere(double bytes) {
+        for (ProjectedVolume each : open) {
+            each.projectedBytes += bytes / open.size();
+            each.peakBytes += bytes;
+        }
+    }
+
+    /// Corrects the volumes by the `previous` baseline while it is held, or else takes a new one.
+    /// The figures must be complete.
+    void applyBaseline(@Nullable DiskBaseline previous, long reportedMs) {
+        if (previous == null
+                || reportedMs >= previous.heldUntilMs()
+                || reportedMs - previous.measuredMs() >= BASELINE_MAX_AGE_MS) {
+            var foreign = new TreeMap<Uuid, Double>();
+            volumes.forEach(each -> foreign.put(each.id(), each.usedBytes - each.ownBytes));
+            baseline =
+                    new DiskBaseline(Collections.unmodifiableMap(foreign), reportedMs, reportedMs);
+            return;
+        }
+        baseline = previous;
+        for (ProjectedVolume each : volumes) {
+            double measured = each.usedBytes - each.ownBytes;
+            double correction =
+                    previous.foreignBytes().getOrDefault(each.id(), measured) - measured;
+            each.projectedBytes += correction;
+            each.peakBytes += Math.max(0, correction);
+        }
+    }
+
+    /// Returns the baseline for the next plan, or null if the figures are incomplete.
+    @Nullable DiskBaseline nextBaseline(long nowMs) {
+        return baseline == null || !hasDepartures
+                ? baseline
+                : new DiskBaseline(
+                        baseline.foreignBytes(), baseline.measuredMs(), nowMs + BASELINE_HOLD_MS);
+    }
+}

@@ -1,0 +1,55 @@
+package dev.odradek.balance.planner;
+
+import org.jspecify.annotations.Nullable;
+
+/// The reasons why a replica cannot move. Those about a target broker come first, ordered by how
+/// close the broker is to qualifying, so the highest of all brokers is the one to report.
+enum Hindrance {
+    NO_BROKER(
+            true,
+            "every other broker already has a replica, or is dead, drained or cordoned. Add a broker, or uncordon a log directory."),
+    RACKS(
+            true,
+            "the remaining brokers are in the wrong racks. Add a broker to a rack that the partition needs."),
+    UNPACED(
+            true,
+            "a copy between two Apache Kafka brokers cannot be paced. Reassign the partition with a throttle, or run Odradek on these brokers."),
+    NO_ROOM(
+            true,
+            "no suitable broker has room below odradek.balancer.disk.percent. Add disk space or a broker, lower the retention, or raise that setting."),
+    UNAVAILABLE(
+            false,
+            "the suitable brokers are fenced, starting, shutting down or slow. The move starts when one of them recovers."),
+    OFFLINE(
+            true,
+            "the partition has no leader to copy from. Start a broker that has an in-sync replica, or elect a leader uncleanly and accept the loss of records."),
+    EXCLUDED(
+            true,
+            "the topic matches odradek.balancer.exclude. Change that setting, or reassign the partition."),
+    MOVING(
+            false,
+            "the partition is already being moved. The balancer continues when that move completes or is canceled."),
+    HELD(
+            false,
+            "an operator recently canceled a reassignment of the partition. The balancer tries again in a few minutes.");
+
+    final boolean needsOperator;
+
+    /// The cause and the remedy, as the second half of a sentence.
+    final String explanation;
+
+    Hindrance(boolean needsOperator, String explanation) {
+        this.needsOperator = needsOperator;
+        this.explanation = explanation;
+    }
+
+    /// Whether the cluster has no place for the replica.
+    boolean isPermanent() {
+        return compareTo(NO_ROOM) <= 0;
+    }
+
+    /// Returns the higher of two hindrances.
+    Hindrance or(@Nullable Hindrance other) {
+        return other == null || compareTo(other) >= 0 ? this : other;
+    }
+}

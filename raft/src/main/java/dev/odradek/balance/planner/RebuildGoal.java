@@ -1,0 +1,70 @@
+package dev.odradek.balance.planner;
+
+import dev.odradek.balance.Goal;
+import dev.odradek.metadata.DirectoryId;
+
+/// Replaces the replicas of dead brokers and failed log directories, in partitions with the fewest
+/// in-sync replicas first.
+///
+/// A broker does not recreate a replica while one of its directories is offline, because the data
+/// may still be there. Such a replica is therefore rebuilt on another broker.
+final class RebuildGoal {
+    private final Draft draft;
+    private final Projection cluster;
+    private final PartitionTable partitions;
+
+    RebuildGoal(Draft draft) {
+        this.draft = draft;
+        cluster = draft.cluster;
+        partitions = draft.partitions;
+    }
+
+    void plan() {
+        Redirection.plan(
+                draft,
+                Goal.REBUILD,
+                (partition, broker) -> isLost(partition, broker) ? reason(broker) : null);
+        int[] damaged =
+                cluster.impaired.stream()
+                        .filter(partition -> !draft.rules.isPlanned(partition))
+                        .filter(partition ->
+                                cluster.hasReplica(partition, broker -> isLost(partition, broker)))
+                        .toArray();
+        // Large replicas are placed first, while there is still room for them.
+        int[] bySize = PartitionTable.descending(damaged, partitions::bytes);
+        for (int partition : PartitionTable.descending(bySize, each -> 1.0 / (1 + copies(each)))) {
+            var lost =
+                    cluster.replicas(partition).stream()
+                            .filter(broker -> isLost(partition, broker))
+                            .toList();
+            var copies = draft.evacuate(Goal.REBUILD, partition, lost, copies(partition) == 1);
+            if (!copies.isEmpty()) {
+                draft.schedule.reassign(Goal.REBUILD, partition, copies, reason(lost.getFirst()));
+            }
+        }
+    }
+
+    private int copies(int partition) {
+        return partitions.registration(partition).isr().size();
+    }
+
+    private boolean isLost(int partition, ProjectedBroker broker) {
+        if (broker.isGone || !cluster.isInOfflineDirectory(partition, broker)) {
+            return broker.isDead;
+        }
+        return broker.isLossFinal
+                || !DirectoryId.LOST.equals(
+                        partitions.registration(partition).directory(broker.id));
+    }
+
+    private static String reason(ProjectedBroker broker) {
+        if (!broker.isDead) {
+            return "A log directory of broker " + broker.id + " has failed.";
+        }
+        return "Broker "
+                + broker.id
+                + (broker.isDraining
+                        ? " is down and is being drained."
+                        : " has been down for longer than odradek.balancer.dead.ms.");
+    }
+}

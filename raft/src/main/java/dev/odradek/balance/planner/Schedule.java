@@ -1,0 +1,119 @@
+package dev.odradek.balance.planner;
+
+import dev.odradek.balance.Goal;
+import dev.odradek.balance.Move;
+import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.wire.codec.Uuid;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+
+/// Turns the changes that goals make to the projection into moves, and decides which of them can
+/// start now. Moves are added in order of importance, so the important ones get the free slots.
+final class Schedule {
+    /// Bounds the memory of a plan. The remaining moves appear in later plans.
+    static final int MAX_LATER = 10_000;
+
+    /// Bounds the leader changes that clients see at once.
+    static final int MAX_READY_REORDERS = 200;
+
+    final List<Move> ready = new ArrayList<>();
+    final List<Move> later = new ArrayList<>();
+
+    private final Projection cluster;
+    private final PartitionTable partitions;
+    private final MoveRules rules;
+    private final MoveSlots slots;
+    private int readyReorders;
+
+    Schedule(Projection cluster, MoveRules rules) {
+        this.cluster = cluster;
+        this.rules = rules;
+        partitions = cluster.partitions;
+        slots = new MoveSlots(cluster.input.image(), cluster.input.conditions().paced());
+        cluster.impaired.stream().mapToObj(partitions::registration).forEach(slots::occupy);
+        cluster.input.directoryMoves().forEach(slots::occupy);
+    }
+
+    int size() {
+        return ready.size() + later.size();
+    }
+
+    boolean isFull() {
+        return later.size() >= MAX_LATER;
+    }
+
+    boolean hasFreeSlot(ProjectedBroker broker) {
+        return slots.isFree(broker.id);
+    }
+
+    /// Adds the move that gives the partition its projected replicas.
+    ///
+    /// @param copies the new replicas; none if only the order changes
+    void reassign(Goal goal, int partition, List<Copy> copies, String reason) {
+        rules.markPlanned(partition);
+        if (isFull() && !copies.stream().allMatch(copy -> hasFreeSlot(copy.target()))) {
+            return;
+        }
+        PartitionRegistration registration = partitions.registration(partition);
+        var from = new ArrayList<>(registration.replicas());
+        from.removeAll(registration.removingReplicas());
+        var to = Phrases.ids(cluster.replicas(partition));
+        var directories = new TreeMap<Integer, Uuid>();
+        for (Copy copy : copies) {
+            if (copy.target().disks.acceptsDirectory() && copy.volumes().size() == 1) {
+                directories.put(copy.target().id, directory(partition, copy));
+            }
+        }
+        from.stream().filter(id -> !to.contains(id)).forEach(id -> departs(cluster.broker(id)));
+        add(goal, partition, new Move.Replicas(from, to, directories), copies, reason);
+    }
+
+    /// Adds a move between two directories of a broker.
+    void relocate(int partition, Uuid from, Copy copy, String reason) {
+        rules.markPlanned(partition);
+        departs(copy.target());
+        var change = new Move.Directory(copy.target().id, from, directory(partition, copy));
+        add(Goal.DISKS, partition, change, List.of(copy), reason);
+    }
+
+    private Uuid directory(int partition, Copy copy) {
+        return copy.volumes().getFirst().directoryFor(partitions.id(partition));
+    }
+
+    private void departs(ProjectedBroker broker) {
+        broker.disks.hasDepartures |= cluster.input.settings().mode().acts();
+    }
+
+    private void add(
+            Goal goal, int partition, Move.Change change, List<Copy> copies, String reason) {
+        PartitionRegistration registration = partitions.registration(partition);
+        boolean isReorder = copies.isEmpty() && !registration.isReassigning();
+        boolean isReady =
+                isReorder
+                        ? readyReorders++ < MAX_READY_REORDERS
+                        : copies.stream().allMatch(Copy::fitsNow)
+                                && slots.tryOccupy(registration, change);
+        if (isReady) {
+            copies.forEach(Copy::reserve);
+        } else if (isFull()) {
+            return;
+        }
+        long size = partitions.sizeBytes[partition];
+        long bytes =
+                size == PartitionTable.UNKNOWN_SIZE && !copies.isEmpty()
+                        ? -1
+                        : size * copies.size();
+        String topic = partitions.topicName(partitions.topicOf(partition));
+        (isReady ? ready : later)
+                .add(
+                        new Move(
+                                topic,
+                                partitions.id(partition),
+                                registration.partitionEpoch(),
+                                change,
+                                goal,
+                                bytes,
+                                reason));
+    }
+}

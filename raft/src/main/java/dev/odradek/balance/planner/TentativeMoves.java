@@ -1,0 +1,110 @@
+package dev.odradek.balance.planner;
+
+import dev.odradek.balance.Goal;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/// The moves of [Goal#REPLICAS] that are part of the projection, but may still be taken back. A
+/// partition has at most one.
+final class TentativeMoves {
+    /// The cost of any move, as a fraction of the mean partition size. Without it, the smallest
+    /// partitions would always win, and many more would move.
+    private static final double OVERHEAD = 0.1;
+
+    /// The factor on the cost of a resting partition. It is cheaper to wait for such a partition
+    /// than to make do with much larger ones, but not to wait for one of many similar partitions.
+    private static final double WAITING = 1.3;
+
+    record Transfer(int partition, ProjectedBroker source, ProjectedBroker target) {}
+
+    private record Applied(Transfer transfer, Runnable undo) {}
+
+    private final Draft draft;
+    private final PartitionTable partitions;
+    private final Map<Integer, Applied> applied = new LinkedHashMap<>();
+
+    TentativeMoves(Draft draft) {
+        this.draft = draft;
+        partitions = draft.partitions;
+    }
+
+    int size() {
+        return applied.size();
+    }
+
+    boolean contains(int partition) {
+        return applied.containsKey(partition);
+    }
+
+    /// Returns the cost of copying a replica, as a fraction of the cost of all replicas of an
+    /// average broker.
+    double cost(int partition, ProjectedBroker anyBroker) {
+        double relativeSize = (partitions.bytes(partition) + 1) / (partitions.meanBytes + 1);
+        double cost = anyBroker.replicas.fraction((relativeSize + OVERHEAD) / (1 + OVERHEAD));
+        return draft.rules.isResting(partition) ? cost * WAITING : cost;
+    }
+
+    /// Whether [MoveRules] allow the move, apart from its effect on leaders.
+    boolean isPossible(int partition, ProjectedBroker source, ProjectedBroker target) {
+        return draft.rules.check(Goal.REPLICAS, partition, source, target) == null;
+    }
+
+    /// Whether a leadership that has to move with its replica does not overload the new leader.
+    ///
+    /// @param relief the leader traffic that `target` gives away at the same time
+    boolean keepsLeadersEven(
+            int partition, ProjectedBroker source, ProjectedBroker target, double relief) {
+        double traffic = trafficLedBy(source, partition);
+        if (traffic == 0) {
+            return true;
+        }
+        ProjectedBroker next = draft.placement.leaderAfter(partition, source, target);
+        double added = traffic - (next.id == target.id ? relief : 0);
+        return added <= 0
+                || next.leadership.load + added
+                        <= Math.max(next.leadership.highest(Share.START), source.leadership.load);
+    }
+
+    double trafficLedBy(ProjectedBroker broker, int partition) {
+        return draft.cluster.preferredLeader(partition).id == broker.id
+                ? partitions.traffic(partition)
+                : 0;
+    }
+
+    void apply(Transfer transfer) {
+        var undo = draft.cluster.undoOfReplace(transfer.partition(), transfer.source());
+        Copy copy =
+                draft.placement.move(transfer.partition(), transfer.source(), transfer.target());
+        applied.put(transfer.partition(), new Applied(transfer, () -> undo.accept(copy)));
+    }
+
+    /// Takes back the partition's move, if it has one, and applies the one that `choice` then
+    /// returns, if any.
+    ///
+    /// @return whether the move has changed
+    boolean revise(int partition, IntFunction<@Nullable Transfer> choice) {
+        Applied old = applied.get(partition);
+        if (old != null) {
+            old.undo().run();
+        }
+        Transfer transfer = choice.apply(partition);
+        if (transfer != null) {
+            apply(transfer);
+        } else if (old != null) {
+            applied.remove(partition);
+        }
+        return !Objects.equals(transfer, old == null ? null : old.transfer());
+    }
+
+    /// Takes back all moves, and returns them in the order in which they were first found.
+    List<Transfer> takeBack() {
+        applied.values().forEach(each -> each.undo().run());
+        var transfers = applied.values().stream().map(Applied::transfer).toList();
+        applied.clear();
+        return transfers;
+    }
+}
