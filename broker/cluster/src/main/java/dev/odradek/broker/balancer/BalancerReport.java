@@ -1,7 +1,5 @@
 package dev.odradek.broker.balancer;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.PrivateTag;
 import dev.odradek.wire.message.ListPartitionReassignmentsRequest;
@@ -54,9 +52,10 @@ public enum BalancerReport {
         return null;
     }
 
-    static void attach(String json, ListPartitionReassignmentsResponse response) {
+    static void attach(String json, ListPartitionReassignmentsResponse response)
+            throws UnavailableException {
         response.unknownTaggedFields(
-                List.of(PrivateTag.BALANCER_REPORT.field(json.getBytes(UTF_8))));
+                List.of(PrivateTag.BALANCER_REPORT.field(ReportCompression.compress(json))));
     }
 
     /// Returns the JSON text in the response to a [#request()].
@@ -74,13 +73,13 @@ public enum BalancerReport {
                     "The active controller did not provide the balancer's report: "
                             + (message == null || message.isEmpty() ? error.message() : message));
         }
-        byte[] json = PrivateTag.BALANCER_REPORT.find(response.unknownTaggedFields());
-        if (json == null) {
+        byte[] field = PrivateTag.BALANCER_REPORT.find(response.unknownTaggedFields());
+        if (field == null) {
             throw new UnavailableException(
                     "The active controller has no balancer, because it is Apache Kafka or an older"
                             + " Odradek. Running reassignments finish, but no new ones start until"
                             + " a node of this release is the active controller");
         }
-        return new String(json, UTF_8);
+        return ReportCompression.decompress(field);
     }
 }

@@ -23,10 +23,12 @@ import dev.odradek.sim.SimTasks;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Message;
+import dev.odradek.wire.codec.MessageReader;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.ListPartitionReassignmentsRequest;
 import dev.odradek.wire.message.ListPartitionReassignmentsResponse;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -34,6 +36,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
 
 class BalancerReporterTest {
@@ -123,6 +126,38 @@ class BalancerReporterTest {
 
         assertThat((List<?>) Json.object(read(BalancerReport.PLAN)).get("partitions"))
                 .hasSize(PlanJson.MOVES_MAX);
+    }
+
+    @Test
+    void largePlanFitsInAFieldThatNodesAccept() throws UnavailableException {
+        planWithNames(i -> "orders.".repeat(30) + i);
+
+        assertThat(read(BalancerReport.PLAN).length())
+                .isGreaterThan(MessageReader.UNKNOWN_TAG_BYTES_MAX);
+        assertThat(responses.getLast().unknownTaggedFields().getFirst().data().length)
+                .isLessThan(MessageReader.UNKNOWN_TAG_BYTES_MAX);
+    }
+
+    @Test
+    void explainsAPlanThatDoesNotFit() {
+        var random = new Random(1);
+        planWithNames(_ -> new BigInteger(1_200, random).toString(Character.MAX_RADIX));
+
+        assertThatThrownBy(() -> read(BalancerReport.PLAN)).hasMessageContaining("too large");
+    }
+
+    @Test
+    void explainsADamagedReport() {
+        assertThatThrownBy(() -> ReportCompression.decompress(new byte[] {1, 2, 3}))
+                .hasMessageContaining("malformed report");
+    }
+
+    private void planWithNames(IntFunction<String> topic) {
+        var id = new PartitionId(ORDERS, 0);
+        var change = new Move.Replicas(List.of(1, 2), List.of(2, 1));
+        for (int i = 0; i < PlanJson.MOVES_MAX; i++) {
+            planned.add(new Move(topic.apply(i), id, EPOCH, change, Goal.LEADERS, 0, ""));
+        }
     }
 
     @Test
