@@ -31,6 +31,7 @@ final class BalancerOperator {
     // A request may take effect at any later time, or twice, because brokers retry it.
     private final Set<Reassignment> requested = new HashSet<>();
     private final Set<TopicPartition> canceled = new HashSet<>();
+    private final Set<TopicPartition> endedEarly = new HashSet<>();
     private final Map<String, String> wanted = new TreeMap<>();
     private boolean isStopped;
     private int topics;
@@ -60,9 +61,18 @@ final class BalancerOperator {
                         && after.replicas().equals(Replicas.original(before)));
     }
 
-    /// Whether this operator has asked to cancel a reassignment, after which the balancer waits.
+    /// Notes a change of a partition's target that a request of this operator explains.
+    void onApplied(
+            TopicPartition partition, PartitionRegistration before, PartitionRegistration after) {
+        if (before.isReassigning() && !after.isReassigning()) {
+            endedEarly.add(partition);
+        }
+    }
+
+    /// Whether this operator has canceled a reassignment, after which the balancer waits. A new
+    /// target that ends the reassignment at once, such as the original replicas, also cancels it.
     boolean hasCanceled(TopicPartition partition) {
-        return canceled.contains(partition);
+        return canceled.contains(partition) || endedEarly.contains(partition);
     }
 
     void begin() {

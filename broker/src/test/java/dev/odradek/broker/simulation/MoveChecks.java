@@ -117,6 +117,7 @@ final class MoveChecks {
                 events.count(Event.MOVE_FINISHED_BY_NEXT_CONTROLLER, started.equals(epoch) ? 0 : 1);
             }
         } else if (operator.hasRequested(partition, before, after)) {
+            operator.onApplied(partition, before, after);
             events.count(
                     Event.MOVE_OVERRULED_BY_OPERATOR, running.remove(partition) == null ? 0 : 1);
         } else {
