@@ -24,7 +24,8 @@ final class DiskChecks {
     /// The age up to which the balancer may rely on figures.
     private static final long FIGURES_AGE_MS_MAX = 15_000;
 
-    /// While replicas leave a directory, the planner keeps its estimate of the other files there.
+    /// While replicas leave a broker, the planner keeps its estimate of the other files in each
+    /// directory, and lowers it only by as much as their total has shrunk.
     private static final long FULLNESS_AGE_MS_MAX = 200_000;
 
     private final Fleet fleet;
@@ -147,8 +148,10 @@ final class DiskChecks {
                         .filter(each -> each.getValue().addingReplicas().contains(brokerId))
                         .mapToLong(each -> sizeBytes(each.getKey()))
                         .sum();
-        for (Sample sample : since(timeMs - FULLNESS_AGE_MS_MAX)) {
-            for (Directory directory : fleet.directories(brokerId)) {
+        List<Directory> directories = fleet.directories(brokerId);
+        long ageMs = directories.size() == 1 ? FIGURES_AGE_MS_MAX : FULLNESS_AGE_MS_MAX;
+        for (Sample sample : since(timeMs - ageMs)) {
+            for (Directory directory : directories) {
                 if (sample.roomBytes(directory, states.settings()) < arrivingBytes) {
                     return true;
                 }

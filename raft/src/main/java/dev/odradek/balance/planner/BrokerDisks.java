@@ -34,6 +34,9 @@ final class BrokerDisks {
     /// Whether a running or planned move takes a replica off one of the volumes.
     boolean hasDepartures;
 
+    /// Whether a replica is being copied from one of the volumes to another.
+    boolean hasDirectoryMove;
+
     private @Nullable DiskBaseline baseline;
 
     BrokerDisks(
@@ -143,19 +146,43 @@ final class BrokerDisks {
                 || reportedMs >= previous.heldUntilMs()
                 || reportedMs - previous.measuredMs() >= BASELINE_MAX_AGE_MS) {
             var foreign = new TreeMap<Uuid, Double>();
-            volumes.forEach(each -> foreign.put(each.id(), each.usedBytes - each.ownBytes));
+            volumes.forEach(each -> foreign.put(each.id(), each.foreignBytes()));
             baseline =
                     new DiskBaseline(Collections.unmodifiableMap(foreign), reportedMs, reportedMs);
             return;
         }
-        baseline = previous;
+        // The progress of a directory move is newer than the figures, so it would pass for
+        // deletion.
+        baseline = hasDirectoryMove ? previous : withoutDeletedBytes(previous);
         for (ProjectedVolume each : volumes) {
-            double measured = each.usedBytes - each.ownBytes;
-            double correction =
-                    previous.foreignBytes().getOrDefault(each.id(), measured) - measured;
+            double correction = correction(baseline, each);
             each.projectedBytes += correction;
             each.peakBytes += Math.max(0, correction);
         }
+    }
+
+    /// Lowers a baseline by the bytes that the broker no longer has, such as replicas that awaited
+    /// deletion when it was taken. Bytes that one volume lacks and another has in excess remain:
+    /// the figures may predate the end of a move between the two.
+    private DiskBaseline withoutDeletedBytes(DiskBaseline held) {
+        double deleted = volumes.stream().mapToDouble(each -> correction(held, each)).sum();
+        if (deleted <= 0) {
+            return held;
+        }
+        double lacking =
+                volumes.stream().mapToDouble(each -> Math.max(0, correction(held, each))).sum();
+        var foreign = new TreeMap<>(held.foreignBytes());
+        for (ProjectedVolume each : volumes) {
+            double share = Math.max(0, correction(held, each)) / lacking;
+            foreign.computeIfPresent(each.id(), (_, bytes) -> bytes - share * deleted);
+        }
+        return new DiskBaseline(
+                Collections.unmodifiableMap(foreign), held.measuredMs(), held.heldUntilMs());
+    }
+
+    private static double correction(DiskBaseline baseline, ProjectedVolume volume) {
+        double measured = volume.foreignBytes();
+        return baseline.foreignBytes().getOrDefault(volume.id(), measured) - measured;
     }
 
     /// Returns the baseline for the next plan, or null if the figures are incomplete.

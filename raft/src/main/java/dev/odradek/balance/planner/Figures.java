@@ -179,6 +179,7 @@ final class Figures {
             to.ownBytes += bytes - rest;
             to.expect(rest);
             disks.hasDepartures = true;
+            disks.hasDirectoryMove = true;
         }
     }
 }

@@ -53,6 +53,11 @@ final class ProjectedVolume {
         return openDirectories.get(partition.index() % openDirectories.size());
     }
 
+    /// Returns the part of the reported usage that no replica accounts for.
+    double foreignBytes() {
+        return usedBytes - ownBytes;
+    }
+
     /// Returns the bytes that can be added before `fill` times the bound is reached.
     double room(double fill) {
         return boundBytes * fill - projectedBytes;

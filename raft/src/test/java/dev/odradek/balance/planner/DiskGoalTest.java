@@ -173,6 +173,39 @@ class DiskGoalTest {
         assertThat(cluster.plan().ready()).hasSize(1);
     }
 
+    /// A new controller cannot tell replicas that await deletion from foreign data.
+    @Test
+    void forgetsDataThatIsDeletedWhileReplicasLeave() {
+        var directory = cluster.addBrokers(2).broker(1).directories.getFirst();
+        fill(100, 100, 100, 100, 100, 100, 100, 50);
+        directory.foreignBytes = 100 * GIB;
+        cluster.start(cluster.plan().ready());
+        cluster.completeAll();
+
+        directory.foreignBytes = 0;
+        fill(100);
+        cluster.nowMs += MINUTE_MS;
+        assertThat(all(cluster.plan())).isEmpty();
+
+        // Another replica that awaits deletion does not bring the old estimate back.
+        directory.foreignBytes = 100 * GIB;
+        cluster.nowMs += MINUTE_MS;
+        assertThat(all(cluster.plan())).isEmpty();
+    }
+
+    @Test
+    void countsAFinishedDirectoryMoveThatTheFiguresDoNotShowYet() {
+        cluster.addBroker(1, null, 100 * GIB, 100 * GIB);
+        fill(45, 40);
+        var stale = cluster.loads();
+        cluster.start(cluster.plan().ready());
+
+        var input = cluster.input(stale);
+        Plan plan = Planner.plan(input);
+        assertThat(all(plan)).isEmpty();
+        assertThat(plan.memory().baselines()).isEqualTo(input.memory().baselines());
+    }
+
     @Test
     void waitsWhileFiguresAreOld() {
         cluster.addBrokers(2);
