@@ -21,7 +21,8 @@ final class PaceCheck {
     private final BalancerEvents events;
     private final Map<ClusterNode, Long> debtBytes = new HashMap<>();
     private Map<Partition, Progress> copies = Map.of();
-    // A replica at the high watermark may join the ISR, so it is not paced from then on.
+    // A replica at the high watermark may join the ISR, so it is not paced until the leader has
+    // left it behind again, which these samples are too coarse to show.
     private final Set<Partition> caughtUp = new HashSet<>();
     private long sampledMs;
 

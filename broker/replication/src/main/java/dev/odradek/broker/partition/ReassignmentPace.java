@@ -30,6 +30,10 @@ public final class ReassignmentPace {
     private volatile boolean isActive;
 
     private record Key(Uuid topicId, int partition, int brokerId) {
+        static Key of(Partition partition, int brokerId) {
+            return new Key(partition.topicId(), partition.topicPartition().partition(), brokerId);
+        }
+
         boolean isJoiningIn(ClusterImage image) {
             PartitionRegistration registration = image.topics().partition(topicId, partition);
             return registration != null && registration.isJoining(brokerId);
@@ -64,13 +68,34 @@ public final class ReassignmentPace {
                 || hasOperatorThrottle.test(partition.topicPartition())) {
             return null;
         }
-        var key = new Key(partition.topicId(), partition.topicPartition().partition(), brokerId);
+        Key key = Key.of(partition, brokerId);
         synchronized (this) {
             Replica replica =
                     balancerActs
                             ? replicas.computeIfAbsent(key, _ -> new Replica())
                             : replicas.get(key);
             return replica == null || replica.isReleased ? null : replica;
+        }
+    }
+
+    /// Exempts a paced replica from the pace, or ends the exemption.
+    public synchronized void setReleased(Partition partition, int brokerId, boolean isReleased) {
+        Replica replica = replicas.get(Key.of(partition, brokerId));
+        if (replica != null) {
+            replica.isReleased = isReleased;
+            // A high watermark that catches up in the meantime must not count as writes.
+            replica.leaderPosition = Replica.UNKNOWN;
+        }
+    }
+
+    /// Whether a replica that is being added is exempt from the pace.
+    public boolean isReleased(Partition partition, int brokerId) {
+        if (!isActive || !partition.isJoining(brokerId)) {
+            return false;
+        }
+        synchronized (this) {
+            Replica replica = replicas.get(Key.of(partition, brokerId));
+            return replica != null && replica.isReleased;
         }
     }
 
@@ -116,13 +141,6 @@ public final class ReassignmentPace {
         public void onCopied(int sizeBytes) {
             synchronized (ReassignmentPace.this) {
                 budget.onCopied(sizeBytes, clock.nanoTime());
-            }
-        }
-
-        /// Stops pacing this replica for the rest of its reassignment.
-        public void release() {
-            synchronized (ReassignmentPace.this) {
-                isReleased = true;
             }
         }
     }

@@ -15,6 +15,7 @@ import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.FetchResponse.PartitionData;
 import dev.odradek.wire.record.BatchLayout;
 import io.netty.buffer.ByteBuf;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,6 +54,10 @@ final class FollowedPartition {
     boolean isValidated;
     // The size of the latest paced records, divided by the number of offsets that they span.
     double bytesPerOffset;
+    // The leader's high watermark in the latest response.
+    private long leaderHighWatermark;
+    // Returns an added replica that has left the paced fetcher to it. Null for all other replicas.
+    @Nullable Consumer<FollowedPartition> resumePacing;
     int failures;
     // Whether appending the leader's data failed. This field and `lag` may be read by any thread.
     volatile boolean hasFailed;
@@ -84,7 +89,20 @@ final class FollowedPartition {
     /// Retires this instance and returns a fresh one for another fetcher.
     FollowedPartition renew() {
         retire();
-        return new FollowedPartition(partition, leaderEpoch);
+        var renewed = new FollowedPartition(partition, leaderEpoch);
+        renewed.resumePacing = resumePacing;
+        return renewed;
+    }
+
+    /// Notes the high watermark of a response whose records have been appended.
+    ///
+    /// @return whether it has advanced while this replica was below it, which shows that the leader
+    ///   does not wait for this replica
+    boolean onLeaderHighWatermark(long highWatermark) {
+        boolean hasAdvanced = isBehind && highWatermark > leaderHighWatermark;
+        leaderHighWatermark = highWatermark;
+        isBehind = endOffset() < highWatermark;
+        return hasAdvanced && isBehind;
     }
 
     Key key() {

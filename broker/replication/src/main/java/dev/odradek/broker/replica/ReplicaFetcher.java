@@ -464,9 +464,12 @@ final class ReplicaFetcher
             if (reportPosition(partition)) {
                 awaitFlush(partition);
             }
-            partition.isBehind = partition.endOffset() < data.highWatermark();
+            boolean isLeftBehind = partition.onLeaderHighWatermark(data.highWatermark());
             if (pacer != null) {
                 pace(pacer, partition, records.readableBytes(), data.highWatermark());
+            } else if (isLeftBehind && partition.resumePacing != null) {
+                exclude(partition);
+                partition.resumePacing.accept(partition);
             } else if (isThrottled(partition)) {
                 paused.pause(partition, THROTTLE_BACKOFF_MS);
             }

@@ -7,7 +7,6 @@ import dev.odradek.base.time.Clock;
 import dev.odradek.broker.liveness.PartnerDeadlines;
 import dev.odradek.broker.partition.Leadership;
 import dev.odradek.broker.partition.Partition;
-import dev.odradek.broker.partition.ReassignmentPace;
 import dev.odradek.broker.partition.ReplicationThrottle;
 import dev.odradek.broker.partition.Replicator;
 import dev.odradek.broker.peer.PeerChannel;
@@ -139,6 +138,10 @@ public final class ReplicaFetchers implements Replicator {
                 new Followed(
                         new FetcherId(leadership.leaderId(), number),
                         new FollowedPartition(partition, leadership.epoch()));
+        if (throttle.pace().isReleased(partition, settings.brokerId())) {
+            now.partition().resumePacing =
+                    behind -> metadataQueue.execute(() -> handOver(behind, false));
+        }
         followed.put(id, now);
         FetcherAssignment assignment =
                 assignments.computeIfAbsent(now.fetcher(), _ -> new FetcherAssignment());
@@ -223,18 +226,17 @@ public final class ReplicaFetchers implements Replicator {
         return new FetchPacer(
                 throttle.pace(),
                 settings.brokerId(),
-                caughtUp -> metadataQueue.execute(() -> stopPacing(caughtUp)));
+                caughtUp -> metadataQueue.execute(() -> handOver(caughtUp, true)));
     }
 
-    @SuppressWarnings("ReferenceEquality") // A later instance catches up by itself.
-    private void stopPacing(FollowedPartition caughtUp) {
-        Partition partition = caughtUp.partition();
+    /// Moves an added replica to a regular fetcher when it has reached the high watermark, and back
+    /// if that proves premature: the high watermark of a leader that has restarted can be old.
+    @SuppressWarnings("ReferenceEquality") // A later instance is handed over by its own fetcher.
+    private void handOver(FollowedPartition excluded, boolean hasCaughtUp) {
+        Partition partition = excluded.partition();
         Followed current = followed.get(partition.topicPartition());
-        if (current != null && current.partition() == caughtUp) {
-            ReassignmentPace.Replica paced = throttle.pace().find(partition, settings.brokerId());
-            if (paced != null) {
-                paced.release();
-            }
+        if (current != null && current.partition() == excluded) {
+            throttle.pace().setReleased(partition, settings.brokerId(), hasCaughtUp);
             remove(partition.topicPartition());
             follow(partition);
             apply();

@@ -205,6 +205,32 @@ class PacedReassignmentTest {
         assertThat(hasJoined(0)).isTrue();
     }
 
+    /// The high watermark waits for broker 2, as after a restart of the leader, so the empty
+    /// replica has reached it.
+    @ParameterizedTest
+    @EnumSource
+    void pacesReplicaAgainWhenTheHighWatermarkLeavesItBehind(Side side) {
+        configure(side, BalancerMode.HEAL, RATE);
+        cluster.create(0, 1, 1, 2);
+        IntStream.range(0, 1_000).forEach(_ -> cluster.append(1, 0, "x".repeat(BATCH_BYTES)));
+        cluster.publish(ReplicaCluster.isr(0, 1, 2).addingReplicas(List.of(3)));
+        startCopying();
+        for (int ms = 0; ms < 2_000 && copiedBytes() < 10 * RATE; ms++) {
+            cluster.tasks.runForMs(1);
+        }
+
+        cluster.publish(ReplicaCluster.isr(0, 1));
+        for (int ms = 0; ms < 50; ms++) {
+            cluster.tasks.runForMs(1);
+            cluster.append(1, 0, "x");
+        }
+
+        assertThat(bytesCopiedWithin(2_000)).isBetween(RATE * 1L, RATE * 3L);
+        cluster.tasks.runForMs(60_000);
+        assertThat(hasJoined(0)).isTrue();
+        assertThat(cluster.connections(3)).isOne();
+    }
+
     @ParameterizedTest
     @EnumSource
     void followsNewRateAtOnce(Side side) {
