@@ -158,6 +158,7 @@ final class BrokerDisks {
             double correction = correction(baseline, each);
             each.projectedBytes += correction;
             each.peakBytes += Math.max(0, correction);
+            each.departedBytes = Math.max(0, -correction);
         }
     }
 

@@ -34,6 +34,13 @@ final class DiskGoal {
             for (ProjectedVolume volume : broker.disks.volumes) {
                 if (volume.room(1) < 0) {
                     full.put(volume, new Relief(broker, volume));
+                } else if (volume.room(1) < volume.departedBytes
+                        && volume.usedBytes > volume.boundBytes) {
+                    new Relief(broker, volume)
+                            .report(
+                                    0,
+                                    false,
+                                    "The balancer waits a few minutes for the deletion of replicas that have left the broker.");
                 }
             }
         }

@@ -136,6 +136,26 @@ final class Figures {
                 expectRest(partition, position, broker.figures);
             }
         }
+        if (isImpaired) {
+            for (int brokerId : partitions.registration(partition).removingReplicas()) {
+                reserveLeaving(partition, cluster.broker(brokerId));
+            }
+        }
+    }
+
+    /// A replica that is being removed occupies its volume until then, even if the figures predate
+    /// its arrival.
+    private void reserveLeaving(int partition, ProjectedBroker broker) {
+        Uuid id = partitions.registration(partition).directory(broker.id);
+        if (id == null || broker.figures == null || !broker.figures.isComplete()) {
+            return;
+        }
+        ReplicaLoad load = broker.figures.replicas().get(partitions.id(partition));
+        double measured = load == null ? 0 : (double) Math.max(0, load.sizeBytes());
+        ProjectedVolume volume = broker.disks.find(id);
+        if (volume != null) {
+            volume.peakBytes += Math.max(0, partitions.bytes(partition) - measured);
+        }
     }
 
     /// Whether the leader's complete figures omit the partition, which was then created since.

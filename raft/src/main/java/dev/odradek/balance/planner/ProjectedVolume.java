@@ -34,6 +34,9 @@ final class ProjectedVolume {
     /// The usage if all running and ready moves arrive before any replica leaves.
     double peakBytes;
 
+    /// The part of the reported usage that is taken for replicas that await deletion.
+    double departedBytes;
+
     ProjectedVolume(DirectoryLoad load, int diskPercent) {
         path = load.path();
         capacityBytes = (double) load.capacityBytes();

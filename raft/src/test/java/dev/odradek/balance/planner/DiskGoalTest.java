@@ -159,6 +159,22 @@ class DiskGoalTest {
     }
 
     @Test
+    void reservesRoomForALeavingReplicaThatArrivedAfterTheFigures() {
+        cluster.addBrokers(3);
+        fill(500);
+        var passing = cluster.addPartition("t", 3).size(500 * GIB);
+        var loads = cluster.loads();
+        cluster.reassign(passing, List.of(2));
+        cluster.completeAll();
+        cluster.reassign(passing, List.of(3));
+        cluster.drain.add(1);
+
+        Plan plan = Planner.plan(cluster.input(loads));
+        assertThat(plan.ready()).isEmpty();
+        assertThat(plan.later()).extracting(Plans::target).containsExactly(List.of(2));
+    }
+
+    @Test
     void waitsForTheDeletionOfAMovedReplica() {
         cluster.addBrokers(2);
         fill(100, 100, 100, 100, 100, 100, 100, 100, 50);
@@ -166,7 +182,9 @@ class DiskGoalTest {
         cluster.completeAll();
         cluster.broker(1).directories.getFirst().foreignBytes = 100 * GIB;
         cluster.nowMs += MINUTE_MS;
-        assertThat(all(cluster.plan())).isEmpty();
+        Plan plan = cluster.plan();
+        assertThat(all(plan)).isEmpty();
+        assertThat(obstacle(plan, Goal.DISKS).explanation()).contains("85% full", "deletion");
 
         // Data that stays is foreign after all.
         cluster.nowMs += 3 * MINUTE_MS;
