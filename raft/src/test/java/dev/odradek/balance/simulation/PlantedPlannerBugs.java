@@ -53,7 +53,7 @@ final class PlantedPlannerBugs {
                             .describedAs("a goal replaces the target of a running reassignment")
                             .plantedBy(
                                     dropCall("balance.planner.MoveRules", "check", "isReassigning"))
-                            .foundBy(OPERATOR_WINS.toString(), 14, LONG),
+                            .foundBy(OPERATOR_WINS.toString(), 38, LONG),
                     bug(58, "FENCED_TAKEN_FOR_DEAD")
                             .describedAs(
                                     "Redpanda issue 5894: a broker is rebuilt as soon as it is fenced")
