@@ -232,6 +232,11 @@ public final class SimDisk {
         return volumes.computeIfAbsent(directory, _ -> new SimVolume());
     }
 
+    /// Returns a number that identifies the file system that contains `path`.
+    synchronized int deviceOf(Path path) {
+        return List.copyOf(volumes.values()).indexOf(volumeOf(path)) + 1;
+    }
+
     /// Permanently flips one bit of a file's content.
     public synchronized void flipBit(Path path, long bit) throws IOException {
         if (!(node(path) instanceof SimFile file) || bit >= file.sizeBytes() * 8L) {

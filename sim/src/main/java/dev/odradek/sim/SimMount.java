@@ -293,6 +293,11 @@ final class SimMount implements Disk {
     }
 
     @Override
+    public long device(Path path) {
+        return disk.deviceOf(path);
+    }
+
+    @Override
     public @Nullable DirectoryLock tryLock(Path file) throws IOException {
         open(file, Access.WRITE).close();
         boolean taken = call(DiskCall.LOCK, file, 0, () -> locks.add(file));
