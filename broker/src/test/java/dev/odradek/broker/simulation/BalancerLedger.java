@@ -92,6 +92,7 @@ final class BalancerLedger {
     /// Must be called after each step.
     void inspect() {
         tail.poll();
+        pace.inspect();
     }
 
     /// Must be called several times per second.

@@ -26,11 +26,20 @@ final class PaceCheck {
     private final Set<Partition> caughtUp = new HashSet<>();
     private long sampledMs;
 
-    private record Progress(long copiedBytes, long totalBytes) {}
+    private record Progress(int brokerId, long copiedBytes, long totalBytes) {}
 
     PaceCheck(Fleet fleet, BalancerEvents events) {
         this.fleet = fleet;
         this.events = events;
+    }
+
+    /// Runs after each step, because a replica may be beyond an old high watermark only briefly.
+    void inspect() {
+        copies.forEach((replica, progress) -> {
+            if (hasPassedHighWatermark(replica) && replica.isAdding(progress.brokerId())) {
+                caughtUp.add(replica);
+            }
+        });
     }
 
     void sample(long nowMs) {
@@ -42,15 +51,15 @@ final class PaceCheck {
             for (Partition replica : node.partitions()) {
                 Progress earlier = copies.get(replica);
                 boolean isCopying = isBeingAdded(image, node, replica);
+                boolean isExempt = caughtUp.contains(replica) || hasPassedHighWatermark(replica);
                 if (!isCopying) {
                     caughtUp.remove(replica);
-                } else if (hasPassedHighWatermark(replica)) {
+                } else if (isExempt) {
                     caughtUp.add(replica);
                 }
-                if ((isCopying || earlier != null)
-                        && !caughtUp.contains(replica)
-                        && !hasPassedHighWatermark(replica)) {
-                    var now = new Progress(replica.log().sizeBytes(), largestBytes(replica));
+                if ((isCopying || earlier != null) && !isExempt) {
+                    var now =
+                            new Progress(node.id, replica.log().sizeBytes(), largestBytes(replica));
                     excessBytes += now.copiedBytes();
                     if (earlier != null) {
                         long writtenBytes = Math.max(0, now.totalBytes() - earlier.totalBytes());
