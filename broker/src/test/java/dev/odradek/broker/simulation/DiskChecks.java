@@ -141,12 +141,15 @@ final class DiskChecks {
     }
 
     /// Whether a directory of a broker was above the bound at some recent time, or would have been
-    /// with the replicas that are being added to the broker.
+    /// with the replicas that are being added to the broker, and the backlog of the others.
     boolean wasFull(int brokerId, BrokerStates states, long timeMs) {
         long arrivingBytes =
                 Replicas.of(states.image()).entrySet().stream()
-                        .filter(each -> each.getValue().addingReplicas().contains(brokerId))
-                        .mapToLong(each -> sizeBytes(each.getKey()))
+                        .filter(each -> each.getValue().replicas().contains(brokerId))
+                        .mapToLong(each ->
+                                each.getValue().addingReplicas().contains(brokerId)
+                                        ? sizeBytes(each.getKey())
+                                        : backlogBytes(each.getKey(), brokerId))
                         .sum();
         List<Directory> directories = fleet.directories(brokerId);
         long ageMs = directories.size() == 1 ? FIGURES_AGE_MS_MAX : FULLNESS_AGE_MS_MAX;
@@ -158,5 +161,14 @@ final class DiskChecks {
             }
         }
         return false;
+    }
+
+    private long backlogBytes(TopicPartition partition, int brokerId) {
+        return fleet.presentBrokers().stream()
+                .filter(node -> node.id == brokerId)
+                .flatMap(node -> node.partitions().stream())
+                .filter(replica -> replica.topicPartition().equals(partition))
+                .mapToLong(replica -> Math.max(0, sizeBytes(partition) - replica.log().sizeBytes()))
+                .sum();
     }
 }
