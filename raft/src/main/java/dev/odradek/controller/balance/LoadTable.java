@@ -133,7 +133,10 @@ public final class LoadTable implements HeartbeatHandler {
     public SortedSet<Integer> awaited(ClusterImage image, long nowMs) {
         var awaited = new TreeSet<Integer>();
         for (Broker broker : registered(image)) {
-            if ((broker.load == null || !broker.load.isComplete())
+            // A broker reports no directories if one has stalled before its first measurement.
+            if ((broker.load == null
+                            || !broker.load.isComplete()
+                            || broker.load.directories().isEmpty())
                     && nowMs - broker.activeSinceMs < PlanSchedule.FIGURES_WAIT_MS) {
                 awaited.add(broker.id);
             }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.balance.BalancerMode;
 import dev.odradek.balance.BrokerLoad;
+import dev.odradek.balance.DirectoryLoad;
 import dev.odradek.balance.InventedCluster;
 import dev.odradek.balance.PartitionId;
 import dev.odradek.balance.ReplicaLoad;
@@ -30,6 +31,7 @@ class LoadTableTest {
     private final PartitionId orders = cluster.addPartition("orders", 1, 2, 3).id;
     private final LoadTable table = new LoadTable();
     private final Map<Integer, Long> lastReports = new HashMap<>();
+    private final TreeMap<Uuid, DirectoryLoad> directories = new TreeMap<>();
     private long nowMs;
 
     @BeforeEach
@@ -59,7 +61,14 @@ class LoadTableTest {
         long base = lastReports.getOrDefault(brokerId, LoadReport.NONE);
         lastReports.put(brokerId, base + 1);
         return LoadField.request(
-                List.of(new LoadReport(brokerId, base + 1, base, 40, new TreeMap<>(), replicas)));
+                List.of(
+                        new LoadReport(
+                                brokerId,
+                                base + 1,
+                                base,
+                                40,
+                                new TreeMap<>(directories),
+                                replicas)));
     }
 
     private void report(int brokerId, ReplicaRole role, long in, long out) {
@@ -94,6 +103,10 @@ class LoadTableTest {
     void awaitsFirstFiguresForLimitedTimeAfterUnfencing() {
         cluster.fence(3);
         List.of(1, 2, 3).forEach(this::assigned);
+        report(1, ReplicaRole.LEADER, 10, 30);
+        assertThat(table.awaited(cluster.image(), nowMs)).containsExactly(1, 2, 3);
+
+        directories.put(new Uuid(1, 1), new DirectoryLoad("/data", 1_000, 500, 0));
         report(1, ReplicaRole.LEADER, 10, 30);
         assertThat(table.awaited(cluster.image(), nowMs)).containsExactly(2, 3);
 
