@@ -16,14 +16,17 @@ import org.pcollections.TreePMap;
 /// @param lostSinceMs the time since which each broker has had lost replicas without being fenced,
 ///   because it is unregistered or has withdrawn them from a full or stalled directory
 /// @param baselines the disk baseline of each broker
+/// @param sizes the sizes of the partitions that are moving, or have just moved
 public record PlannerMemory(
         Map<Goal, Long> unevenSinceMs,
         PSortedMap<PartitionId, Long> movedMs,
         PSortedMap<PartitionId, Long> heldUntilMs,
         Map<Integer, Long> lostSinceMs,
-        Map<Integer, DiskBaseline> baselines) {
+        Map<Integer, DiskBaseline> baselines,
+        Map<PartitionId, SourceSize> sizes) {
     public static final PlannerMemory EMPTY =
-            new PlannerMemory(Map.of(), TreePMap.empty(), TreePMap.empty(), Map.of(), Map.of());
+            new PlannerMemory(
+                    Map.of(), TreePMap.empty(), TreePMap.empty(), Map.of(), Map.of(), Map.of());
 
     /// The space on a broker's volumes that its replicas do not account for. A replica that has
     /// moved away stays in the figures, and on the disk, for a while. The planner would take it for
@@ -33,6 +36,12 @@ public record PlannerMemory(
     /// @param heldUntilMs figures that arrive before this time do not replace the baseline
     public record DiskBaseline(Map<Uuid, Double> foreignBytes, long measuredMs, long heldUntilMs) {}
 
+    /// The size of a partition on the replicas from which a move copies it. Once those have left,
+    /// the only figures may be those that a new replica took during the copy.
+    ///
+    /// @param sources the brokers that had the whole partition
+    public record SourceSize(long bytes, List<Integer> sources, long expiresMs) {}
+
     /// Returns this memory with the `moves` that the controller started at `nowMs`.
     public PlannerMemory started(List<Move> moves, long nowMs) {
         return touched(moves.stream().map(Move::partition).toList(), nowMs);
@@ -41,13 +50,13 @@ public record PlannerMemory(
     /// Returns this memory with `partitions` moved at `nowMs`, by the balancer or an operator.
     public PlannerMemory touched(Collection<PartitionId> partitions, long nowMs) {
         var moved = with(movedMs, partitions, nowMs);
-        return new PlannerMemory(unevenSinceMs, moved, heldUntilMs, lostSinceMs, baselines);
+        return new PlannerMemory(unevenSinceMs, moved, heldUntilMs, lostSinceMs, baselines, sizes);
     }
 
     /// Returns this memory with `partitions` left alone by every goal before `untilMs`.
     public PlannerMemory held(Collection<PartitionId> partitions, long untilMs) {
         var held = with(heldUntilMs, partitions, untilMs);
-        return new PlannerMemory(unevenSinceMs, movedMs, held, lostSinceMs, baselines);
+        return new PlannerMemory(unevenSinceMs, movedMs, held, lostSinceMs, baselines, sizes);
     }
 
     private static PSortedMap<PartitionId, Long> with(

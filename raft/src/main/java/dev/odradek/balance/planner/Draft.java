@@ -9,6 +9,7 @@ import java.util.List;
 final class Draft {
     final Projection cluster;
     final PartitionTable partitions;
+    final SourceSizes sourceSizes;
     final Obstacles obstacles;
     final Outages outages;
     final MoveRules rules;
@@ -19,7 +20,8 @@ final class Draft {
         cluster = new Projection(input);
         partitions = cluster.partitions;
         obstacles = new Obstacles(partitions);
-        Figures.apply(cluster);
+        sourceSizes = new SourceSizes(cluster);
+        Figures.apply(cluster, sourceSizes);
         outages = new Outages(cluster, obstacles);
         rules = new MoveRules(cluster);
         schedule = new Schedule(cluster, rules);

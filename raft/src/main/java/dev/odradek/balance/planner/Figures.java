@@ -28,14 +28,15 @@ final class Figures {
         partitions = cluster.partitions;
     }
 
-    static void apply(Projection cluster) {
-        new Figures(cluster).apply();
+    static void apply(Projection cluster, SourceSizes sourceSizes) {
+        new Figures(cluster).apply(sourceSizes);
     }
 
-    private void apply() {
+    private void apply(SourceSizes sourceSizes) {
         PlanInput input = cluster.input;
         cluster.brokers(broker -> !broker.isGone).forEach(this::read);
         cluster.brokers(broker -> broker.isGone).forEach(this::read);
+        sourceSizes.apply();
         partitions.meanBytes =
                 Arrays.stream(partitions.sizeBytes)
                         .filter(size -> size >= 0)

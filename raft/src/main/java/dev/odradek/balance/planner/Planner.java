@@ -73,7 +73,8 @@ public final class Planner {
                 after(previous.movedMs(), nowMs - MoveRules.REST_MS),
                 after(previous.heldUntilMs(), nowMs),
                 Collections.unmodifiableMap(draft.outages.lostSinceMs),
-                Collections.unmodifiableMap(baselines));
+                Collections.unmodifiableMap(baselines),
+                draft.sourceSizes.next(draft.schedule));
     }
 
     /// Returns the entries that are later than `timeMs`.

@@ -175,6 +175,26 @@ class DiskGoalTest {
     }
 
     @Test
+    void remembersTheSizeOfAPartitionThatWasLastMeasuredDuringItsCopy() {
+        cluster.addBrokers(2);
+        cluster.addBroker(3, null, 400 * GIB);
+        var moved = cluster.addPartition("t", 1).size(500 * GIB);
+        cluster.reassign(moved, List.of(2));
+        cluster.plan();
+        var duringCopy = cluster.loads().get(2);
+        cluster.completeAll();
+        var loads = cluster.loads();
+        loads.put(2, duringCopy);
+        cluster.drain.addAll(List.of(1, 2));
+        assertThat(all(Planner.plan(cluster.input(loads)))).isEmpty();
+
+        // The partition may really have shrunk.
+        moved.size(GIB);
+        cluster.nowMs += MINUTE_MS;
+        assertThat(cluster.plan().ready()).extracting(Plans::target).containsExactly(List.of(3));
+    }
+
+    @Test
     void waitsForTheDeletionOfAMovedReplica() {
         cluster.addBrokers(2);
         fill(100, 100, 100, 100, 100, 100, 100, 100, 50);
