@@ -34,13 +34,8 @@ final class DiskGoal {
             for (ProjectedVolume volume : broker.disks.volumes) {
                 if (volume.room(1) < 0) {
                     full.put(volume, new Relief(broker, volume));
-                } else if (volume.room(1) < volume.departedBytes
-                        && volume.usedBytes > volume.boundBytes) {
-                    new Relief(broker, volume)
-                            .report(
-                                    0,
-                                    false,
-                                    "The balancer waits a few minutes for the deletion of replicas that have left the broker.");
+                } else if (volume.usedBytes > volume.boundBytes) {
+                    new Relief(broker, volume).explainWait();
                 }
             }
         }
@@ -106,11 +101,28 @@ final class DiskGoal {
                             + "% full.";
         }
 
+        /// Reports why a volume that needs no further move is still above the bound, unless the
+        /// running moves are about to relieve it.
+        void explainWait() {
+            if (volume.room(1) < volume.departedBytes) {
+                report(
+                        0,
+                        false,
+                        "The balancer waits a few minutes for the deletion of replicas that have left the broker.");
+            } else if (volume.room(1) < volume.departedBytes + volume.stalledBytes) {
+                report(
+                        0,
+                        false,
+                        "The balancer waits for a reassignment that has an offline replica in its target.");
+            }
+        }
+
         void plan() {
             if (!broker.hasCurrentFigures) {
                 report(0, false, "The balancer waits for current figures from the broker.");
                 return;
             }
+            int readyBefore = draft.schedule.ready.size();
             int[] bySize =
                     PartitionTable.descending(
                             contents.build().filter(this::mayMove).toArray(), partitions::bytes);
@@ -125,6 +137,13 @@ final class DiskGoal {
                         this::moveToOtherBroker);
             }
             if (volume.room(1) >= 0) {
+                if (draft.schedule.ready.size() == readyBefore
+                        && draft.schedule.hasFreeSlot(broker)) {
+                    report(
+                            0,
+                            false,
+                            "The moves off it wait until their targets have room and a free slot.");
+                }
                 return;
             }
             int left =

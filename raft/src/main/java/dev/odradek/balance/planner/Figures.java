@@ -110,6 +110,11 @@ final class Figures {
         if (volume != null) {
             volume.ownBytes += (double) load.sizeBytes();
             volume.projectedBytes -= (double) load.sizeBytes();
+            if (cluster.hasReplica(
+                    partition,
+                    target -> target.isGone || cluster.isInOfflineDirectory(partition, target))) {
+                volume.stalledBytes += (double) load.sizeBytes();
+            }
             broker.disks.hasDepartures = true;
         }
     }

@@ -37,6 +37,9 @@ final class ProjectedVolume {
     /// The part of the reported usage that is taken for replicas that await deletion.
     double departedBytes;
 
+    /// The part of the reported usage that is to leave in reassignments with an offline target.
+    double stalledBytes;
+
     ProjectedVolume(DirectoryLoad load, int diskPercent) {
         path = load.path();
         capacityBytes = (double) load.capacityBytes();

@@ -195,6 +195,29 @@ class DiskGoalTest {
     }
 
     @Test
+    void explainsAWaitForAReassignmentToAFencedBroker() {
+        cluster.addBrokers(2);
+        fill(750, 100);
+        cluster.reassign(cluster.partition("t", 1), List.of(2));
+        assertThat(cluster.plan().obstacles()).isEmpty();
+
+        cluster.fence(2);
+        assertThat(obstacle(cluster.plan(), Goal.DISKS).explanation())
+                .contains("85% full", "offline replica");
+    }
+
+    @Test
+    void explainsAWaitForRoomOnTheTarget() {
+        cluster.addBrokers(2).addBroker(3, null, 950 * GIB);
+        fill(750, 100);
+        cluster.reassign(cluster.addPartition("u", 2).size(750 * GIB), List.of(3));
+
+        Plan plan = cluster.plan();
+        assertThat(plan.ready()).isEmpty();
+        assertThat(obstacle(plan, Goal.DISKS).explanation()).contains("85% full", "have room");
+    }
+
+    @Test
     void waitsForTheDeletionOfAMovedReplica() {
         cluster.addBrokers(2);
         fill(100, 100, 100, 100, 100, 100, 100, 100, 50);
