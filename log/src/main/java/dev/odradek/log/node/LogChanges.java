@@ -8,15 +8,18 @@ import dev.odradek.log.LogConfig;
 import dev.odradek.log.LogEnvironment;
 import dev.odradek.log.LogFailureException;
 import dev.odradek.log.PartitionLog;
+import dev.odradek.log.segment.PartitionDirectoryName;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -78,7 +81,8 @@ public final class LogChanges {
     }
 
     /// Like [LogDirectories#create(TopicPartition, Uuid, LogConfig, Uuid)], for a partition without
-    /// a log or a pending change. A log without an assigned directory avoids blocked directories.
+    /// a log or a pending change. A log without an assigned directory avoids blocked directories,
+    /// and is placed again if its directory fails.
     ///
     /// @return null if the log does not exist yet; the caller retries later
     public @Nullable PartitionLog create(
@@ -107,7 +111,26 @@ public final class LogChanges {
                                 pendingCreations.merge(directory, -1, Integer::sum);
                             }
                         });
-        return creation.await() ? logs.get(partition) : null;
+        try {
+            return creation.await() ? logs.get(partition) : null;
+        } catch (LogFailureException e) {
+            if (directoryId != null || !mayPlaceAgain(partition, directory)) {
+                throw e;
+            }
+            return create(partition, topicId, config, null);
+        }
+    }
+
+    /// Whether a directory has failed without a trace of the log, and another one is online. A
+    /// partition that is in two directories would prevent the next startup.
+    private boolean mayPlaceAgain(TopicPartition partition, LogDirectory directory) {
+        if (directory.health().failure() == null || placement.online().isEmpty()) {
+            return false;
+        }
+        Path path = directory.path().resolve(PartitionDirectoryName.name(partition));
+        var isAbsent = new AtomicBoolean();
+        return worker(directory).run(() -> isAbsent.set(!environment.disk().exists(path)))
+                && isAbsent.get();
     }
 
     /// Returns the number of logs that were placed in a directory but do not exist yet. May be

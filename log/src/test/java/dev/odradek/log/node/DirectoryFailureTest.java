@@ -141,6 +141,37 @@ final class DirectoryFailureTest {
     }
 
     @Test
+    void placesNewLogAgainIfItsDirectoryFails() {
+        LogDirectories directories = open();
+        disk.fail(DiskCall.CREATE_DIRECTORY, in(A), 1, DiskError.INPUT_OUTPUT);
+
+        directories.changes().create(partition(0), TOPIC, CONFIG, null);
+
+        assertThat(failures).containsExactly("/a");
+        assertThat(directories.directoryIdOf(opened(directories, 0))).isEqualTo(B_ID);
+    }
+
+    @Test
+    void doesNotPlaceAssignedLogAgain() {
+        LogDirectories directories = open();
+        disk.fail(DiskCall.CREATE_DIRECTORY, in(A), 1, DiskError.INPUT_OUTPUT);
+
+        assertThatThrownBy(() -> directories.changes().create(partition(0), TOPIC, CONFIG, A_ID))
+                .isInstanceOf(LogFailureException.class);
+    }
+
+    @Test
+    void doesNotPlaceNewLogAgainIfFailedDirectoryHoldsPartOfIt() {
+        LogDirectories directories = open();
+        disk.fail(DiskCall.WRITE, in(A.resolve("orders-0")), 1, DiskError.INPUT_OUTPUT);
+
+        assertThatThrownBy(() -> directories.changes().create(partition(0), TOPIC, CONFIG, null))
+                .isInstanceOf(LogFailureException.class);
+
+        assertThat(disk.mount().exists(B.resolve("orders-0"))).isFalse();
+    }
+
+    @Test
     void failedFlushTakesDirectoryOffline() {
         LogDirectories directories = open();
         PartitionLog failing = logIn(directories, 0, A_ID);
