@@ -24,6 +24,9 @@ final class BalancerWorld implements SimulatedRun {
     private static final long CHECK_MS = 1_000;
     private static final long PROGRESS_TIMEOUT_MS = 200_000;
     private static final long LONG_RUN_MS = 330_000;
+    // After a move, the planner may wait three minutes for the old replica's deletion before it
+    // makes the next one. For this long after recovery, each move therefore restarts the timeout.
+    private static final long LATE_MOVES_MS = 2 * PROGRESS_TIMEOUT_MS;
 
     private final SplittableRandom random;
     private final SimClock clock = new SimClock();
@@ -167,8 +170,11 @@ final class BalancerWorld implements SimulatedRun {
         if (plan.isLong()) {
             timeline.runFor(LONG_RUN_MS);
         }
+        long limitMs = clock.monotonicMs() + LATE_MOVES_MS;
         timeline.awaitPassing(
-                CHECK_MS, () -> new HealedBalance(fleet, ledger, operator).check(events));
+                CHECK_MS,
+                () -> Math.min(ledger.lastMoveMs(), limitMs),
+                () -> new HealedBalance(fleet, ledger, operator).check(events));
     }
 
     private void readEverything() {

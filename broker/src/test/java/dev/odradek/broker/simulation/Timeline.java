@@ -5,6 +5,7 @@ import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import dev.odradek.sim.ViolationException;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Advances the virtual time of a run, checks invariants after each step, and ends the run at the
@@ -37,14 +38,19 @@ final class Timeline {
 
     /// Repeats a check that is too expensive for every step until it passes, or time is up.
     void awaitPassing(long intervalMs, Runnable check) {
-        long endMs = clock.monotonicMs() + timeoutMs;
+        awaitPassing(intervalMs, () -> 0, check);
+    }
+
+    /// @param progressMs the time of the latest progress, at which the timeout starts again
+    void awaitPassing(long intervalMs, LongSupplier progressMs, Runnable check) {
+        long startMs = clock.monotonicMs();
         while (true) {
             runFor(intervalMs);
             try {
                 check.run();
                 return;
             } catch (ViolationException notYet) {
-                if (clock.monotonicMs() >= endMs) {
+                if (clock.monotonicMs() >= Math.max(startMs, progressMs.getAsLong()) + timeoutMs) {
                     throw notYet;
                 }
             }
