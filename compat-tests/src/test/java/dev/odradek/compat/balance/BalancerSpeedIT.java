@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Test;
 /// throttled to the same rate.
 ///
 /// `-Dodradek.balancer.mib` sets the size of the topic, and `-Dodradek.balancer.mib.per.second` the
-/// rate. Kafka's throttle lets up to ten seconds of its rate pass at once, so each step should take
-/// much longer than that.
+/// rate. Kafka's throttle averages over a window of about ten seconds, so each step should take
+/// longer than that.
 @Tag("long")
 @Tag("alone")
 class BalancerSpeedIT {
