@@ -73,6 +73,8 @@ final class ClusterNode {
     private long startedMs;
     private boolean serving;
     private boolean isShuttingDown;
+    // The latest process that has begun to close after its controlled shutdown.
+    private @Nullable SimProcess closing;
     // True from the time the node may have lost unflushed records until all replicas have caught
     // up.
     private boolean lacksRecords;
@@ -365,6 +367,7 @@ final class ClusterNode {
     }
 
     private void close(EmbeddedNode leaving, SimProcess process) {
+        closing = process;
         leaving.close();
         if (!process.hasEnded()) {
             machine.exited();
@@ -430,6 +433,12 @@ final class ClusterNode {
     /// Returns the monotonic time at which the latest process started.
     long startedMs() {
         return startedMs;
+    }
+
+    /// Whether a process of this node has exited or is closing. It closes its listeners before it
+    /// flushes its logs, so on a slow disk it refuses connections long before it exits.
+    boolean hasStoppedListening(SimProcess process) {
+        return process.hasEnded() || process.equals(closing);
     }
 
     boolean isServing() {

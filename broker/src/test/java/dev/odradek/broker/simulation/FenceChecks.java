@@ -72,13 +72,15 @@ final class FenceChecks {
         }
     }
 
-    /// A broker that exits or asks for it is fenced at once even without the balancer. The requests
-    /// of the controller's own broker do not cross the network.
+    /// A broker that refuses connections or asks for it is fenced at once even without the
+    /// balancer. The requests of the controller's own broker do not cross the network.
     private boolean isEarly(int brokerId, Change change) {
         SimProcess process = processes.get(brokerId);
         Epoch epoch = change.epoch();
-        boolean hasExited = (process == null || process.hasEnded()) && !fleet.isLost(brokerId);
-        if (hasExited
+        boolean refusesConnections =
+                (process == null || fleet.node(brokerId).hasStoppedListening(process))
+                        && !fleet.isLost(brokerId);
+        if (refusesConnections
                 || brokerId == epoch.controllerId()
                 || contacts.hasWantedFence(brokerId, change.earliestMs())) {
             return false;
