@@ -8,6 +8,7 @@ import dev.odradek.sim.SimHost;
 import dev.odradek.sim.SimNetwork;
 import dev.odradek.sim.SimProcess;
 import dev.odradek.sim.SimVolume;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -29,6 +30,8 @@ final class FleetFaults {
     private final TaskQueue queue;
     private final BalancerEvents events;
     private final SplittableRandom random;
+    // The hosts that the controller cannot hear, once for each pause or blocked link.
+    private final List<SimHost> silent = new ArrayList<>();
     private Consumer<String> notes = _ -> {};
     private boolean isHealed;
 
@@ -134,7 +137,7 @@ final class FleetFaults {
         notes.accept(victim + " freezes for " + durationMs + " ms");
         SimProcess process = victim.machine.process();
         process.pause();
-        queue.schedule(durationMs, process::resume);
+        silence(victim.machine.host(), durationMs, process::resume);
     }
 
     /// The broker keeps replicating with the other brokers, so they have no reason to report it.
@@ -146,9 +149,34 @@ final class FleetFaults {
             SimHost voter = node.machine.host();
             if (plan.isVoter(node.id) && !voter.equals(victim)) {
                 network.block(victim, voter);
-                queue.schedule(durationMs, () -> network.unblock(victim, voter));
+                silence(victim, durationMs, () -> network.unblock(victim, voter));
             }
         }
+    }
+
+    private void silence(SimHost host, long durationMs, Runnable recovery) {
+        silent.add(host);
+        queue.schedule(
+                durationMs,
+                () -> {
+                    silent.remove(host);
+                    recovery.run();
+                });
+    }
+
+    /// Whether the victims could become a whole ISR of the minimum size, because its other members
+    /// are about to be fenced. Those would not join the ELR, so no clean election would be
+    /// possible.
+    private boolean mayBecomeWholeIsr(List<ClusterNode> victims) {
+        return fleet.cluster()
+                .partitions()
+                .map(partition -> partition.isr().stream().map(fleet::node).toList())
+                .filter(isr ->
+                        isr.stream().filter(victims::contains).count() >= plan.cluster().minIsr())
+                .anyMatch(isr ->
+                        isr.stream()
+                                .filter(node -> !victims.contains(node))
+                                .allMatch(node -> silent.contains(node.machine.host())));
     }
 
     /// Loses one machine, or two that are in the same rack if there are racks.
@@ -166,7 +194,9 @@ final class FleetFaults {
                                                         == 0))
                         .limit(2)
                         .toList();
-        if (brokers.size() - victims.size() >= 2 && fleet.canLose(victims)) {
+        if (brokers.size() - victims.size() >= 2
+                && fleet.canLose(victims)
+                && !mayBecomeWholeIsr(victims)) {
             notes.accept(victims + " never return");
             events.count(Event.BROKER_LOST, victims.size());
             victims.forEach(fleet::lose);
