@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Checks each change of a partition's replicas that the operator has not requested.
@@ -25,7 +26,7 @@ final class MoveChecks {
     static final String OFF_MEANS_OFF = "OffMeansOff";
     static final String NO_EARLY_REBUILD = "NoEarlyRebuild";
 
-    private static final int MOVES_PER_BROKER_MAX = 4;
+    static final int MOVES_PER_BROKER_MAX = 4;
 
     private final BalancerOperator operator;
     private final DiskChecks disks;
@@ -249,22 +250,36 @@ final class MoveChecks {
         if (before.isReassigning() && target.equals(Replicas.original(before))) {
             return;
         }
+        // During a mass failure, dead.ms makes no broker dead. The racks may then be kept both for
+        // now and for the time when the fenced brokers have returned.
+        move.check(
+                keepsRacks(move, states::isDead)
+                        || (states.isMassFailure(states.ids(), states::isFenced)
+                                && keepsRacks(move, states::isFenced)
+                                && keepsRacks(
+                                        move, id -> states.isFenced(id) && states.isDrained(id))),
+                MOVES_KEEP_RACKS,
+                "lowers the number of live racks");
+    }
+
+    private static boolean keepsRacks(Move move, IntPredicate isDown) {
+        BrokerStates states = move.states();
+        PartitionRegistration before = move.before();
         Set<String> available =
                 states.racks(
                         states.ids().stream()
-                                .filter(id -> !states.isDrained(id) && !states.isDead(id)));
+                                .filter(id -> !states.isDrained(id) && !isDown.test(id)));
         Set<String> earlier =
                 states.racks(
                         Replicas.target(before).stream()
                                 .filter(id -> !before.addingReplicas().contains(id))
-                                .filter(id -> !states.isLost(before, id))
+                                .filter(id -> !isDown.test(id))
+                                .filter(id -> !states.isInFailedDirectory(before, id))
                                 .filter(id -> !(states.isDrained(id) && states.isFenced(id))));
         earlier.retainAll(available);
-        move.check(
-                states.racks(target.stream().filter(id -> !states.isDead(id))).size()
-                        >= earlier.size(),
-                MOVES_KEEP_RACKS,
-                "lowers the number of live racks");
+        Set<String> later =
+                states.racks(Replicas.target(move.after()).stream().filter(id -> !isDown.test(id)));
+        return later.size() >= earlier.size();
     }
 
     private void checkCount(Move move) {
