@@ -176,11 +176,24 @@ final class HealedBalance {
                 .filter(id ->
                         states.isUsable(id)
                                 && !isReportedSlow(id)
+                                && !isHeldByStalledMoves(id)
                                 && !partition.replicas().contains(id))
                 .filter(id ->
                         fleet.directories(id).stream()
                                 .filter(each -> !each.volume().isBroken())
                                 .allMatch(each -> roomBytes(each) > sizeBytes + marginBytes(each)));
+    }
+
+    /// Whether the broker has reached its limit with moves that wait for a fenced target.
+    private boolean isHeldByStalledMoves(int id) {
+        long moves =
+                partitions.values().stream()
+                        .filter(each -> each.addingReplicas().stream().anyMatch(states::isFenced))
+                        .filter(each ->
+                                each.addingReplicas().contains(id)
+                                        || each.removingReplicas().contains(id))
+                        .count();
+        return mayBeBraked() && moves >= MoveChecks.MOVES_PER_BROKER_MAX;
     }
 
     private void findBreach(Directory directory) {

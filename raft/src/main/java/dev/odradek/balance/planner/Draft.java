@@ -24,7 +24,7 @@ final class Draft {
         Figures.apply(cluster, sourceSizes);
         outages = new Outages(cluster, obstacles);
         rules = new MoveRules(cluster);
-        schedule = new Schedule(cluster, rules);
+        schedule = new Schedule(cluster, rules, obstacles);
         placement = new Placement(cluster, rules, schedule);
         // The replicas of dead and drained brokers count too, since the others are about to get
         // them.

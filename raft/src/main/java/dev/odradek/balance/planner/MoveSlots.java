@@ -72,6 +72,11 @@ public final class MoveSlots {
         return used.getOrDefault(brokerId, 0) < PER_BROKER;
     }
 
+    /// Whether the brokers can take part in a new reassignment of the partition.
+    boolean areFree(PartitionRegistration partition, List<Integer> added, List<Integer> removed) {
+        return ends(partition, added, removed).stream().allMatch(this::isFree);
+    }
+
     private boolean tryTake(List<Integer> ends, boolean isUnpaced) {
         if ((isUnpaced && unpaced > 0) || !ends.stream().allMatch(this::isFree)) {
             return false;

@@ -24,15 +24,33 @@ final class Schedule {
     private final PartitionTable partitions;
     private final MoveRules rules;
     private final MoveSlots slots;
+    private final Obstacles obstacles;
+
+    /// Only the slots of reassignments that cannot finish, because a new replica's broker is gone.
+    private final MoveSlots stalledSlots;
+
     private int readyReorders;
 
-    Schedule(Projection cluster, MoveRules rules) {
+    Schedule(Projection cluster, MoveRules rules, Obstacles obstacles) {
         this.cluster = cluster;
         this.rules = rules;
+        this.obstacles = obstacles;
         partitions = cluster.partitions;
         slots = new MoveSlots(cluster.input.image(), cluster.input.conditions().paced());
         cluster.impaired.stream().mapToObj(partitions::registration).forEach(slots::occupy);
         cluster.input.directoryMoves().forEach(slots::occupy);
+        stalledSlots = new MoveSlots(cluster.input.image(), cluster.input.conditions().paced());
+        cluster.impaired.stream()
+                .mapToObj(partitions::registration)
+                .filter(this::isStalled)
+                .forEach(stalledSlots::occupy);
+    }
+
+    /// A replica on a dead broker is redirected, so it does not hold up its reassignment.
+    private boolean isStalled(PartitionRegistration partition) {
+        return partition.addingReplicas().stream()
+                .map(cluster::broker)
+                .anyMatch(broker -> broker.isGone && !broker.isDead);
     }
 
     int size() {
@@ -65,7 +83,14 @@ final class Schedule {
                 directories.put(copy.target().id, directory(partition, copy));
             }
         }
-        from.stream().filter(id -> !to.contains(id)).forEach(id -> departs(cluster.broker(id)));
+        var removed = from.stream().filter(id -> !to.contains(id)).toList();
+        removed.forEach(id -> departs(cluster.broker(id)));
+        var added = copies.stream().map(copy -> copy.target().id).toList();
+        if (goal.compareTo(Goal.RACKS) <= 0
+                && !registration.isReassigning()
+                && !stalledSlots.areFree(registration, added, removed)) {
+            removed.forEach(id -> obstacles.block(goal, id, partition, Hindrance.STALLED));
+        }
         add(goal, partition, new Move.Replicas(from, to, directories), copies, reason);
     }
 

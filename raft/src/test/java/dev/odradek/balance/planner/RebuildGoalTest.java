@@ -88,6 +88,28 @@ class RebuildGoalTest {
     }
 
     @Test
+    void explainsARebuildWhoseTargetIsHeldByStalledMoves() {
+        cluster.addBrokers(5).addPartition("t", 3, 4, 1);
+        for (int i = 0; i < MoveSlots.PER_BROKER; i++) {
+            cluster.reassign(cluster.addPartition("stalled", 3, 2), List.of(3, 5));
+        }
+        kill(1, 5);
+        cluster.drain.add(1);
+        Plan plan = cluster.plan();
+        assertThat(plan.ready()).isEmpty();
+        assertThat(plan.obstacles())
+                .filteredOn(each -> each.brokerId() == 1)
+                .extracting(Obstacle::explanation)
+                .singleElement()
+                .asString()
+                .contains("replica of t-0", "wait for a fenced broker");
+
+        cluster.drain.add(5);
+        cluster.settle();
+        assertThat(cluster.partition("t", 0).replicas).containsExactlyInAnyOrder(2, 3, 4);
+    }
+
+    @Test
     void prefersTheMissingRackButTakesAnotherIfThatIsFull() {
         cluster.addBrokers(6, "a", "b", "c").addPartition("t", 1, 2, 3).size(GIB);
         cluster.addPartition("other", 6).size(100 * GIB);
