@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /// Samples the space of all log directories, and checks that the balancer's moves fit into them.
 /// The balancer decides on reported figures, so a move passes if it fitted at some recent time.
@@ -38,9 +39,15 @@ final class DiskChecks {
         }
     }
 
+    private record Replica(TopicPartition partition, int brokerId) {}
+
     /// @param sizes the committed bytes of the largest replica of each partition
+    /// @param replicaSizes the bytes of each replica on a running broker
     private record Sample(
-            long timeMs, Map<Directory, Space> spaces, Map<TopicPartition, Long> sizes) {
+            long timeMs,
+            Map<Directory, Space> spaces,
+            Map<TopicPartition, Long> sizes,
+            Map<Replica, Long> replicaSizes) {
         long sizeBytes(TopicPartition partition) {
             return sizes.getOrDefault(partition, 0L);
         }
@@ -58,21 +65,27 @@ final class DiskChecks {
     }
 
     void sample(long nowMs) {
+        samples.add(measure(nowMs));
+    }
+
+    private Sample measure(long nowMs) {
         var spaces = new HashMap<Directory, Space>();
         for (Directory directory : fleet.directories()) {
             SimVolume volume = directory.volume();
             spaces.put(directory, new Space(volume.capacityBytes(), volume.usedBytes()));
         }
         var sizes = new HashMap<>(samples.isEmpty() ? Map.of() : samples.getLast().sizes());
+        var replicaSizes = new HashMap<Replica, Long>();
         for (ClusterNode node : fleet.presentBrokers()) {
             for (Partition replica : node.partitions()) {
                 PartitionLog log = replica.log();
+                replicaSizes.put(new Replica(replica.topicPartition(), node.id), log.sizeBytes());
                 if (log.highWatermark() == log.logEndOffset()) {
                     sizes.merge(replica.topicPartition(), log.sizeBytes(), Math::max);
                 }
             }
         }
-        samples.add(new Sample(nowMs, spaces, sizes));
+        return new Sample(nowMs, spaces, sizes, replicaSizes);
     }
 
     long sizeBytes(TopicPartition partition) {
@@ -143,32 +156,35 @@ final class DiskChecks {
     /// Whether a directory of a broker was above the bound at some recent time, or would have been
     /// with the replicas that are being added to the broker, and the backlog of the others.
     boolean wasFull(int brokerId, BrokerStates states, long timeMs) {
-        long arrivingBytes =
-                Replicas.of(states.image()).entrySet().stream()
-                        .filter(each -> each.getValue().replicas().contains(brokerId))
-                        .mapToLong(each ->
-                                each.getValue().addingReplicas().contains(brokerId)
-                                        ? sizeBytes(each.getKey())
-                                        : backlogBytes(each.getKey(), brokerId))
-                        .sum();
+        // The broker's figures may be newer than the last sample.
+        Sample now = measure(timeMs);
         List<Directory> directories = fleet.directories(brokerId);
         long ageMs = directories.size() == 1 ? FIGURES_AGE_MS_MAX : FULLNESS_AGE_MS_MAX;
-        for (Sample sample : since(timeMs - ageMs)) {
-            for (Directory directory : directories) {
-                if (sample.roomBytes(directory, states.settings()) < arrivingBytes) {
-                    return true;
-                }
-            }
-        }
-        return false;
+        return Stream.concat(Stream.of(now), since(timeMs - ageMs).stream())
+                .anyMatch(sample -> {
+                    // The planner reserves the rest of a copy that its figures show as unfinished.
+                    Sample figures = sample.timeMs() >= timeMs - FIGURES_AGE_MS_MAX ? sample : now;
+                    long arrivingBytes = arrivingBytes(brokerId, states, figures, now);
+                    return directories.stream()
+                            .anyMatch(each ->
+                                    sample.roomBytes(each, states.settings()) < arrivingBytes);
+                });
     }
 
-    private long backlogBytes(TopicPartition partition, int brokerId) {
-        return fleet.presentBrokers().stream()
-                .filter(node -> node.id == brokerId)
-                .flatMap(node -> node.partitions().stream())
-                .filter(replica -> replica.topicPartition().equals(partition))
-                .mapToLong(replica -> Math.max(0, sizeBytes(partition) - replica.log().sizeBytes()))
-                .sum();
+    /// Returns the size of the replicas that are being added to a broker, plus the bytes that its
+    /// other replicas lacked in `figures`.
+    private static long arrivingBytes(
+            int brokerId, BrokerStates states, Sample figures, Sample now) {
+        long bytes = 0;
+        for (var each : Replicas.of(states.image()).entrySet()) {
+            long sizeBytes = now.sizeBytes(each.getKey());
+            Long copiedBytes = figures.replicaSizes().get(new Replica(each.getKey(), brokerId));
+            if (each.getValue().addingReplicas().contains(brokerId)) {
+                bytes += sizeBytes;
+            } else if (copiedBytes != null && each.getValue().replicas().contains(brokerId)) {
+                bytes += Math.max(0, sizeBytes - copiedBytes);
+            }
+        }
+        return bytes;
     }
 }
