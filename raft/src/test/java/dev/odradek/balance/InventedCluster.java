@@ -55,6 +55,7 @@ public final class InventedCluster {
         public @Nullable Long fencedSinceMs;
         public boolean isShuttingDown;
         public boolean isSlow;
+        public boolean isAwaited;
         public boolean isKafka;
         public boolean reportsLoad = true;
 
@@ -392,6 +393,9 @@ public final class InventedCluster {
             }
             if (broker.isSlow) {
                 conditions.slow().add(broker.id);
+            }
+            if (broker.isAwaited) {
+                conditions.awaited().add(broker.id);
             }
             if (!broker.isKafka) {
                 conditions.paced().add(broker.id);

@@ -20,6 +20,9 @@ enum Hindrance {
     UNAVAILABLE(
             false,
             "the suitable brokers are fenced, starting, shutting down or slow. The move starts when one of them recovers."),
+    UNMEASURED(
+            false,
+            "the partition's leader has just started, and has not reported its size yet. The balancer waits a few seconds for the report."),
     OFFLINE(
             true,
             "the partition has no leader to copy from. Start a broker that has an in-sync replica, or elect a leader uncleanly and accept the loss of records."),

@@ -143,7 +143,19 @@ final class MoveRules {
         if (!target.disks.fits(partitions.bytes(partition), fill(goal))) {
             return Hindrance.NO_ROOM;
         }
-        return target.mayReceive() ? null : Hindrance.UNAVAILABLE;
+        if (!target.mayReceive()) {
+            return Hindrance.UNAVAILABLE;
+        }
+        return isSizeAwaited(partition) ? Hindrance.UNMEASURED : null;
+    }
+
+    /// Whether the partition's size is only an estimate, which its leader is about to replace.
+    private boolean isSizeAwaited(int partition) {
+        return partitions.sizeBytes[partition] == PartitionTable.UNKNOWN_SIZE
+                && cluster.input
+                        .conditions()
+                        .awaited()
+                        .contains(partitions.registration(partition).leader());
     }
 
     private boolean hosts(int partition, ProjectedBroker broker) {

@@ -81,6 +81,23 @@ class RebuildGoalTest {
     }
 
     @Test
+    void waitsForTheSizeOfAPartitionWhoseLeaderHasJustStarted() {
+        cluster.addBrokers(3).addPartition("t", 1, 2).size(GIB);
+        cluster.broker(1).reportsLoad = false;
+        cluster.broker(1).isAwaited = true;
+        kill(2);
+        Plan waiting = cluster.plan();
+        assertThat(all(waiting)).isEmpty();
+        assertThat(obstacle(waiting, Goal.REBUILD).needsOperator()).isFalse();
+        assertThat(obstacle(waiting, Goal.REBUILD).explanation())
+                .contains("has not reported its size");
+
+        // The wait ends even if the report never arrives.
+        cluster.broker(1).isAwaited = false;
+        assertThat(cluster.plan().ready()).extracting(Plans::target).containsExactly(List.of(1, 3));
+    }
+
+    @Test
     void isNotLimitedByTheSlotsOfTheDeadBroker() {
         cluster.addBrokers(12).addTopic("t", 120, 3, GIB);
         kill(1);
