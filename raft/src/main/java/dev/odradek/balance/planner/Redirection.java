@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Changes running reassignments whose new replica cannot be completed where it is. No other code
-/// touches a running reassignment, whoever started it (`OperatorWins`).
+/// changes a running reassignment, whether an operator or the balancer started it (`OperatorWins`).
 final class Redirection {
     /// Explains why a broker is unfit for a partition's new replica.
     interface Objection {
