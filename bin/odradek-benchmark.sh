@@ -2,7 +2,8 @@
 # Benchmarks Odradek against Apache Kafka, which is downloaded from Maven Central. Prints a table of results, and writes it to
 # benchmarks/target/report.md and all samples to results.json.
 #
-#   odradek-benchmark.sh [--rounds N] [--quick] [--seconds N] [--only NAME,...] [--peers NAME,...] [--baseline DIR] [--short-warm-up]
+#   odradek-benchmark.sh [--rounds N] [--quick] [--seconds N] [--only NAME,...] [--peers NAME,...] [--baseline DIR]
+#                        [--set NAME=VALUE]... [--short-warm-up]
 
 # Find the installation directory, following symbolic links. CDPATH is unset because it would redirect cd.
 unset CDPATH

@@ -159,7 +159,7 @@ public final class Benchmark {
     private Peer peer(String key) {
         String version = System.getProperty("odradek.kafka.version", "");
         return switch (key) {
-            case PeerFacts.ODRADEK -> Peer.odradek();
+            case PeerFacts.ODRADEK -> Peer.odradek().withOverrides(options.settings());
             case PeerFacts.BASELINE -> Peer.baseline(options.baseline().orElseThrow());
             case PeerFacts.KAFKA -> Peer.kafka(version);
             default -> Peer.tunedKafka(version, AotTraining.kafka(version));

@@ -6,8 +6,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -18,12 +20,18 @@ import java.util.stream.Stream;
 /// @param only the names of the workloads or stages to run; all if empty
 /// @param peers the keys of the peers to measure
 /// @param baseline the home directory of another Odradek build, which is added to the peers
+/// @param settings broker settings for the peer `odradek` only
 record Options(
-        int rounds, Pace pace, Set<String> only, List<String> peers, Optional<Path> baseline) {
+        int rounds,
+        Pace pace,
+        Set<String> only,
+        List<String> peers,
+        Optional<Path> baseline,
+        Map<String, String> settings) {
     static final String USAGE =
             """
             usage: odradek-benchmark.sh [--rounds N] [--quick] [--seconds N] [--only NAME,...] [--peers NAME,...]
-                                        [--baseline DIR] [--short-warm-up]
+                                        [--baseline DIR] [--set NAME=VALUE]... [--short-warm-up]
               --rounds         how many times to run each workload (default: 5)
               --quick          short, scaled-down run; checks the setup, but its figures mean little
               --seconds        measurement time of each workload; increase it to attach a profiler
@@ -31,6 +39,8 @@ record Options(
               --peers          any of odradek, kafka, kafka-tuned (default: all); without --only,
                                kafka-tuned runs a subset of the workloads
               --baseline       also measures the Odradek build in DIR, as the peer "baseline"
+              --set            a broker setting for the peer "odradek" only; with `--baseline .`, the
+                               result shows what the setting costs
               --short-warm-up  warms up the benchmark's own clients on one peer only, and touches
                                3 GiB of memory before a workload instead of all free memory
             """;
@@ -47,12 +57,14 @@ record Options(
         Set<String> only = new HashSet<>();
         List<String> peers = ALL;
         Optional<Path> baseline = Optional.empty();
+        Map<String, String> settings = new HashMap<>();
         boolean shortWarmUp = false;
         for (int i = 0; i < arguments.size(); i++) {
             switch (arguments.get(i)) {
                 case "--quick" -> quick = true;
                 case "--short-warm-up" -> shortWarmUp = true;
                 case "--baseline" -> baseline = Optional.of(home(value(arguments, ++i)));
+                case "--set" -> addSetting(value(arguments, ++i), settings);
                 case "--rounds" -> rounds = number(arguments, ++i);
                 case "--seconds" -> seconds = number(arguments, ++i);
                 case "--only" -> only.addAll(list(value(arguments, ++i)));
@@ -81,7 +93,16 @@ record Options(
                 seconds == 0 ? pace : pace.withMeasured(Duration.ofSeconds(seconds)),
                 only,
                 peers,
-                baseline);
+                baseline,
+                settings);
+    }
+
+    private static void addSetting(String value, Map<String, String> settings) {
+        int equals = value.indexOf('=');
+        if (equals < 1) {
+            throw new IllegalArgumentException("--set requires NAME=VALUE, not " + value);
+        }
+        settings.put(value.substring(0, equals), value.substring(equals + 1));
     }
 
     private static Path home(String value) {

@@ -8,6 +8,7 @@ import dev.odradek.benchmarks.work.Pace;
 import dev.odradek.compat.harness.Home;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -70,10 +71,18 @@ class OptionsTest {
         assertThat(options.pace().shortWarmUp()).isTrue();
     }
 
+    @Test
+    void collectsSettings() {
+        assertThat(Options.parse(List.of("--set", "a=1", "--set", "b=x=y,z")).settings())
+                .isEqualTo(Map.of("a", "1", "b", "x=y,z"));
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
                 "--fast",
+                "--set log.dirs",
+                "--set =1",
                 "--rounds",
                 "--rounds 0",
                 "--rounds five",

@@ -9,6 +9,7 @@ import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Shape;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntUnaryOperator;
@@ -20,7 +21,18 @@ import java.util.stream.Stream;
 /// @param jvm the JVM flags for Apache Kafka; Odradek's start script sets its own
 /// @param home the home directory of the Odradek build that runs the nodes, or only formats them
 ///   for Apache Kafka
-public record Peer(String key, String title, Node.Kind kind, List<String> jvm, Path home) {
+/// @param overrides settings that take precedence over those of a workload
+public record Peer(
+        String key,
+        String title,
+        Node.Kind kind,
+        List<String> jvm,
+        Path home,
+        Map<String, String> overrides) {
+
+    private Peer(String key, String title, Node.Kind kind, List<String> jvm, Path home) {
+        this(key, title, kind, jvm, home, Map.of());
+    }
 
     /// Odradek with its default settings.
     public static Peer odradek() {
@@ -85,6 +97,10 @@ public record Peer(String key, String title, Node.Kind kind, List<String> jvm, P
                 "-Djava.awt.headless=true");
     }
 
+    public Peer withOverrides(Map<String, String> overrides) {
+        return new Peer(key, title, kind, jvm, home, overrides);
+    }
+
     public boolean isOdradek() {
         return kind == Node.Kind.ODRADEK;
     }
@@ -103,7 +119,7 @@ public record Peer(String key, String title, Node.Kind kind, List<String> jvm, P
 
     /// Like [#node(String, Map)], with additional arguments for the storage tool.
     public Node node(String name, Map<String, String> settings, List<String> formatArguments) {
-        Node node = Node.create(name, settings).kafkaJvm(jvm).odradekHome(home);
+        Node node = Node.create(name, overridden(settings)).kafkaJvm(jvm).odradekHome(home);
         // The storage format is the same, and Odradek's tool is faster.
         return node.format(
                 Node.Kind.ODRADEK,
@@ -138,7 +154,7 @@ public record Peer(String key, String title, Node.Kind kind, List<String> jvm, P
             Shape shape,
             Map<String, String> settings,
             IntUnaryOperator advertisedPort) {
-        Cluster cluster = Cluster.create(name, shape, _ -> settings, advertisedPort);
+        Cluster cluster = Cluster.create(name, shape, _ -> overridden(settings), advertisedPort);
         for (Member member : cluster.members()) {
             // An empty value selects the start script's default.
             member.node().kafkaJvm(jvm).odradekHome(home).environment("KAFKA_HEAP_OPTS", "");
@@ -155,5 +171,11 @@ public record Peer(String key, String title, Node.Kind kind, List<String> jvm, P
                 .odradekHome(home)
                 .environment("KAFKA_HEAP_OPTS", String.join(" ", heap))
                 .environment("KAFKA_OPTS", String.join(" ", flags));
+    }
+
+    private Map<String, String> overridden(Map<String, String> settings) {
+        var all = new LinkedHashMap<>(settings);
+        all.putAll(overrides);
+        return all;
     }
 }
