@@ -32,6 +32,7 @@ final class DemotionWorld implements AutoCloseable {
     static final Path DISK = Path.of("/disk1");
 
     private static final long WRITE_INTERVAL_MS = 1_000;
+    private static final int RECORDS_PER_BATCH = 25;
     private static final long CHECK_MS = 100;
     private static final long TIMEOUT_MS = 60_000;
 
@@ -100,6 +101,16 @@ final class DemotionWorld implements AutoCloseable {
             producer.write(partitions.get(random.nextInt(PARTITIONS)), 1);
             client.loop().schedule(WRITE_INTERVAL_MS, this::write);
         }
+    }
+
+    /// Creates a topic that only receives the given number of small batches per partition.
+    void createFilledTopic(String topic, List<List<Integer>> replicas, int batches) {
+        admin.createTopic(topic, replicas);
+        await("the topic is created", TIMEOUT_MS, () -> !partitions(topic).isEmpty());
+        for (int i = 0; i < replicas.size() * batches; i++) {
+            producer.write(new TopicPartition(topic, i % replicas.size()), RECORDS_PER_BATCH);
+        }
+        await("the topic is filled", TIMEOUT_MS, producer::isDone);
     }
 
     /// @param number from 0

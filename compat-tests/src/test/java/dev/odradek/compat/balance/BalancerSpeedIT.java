@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.StringJoiner;
 import org.apache.kafka.common.TopicPartition;
@@ -49,9 +50,12 @@ class BalancerSpeedIT {
 
     /// @param replicas the assignment after the step
     /// @param seconds from the start of the first reassignment to the end of the last
+    /// @param idealSeconds the time that the rate allows for the broker that receives most, without
+    ///   the allowance for writes
     private record Step(
             Map<TopicPartition, List<Integer>> replicas,
             double seconds,
+            double idealSeconds,
             double copiedMib,
             Latencies latencies) {}
 
@@ -68,6 +72,7 @@ class BalancerSpeedIT {
         var figures =
                 new Figures(
                         "%d MiB at %d MiB/s".formatted(BYTES / MIB, RATE / MIB),
+                        "Ideal, s",
                         "Odradek, MiB",
                         "Odradek, s",
                         "Odradek, p99 ms",
@@ -81,6 +86,7 @@ class BalancerSpeedIT {
             assertThat(kafka.replicas()).as(names.get(i)).isEqualTo(own.replicas());
             figures.row(
                     names.get(i),
+                    own.idealSeconds(),
                     own.copiedMib(),
                     own.seconds(),
                     own.latencies().quantileMs(0.99),
@@ -98,7 +104,10 @@ class BalancerSpeedIT {
 
         /// A step's interval, in the numbers of the records that were due, and its results.
         private record Interval(
-                int from, int to, Map<TopicPartition, List<Integer>> replicas, long copiedBytes) {}
+                int from,
+                int to,
+                Map<TopicPartition, List<Integer>> replicas,
+                LongSummaryStatistics receivedBytes) {}
 
         private final List<Interval> intervals = new ArrayList<>();
 
@@ -197,7 +206,8 @@ class BalancerSpeedIT {
             Writers.pauseMs(WARM_UP.toMillis());
             int from = producers.sent();
             Writers.pauseMs(WARM_UP.toMillis() / 2);
-            intervals.add(new Interval(from, producers.sent(), replicas, 0));
+            intervals.add(
+                    new Interval(from, producers.sent(), replicas, new LongSummaryStatistics()));
             return producers;
         }
 
@@ -223,22 +233,24 @@ class BalancerSpeedIT {
                             from,
                             to,
                             replicas,
-                            copiedBytes(intervals.getLast().replicas(), replicas)));
+                            receivedBytes(intervals.getLast().replicas(), replicas)));
         }
 
-        private long copiedBytes(
+        /// Summarizes the sizes of each broker's new replicas.
+        private LongSummaryStatistics receivedBytes(
                 Map<TopicPartition, List<Integer>> before,
                 Map<TopicPartition, List<Integer>> after) {
             return after.values().stream()
                     .flatMap(List::stream)
                     .distinct()
-                    .flatMap(id ->
+                    .mapToLong(id ->
                             admin.sizes(id, BACKLOG.topic()).entrySet().stream()
                                     .filter(size ->
                                             !before.getOrDefault(size.getKey(), List.of())
-                                                    .contains(id)))
-                    .mapToLong(Map.Entry::getValue)
-                    .sum();
+                                                    .contains(id))
+                                    .mapToLong(Map.Entry::getValue)
+                                    .sum())
+                    .summaryStatistics();
         }
 
         private List<Step> finish(PacedProducers producers) {
@@ -251,7 +263,8 @@ class BalancerSpeedIT {
                             new Step(
                                     each.replicas(),
                                     (double) (each.to() - each.from()) / RECORDS_PER_SECOND,
-                                    (double) each.copiedBytes() / MIB,
+                                    (double) Math.max(0, each.receivedBytes().getMax()) / RATE,
+                                    (double) each.receivedBytes().getSum() / MIB,
                                     producers.latencies(each.from(), each.to())))
                     .toList();
         }

@@ -10,11 +10,14 @@ import dev.odradek.metadata.ClusterImage;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// The moves of one plan that have not started.
 ///
@@ -43,8 +46,11 @@ final class Backlog {
     /// See [Survey#spareBytes()].
     private final Map<Integer, Long> spareBytes = new HashMap<>();
 
-    /// The first of the later moves.
-    private final List<Move> waiting = new ArrayList<>();
+    /// The first of the ready and later moves.
+    private final Map<PartitionId, Move> waiting = new LinkedHashMap<>();
+
+    /// The partitions of the ready moves, for which the plan has reserved room.
+    private final Set<PartitionId> reserved = new HashSet<>();
 
     private Iterator<Move> ready = Collections.emptyIterator();
     private Iterator<Move> later = Collections.emptyIterator();
@@ -94,53 +100,62 @@ final class Backlog {
         }
     }
 
-    /// Removes and returns up to `max` moves that have slots and room. A ready move that has lost
-    /// either is left to the next plan, as is a move that a broker's change has outdated.
+    /// Removes and returns up to `max` moves that have slots and room, in the [StartOrder]. A move
+    /// that a broker's change has outdated is left to the next plan.
     List<Move> take(ClusterImage image, DirectoryMoveOrders directoryMoves, int max) {
         if (brokerChanges.isSuspended()) {
             return List.of();
         }
+        refill();
         MoveSlots slots = countsSlots ? slots(image, directoryMoves) : null;
+        var order = new StartOrder(image, countsSlots ? reassigning : Set.of(), waiting.values());
         var taken = new ArrayList<Move>();
-        while (taken.size() < max && ready.hasNext()) {
-            Move move = ready.next();
-            boolean hasRoom =
-                    Survey.receivers(move.change()).stream()
-                            .allMatch(id -> !unforeseenBytes.containsKey(id) || hasRoom(id, 0));
-            if (hasRoom
-                    && !brokerChanges.outdates(move, image)
-                    && (slots == null || slots.tryOccupy(move))) {
+        for (Move move = order.poll(); move != null && taken.size() < max; move = order.poll()) {
+            if (brokerChanges.outdates(move, image)) {
+                waiting.remove(move.partition());
+            } else if (tryOccupy(move, slots)) {
+                waiting.remove(move.partition());
+                reassigning.add(move.partition());
+                order.onStart(move);
                 taken.add(move);
             }
         }
-        if (slots != null) {
-            takeLater(image, slots, taken, max);
-        }
-        taken.forEach(move -> reassigning.add(move.partition()));
         return taken;
     }
 
-    private void takeLater(ClusterImage image, MoveSlots slots, List<Move> taken, int max) {
+    private void refill() {
+        while (waiting.size() < WAITING_MAX && ready.hasNext()) {
+            Move move = ready.next();
+            reserved.add(move.partition());
+            waiting.put(move.partition(), move);
+        }
         while (waiting.size() < WAITING_MAX && later.hasNext()) {
             Move move = later.next();
             if (move.change() instanceof Move.Replicas) {
-                waiting.add(move);
+                waiting.put(move.partition(), move);
             }
         }
-        for (var moves = waiting.iterator(); taken.size() < max && moves.hasNext(); ) {
-            Move move = moves.next();
-            List<Integer> receivers = Survey.receivers(move.change());
-            // Only the planner can estimate a replica of unknown size.
-            long bytes = move.bytes() < 0 ? Long.MAX_VALUE : move.bytes();
-            if (brokerChanges.outdates(move, image)) {
-                moves.remove();
-            } else if (receivers.stream().allMatch(id -> hasRoom(id, bytes))
-                    && slots.tryOccupy(move)) {
-                receivers.forEach(id -> spend(id, bytes));
-                taken.add(move);
-                moves.remove();
+    }
+
+    /// Takes the room and the slots for `move` if it gets all of them.
+    private boolean tryOccupy(Move move, @Nullable MoveSlots slots) {
+        boolean isReserved = reserved.contains(move.partition());
+        // Only the planner can estimate a replica of unknown size.
+        long bytes = isReserved ? 0 : move.bytes() < 0 ? Long.MAX_VALUE : move.bytes();
+        List<Integer> receivers = Survey.receivers(move.change());
+        for (int id : receivers) {
+            // Only unforeseen moves can have used up the room that the plan has reserved.
+            if ((!isReserved || unforeseenBytes.containsKey(id)) && !hasRoom(id, bytes)) {
+                return false;
             }
         }
+        if (slots != null && !slots.tryOccupy(move)) {
+            return false;
+        }
+        for (int id : receivers) {
+            spend(id, bytes);
+        }
+        return true;
     }
 
     private MoveSlots slots(ClusterImage image, DirectoryMoveOrders directoryMoves) {

@@ -98,6 +98,18 @@ class BalanceControlTest {
     }
 
     @Test
+    void givesSlotsToTheRebuildsWithTheFewestCopiesHoweverBusyTheirLeaderIs() {
+        cluster.create("t", 2 * MoveSlots.PER_BROKER, 1, 3);
+        // Only broker 1 can receive these replicas, and it receives no others.
+        cluster.create("safer", MoveSlots.PER_BROKER, 2, 4, 3);
+        cluster.start("heal").kill(3);
+
+        cluster.set("drain", 3).run(1_000);
+
+        assertThat(cluster.reassigning()).hasSize(MoveSlots.PER_BROKER);
+    }
+
+    @Test
     void movesManyLeadersInSmallBatchesFromOnePlan() {
         cluster.create("t", 1_000, 3, 1, 2);
         cluster.start("heal").holdPlans();
