@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Operates the balancer through the HTTP ports of a running cluster.
 class BalancerReportsTest {
@@ -60,6 +62,20 @@ class BalancerReportsTest {
             assertThat(browser.post("balancer/drain", "{'broker':3,'stop':true}").status())
                     .isEqualTo(200);
             awaitStatus(browser, "drain", List.of());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void editsTheDrainListOfThePropertiesFile(boolean stops) throws Exception {
+        try (var cluster = new RunningCluster(root, 1)) {
+            var browser = ConsoleBrowser.of(cluster.node(1).with("odradek.balancer.drain", "7"));
+            cluster.start();
+            browser.awaitOpen();
+
+            browser.post("balancer/drain", stops ? "{'broker':7,'stop':true}" : "{'broker':1}");
+
+            awaitStatus(browser, "drain", stops ? List.of() : List.of(1L, 7L));
         }
     }
 

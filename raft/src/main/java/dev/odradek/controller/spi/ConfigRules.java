@@ -30,7 +30,7 @@ public interface ConfigRules {
     /// and booleans, because Apache Kafka's controllers fail to parse such values.
     String stored(ConfigResource.Type type, String name, String value);
 
-    /// Returns the default of a config as a string, or null if it has no default.
+    /// Returns the value that APPEND and SUBTRACT edit if none is stored, or null if there is none.
     @Nullable String defaultValue(ConfigResource.Type type, String name);
 
     /// Returns the effective value of a config for `topic`, or null if it is unset. The order of

@@ -9,6 +9,7 @@ import dev.odradek.broker.config.setting.SettingType;
 import dev.odradek.broker.config.setting.Synonym;
 import dev.odradek.broker.config.table.GroupOverrideSettings;
 import dev.odradek.broker.config.table.LogSettings;
+import dev.odradek.broker.config.table.OwnBalancerSettings;
 import dev.odradek.broker.config.table.Settings;
 import dev.odradek.broker.config.table.StreamsGroupSettings;
 import dev.odradek.controller.spi.ApiError;
@@ -153,6 +154,13 @@ public final class ClusterConfigRules implements ConfigRules {
     @Override
     public @Nullable String defaultValue(ConfigResource.Type type, String name) {
         Setting<?> setting = find(type, name);
+        // Kafka's lists ignore the properties file here. For the drain list, adding one broker
+        // would
+        // then silently end the drain of others.
+        String inFile = node.get().fileValues().get(name);
+        if (inFile != null && OwnBalancerSettings.DRAIN.equals(setting)) {
+            return inFile;
+        }
         Object value = setting == null ? null : setting.defaultValue();
         return value == null ? null : SettingType.render(value);
     }
