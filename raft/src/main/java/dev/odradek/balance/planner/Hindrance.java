@@ -13,7 +13,7 @@ enum Hindrance {
             "the remaining brokers are in the wrong racks. Add a broker to a rack that the partition needs."),
     UNPACED(
             true,
-            "a copy between two Apache Kafka brokers cannot be paced. Reassign the partition with a throttle, or run Odradek on these brokers."),
+            "the copy cannot be paced, because the brokers at both ends run Apache Kafka or an older Odradek release, or their own odradek.balancer.mode is off or advise. Reassign the partition with a throttle, upgrade these brokers, or set the mode with kafka-configs.sh --entity-default."),
     NO_ROOM(
             true,
             "no suitable broker has room below odradek.balancer.disk.percent. Add disk space or a broker, lower the retention, or raise that setting."),
