@@ -54,6 +54,13 @@ record BrokerStates(
         return isDead(id) || isInFailedDirectory(partition, id);
     }
 
+    /// Whether a reassignment only waits for fenced brokers.
+    boolean isStalled(PartitionRegistration partition) {
+        return partition.addingReplicas().stream().anyMatch(this::isFenced)
+                && Replicas.without(partition.addingReplicas(), partition.isr()).stream()
+                        .allMatch(this::isFenced);
+    }
+
     List<Integer> ids() {
         return List.copyOf(image.brokers().keySet());
     }

@@ -285,6 +285,12 @@ final class MoveChecks {
     private void checkCount(Move move) {
         var partitions = Replicas.of(move.change().after());
         running.keySet().retainAll(partitions.keySet());
+        BrokerStates states = move.states();
+        boolean rebuilds =
+                move.leaving().stream()
+                        .anyMatch(id ->
+                                states.isLost(move.before(), id)
+                                        || (states.isFenced(id) && states.isDrained(id)));
         for (int id : move.joining()) {
             long count =
                     running.keySet().stream()
@@ -292,6 +298,7 @@ final class MoveChecks {
                             .filter(each ->
                                     each.addingReplicas().contains(id)
                                             || each.removingReplicas().contains(id))
+                            .filter(each -> !(rebuilds && states.isStalled(each)))
                             .count();
             move.check(
                     count <= MOVES_PER_BROKER_MAX,

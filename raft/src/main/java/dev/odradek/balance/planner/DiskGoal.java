@@ -138,7 +138,7 @@ final class DiskGoal {
             }
             if (volume.room(1) >= 0) {
                 if (draft.schedule.ready.size() == readyBefore
-                        && draft.schedule.hasFreeSlot(broker)) {
+                        && draft.schedule.hasFreeSlot(Goal.DISKS, broker)) {
                     report(
                             0,
                             false,

@@ -1,5 +1,6 @@
 package dev.odradek.balance.planner;
 
+import dev.odradek.balance.Goal;
 import dev.odradek.balance.Move;
 import dev.odradek.balance.RunningDirectoryMove;
 import dev.odradek.metadata.BrokerRegistration;
@@ -17,12 +18,19 @@ import java.util.Set;
 /// broker does no work, so the partition's leader takes its place. A directory move takes one slot,
 /// and a new replica order none. Copies between two Apache Kafka brokers cannot be paced, so only
 /// one of them runs in the whole cluster.
+///
+/// A reassignment is stalled if it only waits for fenced brokers, which can last for `dead.ms`. It
+/// copies nothing meanwhile, so a rebuild may use its slots.
 public final class MoveSlots {
     public static final int PER_BROKER = 4;
 
     private final ClusterImage image;
     private final Set<Integer> paced;
     private final Map<Integer, Integer> used = new HashMap<>();
+
+    /// The part of `used` that stalled reassignments hold.
+    private final Map<Integer, Integer> stalled = new HashMap<>();
+
     private int unpaced;
 
     /// Starts with all slots free.
@@ -35,8 +43,8 @@ public final class MoveSlots {
 
     /// Counts the reassignment of `partition`, if one is running.
     public void occupy(PartitionRegistration partition) {
-        ends(partition, partition.addingReplicas(), partition.removingReplicas())
-                .forEach(this::take);
+        ends(partition).forEach(this::take);
+        countIfStalled(partition, 1);
         unpaced += isUnpaced(partition) ? 1 : 0;
     }
 
@@ -48,37 +56,47 @@ public final class MoveSlots {
     public boolean tryOccupy(Move move) {
         var partition =
                 image.topics().partition(move.partition().topicId(), move.partition().index());
-        return partition != null && tryOccupy(partition, move.change());
+        return partition != null && tryOccupy(move.goal(), partition, move.change());
     }
 
-    boolean tryOccupy(PartitionRegistration partition, Move.Change change) {
+    boolean tryOccupy(Goal goal, PartitionRegistration partition, Move.Change change) {
         return switch (change) {
-            case Move.Directory directory -> tryTake(List.of(directory.brokerId()), false);
-            case Move.Replicas replicas -> tryOccupy(partition, replicas.to());
+            case Move.Directory directory -> tryTake(goal, List.of(directory.brokerId()), false);
+            case Move.Replicas replicas -> tryOccupy(goal, partition, replicas.to());
         };
     }
 
-    private boolean tryOccupy(PartitionRegistration partition, List<Integer> target) {
+    private boolean tryOccupy(Goal goal, PartitionRegistration partition, List<Integer> target) {
         var added = target.stream().filter(id -> !partition.replicas().contains(id)).toList();
         var removed = partition.replicas().stream().filter(id -> !target.contains(id)).toList();
         // A running reassignment already has the slots of its sources.
-        return tryTake(
-                partition.isReassigning() ? added : ends(partition, added, removed),
-                isUnpaced(partition, added, removed) && !isUnpaced(partition));
+        boolean isTaken =
+                tryTake(
+                        goal,
+                        partition.isReassigning() ? added : ends(partition, added, removed),
+                        isUnpaced(partition, added, removed) && !isUnpaced(partition));
+        if (isTaken) {
+            // A stalled reassignment resumes when it is redirected.
+            countIfStalled(partition, -1);
+        }
+        return isTaken;
     }
 
-    /// Whether the broker can take part in another move.
-    boolean isFree(int brokerId) {
-        return used.getOrDefault(brokerId, 0) < PER_BROKER;
+    /// Whether the broker can take part in another move for `goal`.
+    boolean isFree(Goal goal, int brokerId) {
+        int ignored = goal == Goal.REBUILD ? stalled.getOrDefault(brokerId, 0) : 0;
+        return used.getOrDefault(brokerId, 0) - ignored < PER_BROKER;
     }
 
-    /// Whether the brokers can take part in a new reassignment of the partition.
-    boolean areFree(PartitionRegistration partition, List<Integer> added, List<Integer> removed) {
-        return ends(partition, added, removed).stream().allMatch(this::isFree);
+    /// Whether stalled reassignments hold all slots of a broker that a new reassignment needs.
+    boolean areStalled(
+            PartitionRegistration partition, List<Integer> added, List<Integer> removed) {
+        return ends(partition, added, removed).stream()
+                .anyMatch(id -> stalled.getOrDefault(id, 0) >= PER_BROKER);
     }
 
-    private boolean tryTake(List<Integer> ends, boolean isUnpaced) {
-        if ((isUnpaced && unpaced > 0) || !ends.stream().allMatch(this::isFree)) {
+    private boolean tryTake(Goal goal, List<Integer> ends, boolean isUnpaced) {
+        if ((isUnpaced && unpaced > 0) || !ends.stream().allMatch(id -> isFree(goal, id))) {
             return false;
         }
         ends.forEach(this::take);
@@ -90,12 +108,28 @@ public final class MoveSlots {
         used.merge(brokerId, 1, Integer::sum);
     }
 
+    private void countIfStalled(PartitionRegistration running, int delta) {
+        List<Integer> adding = running.addingReplicas();
+        if (adding.stream().anyMatch(this::isGone)
+                && adding.stream().allMatch(id -> isGone(id) || running.isr().contains(id))) {
+            ends(running).forEach(id -> stalled.merge(id, delta, Integer::sum));
+        }
+    }
+
+    private boolean isGone(int brokerId) {
+        BrokerRegistration broker = image.broker(brokerId);
+        return broker == null || broker.fenced();
+    }
+
+    private List<Integer> ends(PartitionRegistration running) {
+        return ends(running, running.addingReplicas(), running.removingReplicas());
+    }
+
     private List<Integer> ends(
             PartitionRegistration partition, List<Integer> added, List<Integer> removed) {
         var ends = new ArrayList<>(added);
         for (int id : removed) {
-            BrokerRegistration broker = image.broker(id);
-            int end = broker == null || broker.fenced() ? partition.leader() : id;
+            int end = isGone(id) ? partition.leader() : id;
             if (!ends.contains(end)) {
                 ends.add(end);
             }

@@ -64,7 +64,7 @@ final class Placement {
             double cost =
                     loadCost(partition, target)
                             + inRack * SHARED_RACK_COST
-                            + (isUrgent && !schedule.hasFreeSlot(target) ? WAITING_COST : 0);
+                            + (isUrgent && !schedule.hasFreeSlot(goal, target) ? WAITING_COST : 0);
             if (cost >= bestCost) {
                 continue;
             }

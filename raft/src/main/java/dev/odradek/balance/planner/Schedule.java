@@ -25,10 +25,6 @@ final class Schedule {
     private final MoveRules rules;
     private final MoveSlots slots;
     private final Obstacles obstacles;
-
-    /// Only the slots of reassignments that cannot finish, because a new replica's broker is gone.
-    private final MoveSlots stalledSlots;
-
     private int readyReorders;
 
     Schedule(Projection cluster, MoveRules rules, Obstacles obstacles) {
@@ -39,18 +35,6 @@ final class Schedule {
         slots = new MoveSlots(cluster.input.image(), cluster.input.conditions().paced());
         cluster.impaired.stream().mapToObj(partitions::registration).forEach(slots::occupy);
         cluster.input.directoryMoves().forEach(slots::occupy);
-        stalledSlots = new MoveSlots(cluster.input.image(), cluster.input.conditions().paced());
-        cluster.impaired.stream()
-                .mapToObj(partitions::registration)
-                .filter(this::isStalled)
-                .forEach(stalledSlots::occupy);
-    }
-
-    /// A replica on a dead broker is redirected, so it does not hold up its reassignment.
-    private boolean isStalled(PartitionRegistration partition) {
-        return partition.addingReplicas().stream()
-                .map(cluster::broker)
-                .anyMatch(broker -> broker.isGone && !broker.isDead);
     }
 
     int size() {
@@ -61,8 +45,8 @@ final class Schedule {
         return later.size() >= MAX_LATER;
     }
 
-    boolean hasFreeSlot(ProjectedBroker broker) {
-        return slots.isFree(broker.id);
+    boolean hasFreeSlot(Goal goal, ProjectedBroker broker) {
+        return slots.isFree(goal, broker.id);
     }
 
     /// Adds the move that gives the partition its projected replicas.
@@ -70,7 +54,7 @@ final class Schedule {
     /// @param copies the new replicas; none if only the order changes
     void reassign(Goal goal, int partition, List<Copy> copies, String reason) {
         rules.markPlanned(partition);
-        if (isFull() && !copies.stream().allMatch(copy -> hasFreeSlot(copy.target()))) {
+        if (isFull() && !copies.stream().allMatch(copy -> hasFreeSlot(goal, copy.target()))) {
             return;
         }
         PartitionRegistration registration = partitions.registration(partition);
@@ -86,9 +70,10 @@ final class Schedule {
         var removed = from.stream().filter(id -> !to.contains(id)).toList();
         removed.forEach(id -> departs(cluster.broker(id)));
         var added = copies.stream().map(copy -> copy.target().id).toList();
-        if (goal.compareTo(Goal.RACKS) <= 0
+        if (goal != Goal.REBUILD
+                && goal.compareTo(Goal.RACKS) <= 0
                 && !registration.isReassigning()
-                && !stalledSlots.areFree(registration, added, removed)) {
+                && slots.areStalled(registration, added, removed)) {
             removed.forEach(id -> obstacles.block(goal, id, partition, Hindrance.STALLED));
         }
         add(goal, partition, new Move.Replicas(from, to, directories), copies, reason);
@@ -118,7 +103,7 @@ final class Schedule {
                 isReorder
                         ? readyReorders++ < MAX_READY_REORDERS
                         : copies.stream().allMatch(Copy::fitsNow)
-                                && slots.tryOccupy(registration, change);
+                                && slots.tryOccupy(goal, registration, change);
         if (isReady) {
             copies.forEach(Copy::reserve);
         } else if (isFull()) {

@@ -148,6 +148,25 @@ class DrainGoalTest {
     }
 
     @Test
+    void explainsADrainWhoseSlotsAreHeldByStalledMoves() {
+        cluster.addBrokers(5).addPartition("t", 3, 2);
+        for (int i = 0; i < MoveSlots.PER_BROKER; i++) {
+            cluster.reassign(cluster.addPartition("stalled", 3, 2), List.of(3, 5));
+        }
+        cluster.fence(5);
+        cluster.drain.add(2);
+        Plan plan = cluster.plan();
+        assertThat(plan.ready()).isEmpty();
+        assertThat(plan.obstacles())
+                .anySatisfy(each ->
+                        assertThat(each.explanation()).contains("t-0", "wait for a fenced broker"));
+
+        cluster.drain.add(5);
+        cluster.settle();
+        assertThat(cluster.replicaCount(2)).isZero();
+    }
+
+    @Test
     void copiesBetweenKafkaBrokersOneAtATime() {
         cluster.addBrokers(6).addTopic("t", 30, 1, GIB);
         cluster.brokers.values().forEach(broker -> broker.isKafka = true);

@@ -105,25 +105,24 @@ class RebuildGoalTest {
     }
 
     @Test
-    void explainsARebuildWhoseTargetIsHeldByStalledMoves() {
-        cluster.addBrokers(5).addPartition("t", 3, 4, 1);
+    void usesTheSlotsOfStalledMovesUntilTheyAreRedirected() {
+        cluster.addBrokers(9);
+        for (int i = 0; i < 2 * MoveSlots.PER_BROKER; i++) {
+            cluster.addPartition("t", 2, 1);
+        }
         for (int i = 0; i < MoveSlots.PER_BROKER; i++) {
             cluster.reassign(cluster.addPartition("stalled", 3, 2), List.of(3, 5));
         }
-        kill(1, 5);
-        cluster.drain.add(1);
-        Plan plan = cluster.plan();
-        assertThat(plan.ready()).isEmpty();
-        assertThat(plan.obstacles())
-                .filteredOn(each -> each.brokerId() == 1)
-                .extracting(Obstacle::explanation)
-                .singleElement()
-                .asString()
-                .contains("replica of t-0", "wait for a fenced broker");
+        kill(1);
+        cluster.fence(5);
+        assertThat(cluster.plan().ready())
+                .hasSize(MoveSlots.PER_BROKER)
+                .allMatch(move -> move.topic().equals("t"));
 
         cluster.drain.add(5);
-        cluster.settle();
-        assertThat(cluster.partition("t", 0).replicas).containsExactlyInAnyOrder(2, 3, 4);
+        assertThat(cluster.plan().ready())
+                .hasSize(MoveSlots.PER_BROKER)
+                .allMatch(move -> move.topic().equals("stalled"));
     }
 
     @Test

@@ -228,12 +228,19 @@ final class MoveChecks {
         }
     }
 
+    /// Whether a reassignment only waits for fenced brokers.
+    private boolean isStalled(Partition partition) {
+        return partition.adding.stream().anyMatch(facts::isFenced)
+                && minus(partition.adding, partition.isr).stream().allMatch(facts::isFenced);
+    }
+
     /// A fenced broker takes no part in a copy, so its moves are not limited.
     private void checkCount(Move move, int brokerId) {
         long reassignments =
                 cluster.partitions().stream()
                         .filter(it ->
                                 it.adding.contains(brokerId) != it.removing.contains(brokerId))
+                        .filter(it -> move.goal() != Goal.REBUILD || !isStalled(it))
                         .count();
         long directoryMoves =
                 cluster.directoryMoves.stream().filter(it -> it.brokerId() == brokerId).count();
