@@ -3,7 +3,6 @@ package dev.odradek.base.disk;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.WorkerPool;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
@@ -108,18 +107,9 @@ public final class StallWatchdog {
         return call.operation.mayBeLarge() && call.samples * SAMPLE_MS < LARGE_CALL_MS_MAX;
     }
 
-    /// Writes, flushes and deletes a tiny file to check that the directory responds. Runs on the
-    /// `prober` pool.
+    /// Runs on the `prober` pool.
     private void probe() {
-        Path file = activity.directory().resolve(PROBE_FILE);
-        try {
-            disk.stage(file, new byte[1], true);
-            disk.delete(Disk.staged(file));
-        } catch (IOException e) {
-            // An error also shows that the directory responds. The partition logs detect and handle
-            // I/O errors themselves.
-            log.debug("Probing {} failed: {}", activity.directory(), e.toString());
-        }
+        DiskProbe.run(disk, activity.directory(), PROBE_FILE);
         if (!queue.tryExecute(this::onProbed)) {
             log.debug("The probe of {} returned after shutdown", activity.directory());
         }

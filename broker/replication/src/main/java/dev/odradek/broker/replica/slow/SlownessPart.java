@@ -2,8 +2,8 @@ package dev.odradek.broker.replica.slow;
 
 import dev.odradek.balance.report.SlownessReport;
 import dev.odradek.base.check.OwnedBy;
-import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskActivity;
+import dev.odradek.base.disk.DiskProbe;
 import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.metadata.BrokerLifecycle;
@@ -20,7 +20,6 @@ import dev.odradek.metadata.Endpoint;
 import dev.odradek.wire.PrivateTag;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.FetchRequest;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -172,16 +171,8 @@ public final class SlownessPart implements NodePart, HeartbeatExtension {
     }
 
     private void flush(Path directory, Runnable onDone) {
-        Disk disk = node.environment().disk();
-        Path file = directory.resolve(PROBE_FILE);
         flushers.tryExecute(() -> {
-            try {
-                disk.stage(file, new byte[1], true);
-                disk.delete(Disk.staged(file));
-            } catch (IOException e) {
-                // The partition logs detect and handle I/O errors themselves.
-                log.debug("Probing {} failed: {}", directory, e.toString());
-            }
+            DiskProbe.run(node.environment().disk(), directory, PROBE_FILE);
             onDone.run();
         });
     }
