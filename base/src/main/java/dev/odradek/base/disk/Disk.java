@@ -191,9 +191,9 @@ public interface Disk {
     /// Returns the size in bytes of the file system that contains `path`.
     long totalBytes(Path path) throws IOException;
 
-    /// Returns the free bytes of the file system that contains `path` that this process may not
-    /// use, such as the blocks reserved for root.
-    default long reservedBytes(Path path) throws IOException {
+    /// Returns the free bytes of the file system that contains `path`, including those that this
+    /// process may not use, or 0 if they are unknown.
+    default long freeBytes(Path path) throws IOException {
         return 0;
     }
 

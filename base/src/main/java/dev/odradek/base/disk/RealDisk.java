@@ -215,8 +215,8 @@ public final class RealDisk implements Disk {
     }
 
     @Override
-    public long reservedBytes(Path path) throws IOException {
-        return Math.max(0, path.toFile().getFreeSpace() - usableBytes(path));
+    public long freeBytes(Path path) {
+        return path.toFile().getFreeSpace();
     }
 
     @Override

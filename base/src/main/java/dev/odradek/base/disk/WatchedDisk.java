@@ -192,9 +192,9 @@ public final class WatchedDisk implements Disk {
     }
 
     @Override
-    public long reservedBytes(Path path) throws IOException {
+    public long freeBytes(Path path) throws IOException {
         try (var _ = begin(STAT, path)) {
-            return disk.reservedBytes(path);
+            return disk.freeBytes(path);
         }
     }
 

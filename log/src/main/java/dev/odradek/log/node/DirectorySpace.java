@@ -4,6 +4,7 @@ import dev.odradek.base.disk.Disk;
 import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.task.Tasks;
 import dev.odradek.log.DiskSpace;
+import dev.odradek.log.DiskVolume;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.slf4j.Logger;
@@ -22,6 +23,8 @@ public final class DirectorySpace {
     private final Path path;
     private final TimedWorker worker;
     private volatile DiskSpace last = DiskSpace.UNKNOWN;
+    private volatile long reservedBytes;
+    private volatile long device = Disk.UNKNOWN_DEVICE;
 
     public DirectorySpace(Disk disk, Tasks tasks, Path path) {
         this.disk = disk;
@@ -32,19 +35,30 @@ public final class DirectorySpace {
 
     public DiskSpace get() {
         if (!worker.isBlocked()) {
-            worker.run(this::measure);
+            worker.run(() -> measure(false));
         }
         return last;
     }
 
-    private void measure() {
+    /// Like [#get()], but takes two more system calls, so only the balancer uses it.
+    DiskVolume volume() {
+        if (!worker.isBlocked()) {
+            worker.run(() -> measure(true));
+        }
+        DiskSpace space = last;
+        return space.isKnown()
+                ? new DiskVolume(space.totalBytes(), space.usableBytes(), reservedBytes, device)
+                : DiskVolume.UNKNOWN;
+    }
+
+    private void measure(boolean includesVolume) {
         try {
-            last =
-                    new DiskSpace(
-                            disk.totalBytes(path),
-                            disk.usableBytes(path),
-                            disk.reservedBytes(path),
-                            disk.device(path));
+            var space = new DiskSpace(disk.totalBytes(path), disk.usableBytes(path));
+            if (includesVolume) {
+                reservedBytes = Math.max(0, disk.freeBytes(path) - space.usableBytes());
+                device = disk.device(path);
+            }
+            last = space;
         } catch (IOException e) {
             last = DiskSpace.UNKNOWN;
             failures.warn(() ->

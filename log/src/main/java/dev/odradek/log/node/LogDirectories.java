@@ -9,6 +9,7 @@ import dev.odradek.base.measure.Timer;
 import dev.odradek.base.task.Tasks;
 import dev.odradek.base.time.Clock;
 import dev.odradek.log.DiskSpace;
+import dev.odradek.log.DiskVolume;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.LogEnvironment;
 import dev.odradek.log.LogFailureException;
@@ -665,6 +666,15 @@ public final class LogDirectories {
                 .findFirst()
                 .map(this::space)
                 .orElse(DiskSpace.UNKNOWN);
+    }
+
+    /// Like [#space(Path)], with the further figures that the balancer needs.
+    public DiskVolume volume(Path path) {
+        return directories.stream()
+                .filter(each -> each.path().equals(path) && each.health().failure() == null)
+                .findFirst()
+                .map(each -> Objects.requireNonNull(spaces.get(each)).volume())
+                .orElse(DiskVolume.UNKNOWN);
     }
 
     private DiskSpace space(LogDirectory directory) {

@@ -33,7 +33,7 @@ public final class LoadField {
     /// The size that a report needs for each topic, besides its replicas.
     static final int TOPIC_BYTES_MAX = 2 * Long.BYTES + LENGTH_BYTES_MAX;
 
-    private static final int REPORT_BYTES_MIN = Integer.BYTES + 3 * Long.BYTES + 2;
+    private static final int REPORT_BYTES_MIN = Integer.BYTES + 2 * Long.BYTES + 3;
     private static final int DIRECTORY_BYTES_MIN = 4 * Long.BYTES + Integer.BYTES + 1;
     private static final int TOPIC_BYTES_MIN = 2 * Long.BYTES + 1;
     private static final int REPLICA_BYTES_MIN = 5;
@@ -109,7 +109,7 @@ public final class LoadField {
         writer.writeInt(report.brokerId());
         writer.writeLong(report.number());
         writer.writeLong(report.base());
-        writer.writeLong(report.metadataOffset());
+        writer.writeBoolean(report.endsSample());
         writer.writeLength(report.directories().size(), true);
         report.directories()
                 .forEach((id, directory) -> {
@@ -146,7 +146,7 @@ public final class LoadField {
                             reader.readInt(),
                             reader.readLong(),
                             reader.readLong(),
-                            reader.readLong(),
+                            reader.readBoolean(),
                             readDirectories(),
                             readReplicas()));
         }

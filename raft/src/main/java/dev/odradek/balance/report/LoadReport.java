@@ -11,18 +11,16 @@ import java.util.SortedMap;
 /// @param number greater than that of any earlier report of the sending process
 /// @param base the number of the report that this one builds on, or [#NONE] if it replaces all
 ///   figures
-/// @param metadataOffset that of the sample, or [#INCOMPLETE] if more of its changes follow
+/// @param endsSample false if more changes of the same sample follow
 /// @param directories all directories, whether they have changed or not
 /// @param replicas sorted by partition, without duplicates
 public record LoadReport(
         int brokerId,
         long number,
         long base,
-        long metadataOffset,
+        boolean endsSample,
         SortedMap<Uuid, DirectoryLoad> directories,
         List<ReplicaReport> replicas) {
     /// A number that no report has.
     public static final long NONE = 0;
-
-    public static final long INCOMPLETE = -1;
 }

@@ -49,7 +49,7 @@ final class ReportChain {
     boolean onAcknowledgment(long applied) {
         if (inFlight != null && applied == inFlight.number()) {
             acknowledged = applied;
-            isComplete |= inFlight.metadataOffset() != LoadReport.INCOMPLETE;
+            isComplete |= inFlight.endsSample();
             inFlight = null;
             return true;
         }
@@ -95,13 +95,17 @@ final class ReportChain {
             directories = Collections.emptySortedMap();
         }
         List<ReplicaReport> replicas = takeFromBacklog(REPORT_BYTES_MAX - headerBytes(directories));
-        long offset = backlog.isEmpty() ? sample.metadataOffset() : LoadReport.INCOMPLETE;
         return new LoadReport(
-                brokerId, numbers.getAsLong(), acknowledged, offset, directories, replicas);
+                brokerId,
+                numbers.getAsLong(),
+                acknowledged,
+                backlog.isEmpty(),
+                directories,
+                replicas);
     }
 
     private static int headerBytes(SortedMap<Uuid, DirectoryLoad> directories) {
-        return LoadField.sizeBytes(new LoadReport(0, 0, 0, 0, directories, List.of()))
+        return LoadField.sizeBytes(new LoadReport(0, 0, 0, false, directories, List.of()))
                 + LoadField.LENGTH_BYTES_MAX;
     }
 

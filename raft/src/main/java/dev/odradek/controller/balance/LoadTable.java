@@ -63,7 +63,7 @@ public final class LoadTable implements HeartbeatHandler {
         @Nullable Broker reporter;
         long appliedReport = LoadReport.NONE;
         ReplicaTable replicas = ReplicaTable.EMPTY;
-        long metadataOffset = LoadReport.INCOMPLETE;
+        boolean isComplete;
         @Nullable BrokerLoad load;
 
         Broker(int id, long epoch) {
@@ -218,19 +218,19 @@ public final class LoadTable implements HeartbeatHandler {
         }
         if (report.base() == LoadReport.NONE) {
             broker.replicas = ReplicaTable.EMPTY;
-            broker.metadataOffset = LoadReport.INCOMPLETE;
+            broker.isComplete = false;
         } else if (report.base() != broker.appliedReport) {
             return;
         }
         broker.replicas = broker.replicas.with(resolve(image.topics(), report.replicas()));
         broker.appliedReport = report.number();
-        broker.metadataOffset = Math.max(broker.metadataOffset, report.metadataOffset());
+        broker.isComplete |= report.endsSample();
         broker.load =
                 new BrokerLoad(
                         report.directories(),
                         broker.replicas.asMap(),
                         !broker.reportsItself(),
-                        broker.metadataOffset != LoadReport.INCOMPLETE,
+                        broker.isComplete,
                         nowMs);
         rates.forgetDeletedTopics(image.topics());
     }

@@ -21,7 +21,7 @@ class LoadFieldTest {
     private static LoadReport report(ReplicaReport... replicas) {
         var directories =
                 new TreeMap<>(Map.of(new Uuid(3, 4), new DirectoryLoad("/d", 256, 16, 0)));
-        return new LoadReport(7, 9, 8, 255, directories, List.of(replicas));
+        return new LoadReport(7, 9, 8, true, directories, List.of(replicas));
     }
 
     private static ReplicaReport replica(int index, long sizeBytes) {
@@ -42,7 +42,7 @@ class LoadFieldTest {
                                 + "00000007"
                                 + "0000000000000009"
                                 + "0000000000000008"
-                                + "00000000000000ff"
+                                + "01"
                                 + ("02" + "00000000000000030000000000000004" + "032f64")
                                 + ("0000000000000100" + "0000000000000010" + "00000000")
                                 + ("02"

@@ -38,9 +38,8 @@ class ReportSenderTest {
                 new ReplicaLoad(sizeBytes, bytesPerSecond, bytesPerSecond));
     }
 
-    private void sample(long offset, List<ReplicaReport> replicas) {
-        sender.onSample(
-                BROKER, new LoadSample(offset, new TreeMap<>(), ReplicaTable.EMPTY.with(replicas)));
+    private void sample(List<ReplicaReport> replicas) {
+        sender.onSample(BROKER, new LoadSample(new TreeMap<>(), ReplicaTable.EMPTY.with(replicas)));
     }
 
     private List<LoadReport> pending() {
@@ -64,7 +63,7 @@ class ReportSenderTest {
 
     @Test
     void sendsThirtyThousandReplicasInSixteenReportsLargestFirst() {
-        sample(40, manyReplicas(1L << 30));
+        sample(manyReplicas(1L << 30));
 
         List<LoadReport> reports = deliverAll();
 
@@ -73,17 +72,17 @@ class ReportSenderTest {
                 .isEqualTo(30_000);
         assertThat(reports.stream().map(each -> each.replicas().getFirst().load().sizeBytes()))
                 .isSortedAccordingTo(Comparator.reverseOrder());
-        assertThat(reports.removeLast().metadataOffset()).isEqualTo(40);
-        assertThat(reports).allMatch(each -> each.metadataOffset() == LoadReport.INCOMPLETE);
+        assertThat(reports.removeLast().endsSample()).isTrue();
+        assertThat(reports).noneMatch(LoadReport::endsSample);
     }
 
     @Test
     void requestsEarlyHeartbeatsOnlyForControllersFirstSample() {
-        sample(40, manyReplicas(1 << 20));
+        sample(manyReplicas(1 << 20));
         assertThat(acknowledge(pending().getFirst().number())).isTrue();
         deliverAll();
 
-        sample(41, manyReplicas(1 << 30));
+        sample(manyReplicas(1 << 30));
         assertThat(acknowledge(pending().getFirst().number())).isFalse();
 
         assertThat(acknowledge(LoadReport.NONE)).as("a new controller").isTrue();
@@ -91,21 +90,21 @@ class ReportSenderTest {
 
     @Test
     void completesSampleBeforeSendingNewerOne() {
-        sample(40, manyReplicas(1 << 20));
+        sample(manyReplicas(1 << 20));
         acknowledge(pending().getFirst().number());
-        sample(41, manyReplicas(1 << 30));
+        sample(manyReplicas(1 << 30));
 
         assertThat(
                         deliverAll().stream()
-                                .map(LoadReport::metadataOffset)
-                                .filter(offset -> offset != LoadReport.INCOMPLETE))
-                .containsExactly(40L, 41L);
+                                .filter(LoadReport::endsSample)
+                                .map(each -> each.replicas().getFirst().load().sizeBytes())
+                                .map(Long::highestOneBit))
+                .containsExactly(1L << 20, 1L << 30);
     }
 
     @Test
     void sendsOnlyChangesAboveTolerance() {
         sample(
-                40,
                 List.of(
                         replica(1, 1_000, 100),
                         replica(2, 1_000, 100),
@@ -113,7 +112,7 @@ class ReportSenderTest {
                         replica(4, 0, 0)));
         deliverAll();
 
-        sample(41, List.of(replica(1, 1_009, 102), replica(2, 1_011, 100), replica(3, 1_000, 96)));
+        sample(List.of(replica(1, 1_009, 102), replica(2, 1_011, 100), replica(3, 1_000, 96)));
         assertThat(deliverAll().getFirst().replicas())
                 .containsExactly(
                         replica(2, 1_011, 100),
@@ -121,15 +120,15 @@ class ReportSenderTest {
                         ReplicaReport.removed(replica(4, 0, 0).partition()));
 
         // Small changes add up.
-        sample(42, List.of(replica(1, 1_018, 102), replica(2, 1_011, 100), replica(3, 1_000, 96)));
+        sample(List.of(replica(1, 1_018, 102), replica(2, 1_011, 100), replica(3, 1_000, 96)));
         assertThat(deliverAll().getFirst().replicas()).containsExactly(replica(1, 1_018, 102));
     }
 
     @Test
     void repeatsUnacknowledgedReportWithoutEarlyHeartbeat() {
-        sample(40, List.of(replica(1, 1, 1)));
+        sample(List.of(replica(1, 1, 1)));
         List<LoadReport> first = pending();
-        sample(41, List.of());
+        sample(List.of());
 
         assertThat(acknowledge(LoadReport.NONE)).isFalse();
         assertThat(pending()).isEqualTo(first);
@@ -137,7 +136,7 @@ class ReportSenderTest {
 
     @Test
     void withholdsOldSampleFromNewControllerAfterFailedMeasurement() {
-        sample(40, List.of(replica(1, 1, 1)));
+        sample(List.of(replica(1, 1, 1)));
         deliverAll();
         sender.onSample(BROKER, null);
 
@@ -155,8 +154,7 @@ class ReportSenderTest {
                                 new Uuid(1, i), new DirectoryLoad("d".repeat(250), 1, 1, 0)));
         sender.onSample(
                 BROKER,
-                new LoadSample(
-                        40, directories, ReplicaTable.EMPTY.with(List.of(replica(1, 1, 1)))));
+                new LoadSample(directories, ReplicaTable.EMPTY.with(List.of(replica(1, 1, 1)))));
 
         LoadReport report = deliverAll().getFirst();
 

@@ -122,7 +122,7 @@ final class BalancedCluster {
                 id,
                 ++reports,
                 LoadReport.NONE,
-                base.log.end - 1,
+                true,
                 new TreeMap<>(Map.of(TestCluster.directory(id), directory)),
                 replicas);
     }

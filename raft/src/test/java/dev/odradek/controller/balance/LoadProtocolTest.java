@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.balance.BalancerMode;
 import dev.odradek.balance.BrokerLoad;
+import dev.odradek.balance.DirectoryLoad;
 import dev.odradek.balance.InventedCluster;
 import dev.odradek.balance.PartitionId;
 import dev.odradek.balance.ReplicaLoad;
@@ -17,6 +18,7 @@ import dev.odradek.balance.report.ReplicaTable;
 import dev.odradek.balance.report.ReportSender;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.sim.Seeds;
+import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.BrokerHeartbeatRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,6 +38,7 @@ import org.junit.jupiter.api.Test;
 class LoadProtocolTest {
     private static final List<Integer> REPORTING = List.of(1, 2);
     private static final int KAFKA = 3;
+    private static final Uuid DIRECTORY = new Uuid(1, 1);
 
     @Test
     void convergesAfterFaults() {
@@ -77,7 +80,7 @@ class LoadProtocolTest {
         final Map<Integer, NavigableMap<Long, ReplicaTable>> samples = new TreeMap<>();
         final List<Runnable> network = new ArrayList<>();
         ClusterImage image;
-        long offset;
+        long sampleNumber;
         long nowMs;
 
         World(long seed, int topics) {
@@ -162,11 +165,13 @@ class LoadProtocolTest {
             }
             var history = requireNonNull(samples.get(broker));
             ReplicaTable replicas = history.lastEntry().getValue().with(changes);
-            history.put(++offset, replicas);
+            history.put(++sampleNumber, replicas);
+            // Every report repeats the directories, so they can identify its sample.
+            var directories =
+                    new TreeMap<>(Map.of(DIRECTORY, new DirectoryLoad("/d", 0, sampleNumber, 0)));
             for (Reporter reporter : reporters.values()) {
                 if (reporter.sender != null) {
-                    reporter.sender.onSample(
-                            broker, new LoadSample(offset, new TreeMap<>(), replicas));
+                    reporter.sender.onSample(broker, new LoadSample(directories, replicas));
                 }
             }
         }
@@ -194,11 +199,10 @@ class LoadProtocolTest {
         void checkCompletedSample(LoadReport report) {
             BrokerLoad load = table.snapshot(image).get(report.brokerId());
             // The time shows whether the table has applied the report.
-            if (load != null
-                    && load.reportedMs() == nowMs
-                    && report.metadataOffset() != LoadReport.INCOMPLETE) {
+            if (load != null && load.reportedMs() == nowMs && report.endsSample()) {
+                long number = requireNonNull(report.directories().get(DIRECTORY)).usedBytes();
                 var history = requireNonNull(samples.get(report.brokerId()));
-                ReplicaTable sampled = requireNonNull(history.get(report.metadataOffset()));
+                ReplicaTable sampled = requireNonNull(history.get(number));
                 assertThat(load.isComplete()).isTrue();
                 assertThat(load.replicas()).isEqualTo(sampled.asMap());
             }

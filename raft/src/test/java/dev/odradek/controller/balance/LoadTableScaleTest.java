@@ -124,8 +124,7 @@ class LoadTableScaleTest {
         }
         var sender = new ReportSender(new AtomicLong()::incrementAndGet);
         heartbeat(image, broker, sender);
-        sender.onSample(
-                broker, new LoadSample(1, new TreeMap<>(), ReplicaTable.EMPTY.with(replicas)));
+        sender.onSample(broker, new LoadSample(new TreeMap<>(), ReplicaTable.EMPTY.with(replicas)));
         boolean hasMore = true;
         while (hasMore) {
             hasMore = heartbeat(image, broker, sender);

@@ -66,7 +66,7 @@ class LoadTableTest {
                                 brokerId,
                                 base + 1,
                                 base,
-                                40,
+                                true,
                                 new TreeMap<>(directories),
                                 replicas)));
     }

@@ -235,10 +235,7 @@ final class BrokerPoller {
                 reports.add(replica.meter().report(polled.partition, polled.sizeBytes));
             }
             replicas = current;
-            return new LoadSample(
-                    image.provenance().offset(),
-                    described.directories(),
-                    ReplicaTable.EMPTY.with(reports));
+            return new LoadSample(described.directories(), ReplicaTable.EMPTY.with(reports));
         }
 
         private <Q extends Message, R extends Message> void send(

@@ -3,7 +3,7 @@ package dev.odradek.broker.load;
 import dev.odradek.balance.DirectoryLoad;
 import dev.odradek.balance.PartitionId;
 import dev.odradek.base.disk.Disk;
-import dev.odradek.log.DiskSpace;
+import dev.odradek.log.DiskVolume;
 import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.PartitionRegistration;
@@ -49,7 +49,7 @@ record DescribedBroker(SortedMap<Uuid, DirectoryLoad> directories, List<PolledLo
                     new DirectoryLoads.Measured(
                             ids.get(i),
                             directory.logDir(),
-                            new DiskSpace(
+                            new DiskVolume(
                                     directory.totalBytes(),
                                     directory.usableBytes(),
                                     0,

@@ -2,7 +2,7 @@ package dev.odradek.broker.load;
 
 import dev.odradek.balance.DirectoryLoad;
 import dev.odradek.base.disk.Disk;
-import dev.odradek.log.DiskSpace;
+import dev.odradek.log.DiskVolume;
 import dev.odradek.metadata.DirectoryId;
 import dev.odradek.wire.codec.Uuid;
 import java.util.List;
@@ -19,7 +19,7 @@ final class DirectoryLoads {
     ///
     /// @param id null if unknown
     /// @param logBytes the size of its logs
-    record Measured(@Nullable Uuid id, String path, DiskSpace space, long logBytes) {
+    record Measured(@Nullable Uuid id, String path, DiskVolume space, long logBytes) {
         long usedBytes() {
             return Math.max(0, space.capacityBytes() - space.usableBytes());
         }

@@ -72,8 +72,7 @@ final class LocalSampler {
             reports.add(replica.meter.report(id, partition.log().sizeBytes()));
         }
         replicas = current;
-        return new LoadSample(
-                image.provenance().offset(), directories(image), ReplicaTable.EMPTY.with(reports));
+        return new LoadSample(directories(image), ReplicaTable.EMPTY.with(reports));
     }
 
     private SortedMap<Uuid, DirectoryLoad> directories(ClusterImage image) {
@@ -82,7 +81,7 @@ final class LocalSampler {
             if (!logs.isOffline(path)) {
                 online.add(
                         new DirectoryLoads.Measured(
-                                logs.directoryId(path), path.toString(), logs.space(path), 0));
+                                logs.directoryId(path), path.toString(), logs.volume(path), 0));
             }
         }
         BrokerRegistration own = image.broker(brokerId);

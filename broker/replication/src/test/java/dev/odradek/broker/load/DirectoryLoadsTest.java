@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.balance.DirectoryLoad;
 import dev.odradek.base.disk.Disk;
-import dev.odradek.log.DiskSpace;
+import dev.odradek.log.DiskVolume;
 import dev.odradek.metadata.DirectoryId;
 import dev.odradek.wire.codec.Uuid;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ class DirectoryLoadsTest {
 
     private void add(long totalGib, long usedBytes, long device, long logBytes) {
         int index = directories.size();
-        var space = new DiskSpace(totalGib * GIB, totalGib * GIB - usedBytes, 0, device);
+        var space = new DiskVolume(totalGib * GIB, totalGib * GIB - usedBytes, 0, device);
         directories.add(
                 new DirectoryLoads.Measured(new Uuid(1, index), "/d" + index, space, logBytes));
     }
@@ -32,7 +32,7 @@ class DirectoryLoadsTest {
 
     @Test
     void reservedBlocksAreNeitherCapacityNorUsage() {
-        var space = new DiskSpace(100 * GIB, 30 * GIB, 10 * GIB, 1);
+        var space = new DiskVolume(100 * GIB, 30 * GIB, 10 * GIB, 1);
         var id = new Uuid(1, 1);
 
         assertThat(
@@ -78,7 +78,7 @@ class DirectoryLoadsTest {
     @Test
     void reportsNothingIfOneCapacityIsUnknown() {
         add(100, GIB, 7, 0);
-        directories.add(new DirectoryLoads.Measured(new Uuid(1, 1), "/d1", DiskSpace.UNKNOWN, 0));
+        directories.add(new DirectoryLoads.Measured(new Uuid(1, 1), "/d1", DiskVolume.UNKNOWN, 0));
 
         assertThat(loads()).isEmpty();
     }

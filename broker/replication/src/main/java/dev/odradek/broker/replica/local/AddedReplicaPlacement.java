@@ -5,7 +5,7 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.broker.metadata.MetadataPublisher;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.Partitions;
-import dev.odradek.log.DiskSpace;
+import dev.odradek.log.DiskVolume;
 import dev.odradek.log.node.LogDirectories;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.DirectoryId;
@@ -104,10 +104,10 @@ public final class AddedReplicaPlacement implements MetadataPublisher.Subscriber
         Set<Path> stalled = logs.stalledFor(1);
         Map<Path, Candidate> candidates = new LinkedHashMap<>();
         for (Path path : logs.paths()) {
-            DiskSpace space =
+            DiskVolume space =
                     logs.isCordoned(path) || stalled.contains(path)
-                            ? DiskSpace.UNKNOWN
-                            : logs.space(path);
+                            ? DiskVolume.UNKNOWN
+                            : logs.volume(path);
             if (space.isKnown()) {
                 long reserveBytes =
                         space.capacityBytes() / 100 * (100 - settings.get().diskPercent());
