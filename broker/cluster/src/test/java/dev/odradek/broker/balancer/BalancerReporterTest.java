@@ -11,7 +11,7 @@ import dev.odradek.balance.Move;
 import dev.odradek.balance.PartitionId;
 import dev.odradek.base.json.Json;
 import dev.odradek.broker.balancer.BalancerReport.UnavailableException;
-import dev.odradek.broker.forward.ControllerChannel;
+import dev.odradek.broker.forward.FakeController;
 import dev.odradek.broker.metadata.TestCluster;
 import dev.odradek.controller.balance.BalancerStatus;
 import dev.odradek.controller.balance.fence.EarlyFenceCounts;
@@ -20,9 +20,7 @@ import dev.odradek.controller.spi.ControllerContext;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
-import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
-import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.codec.MessageReader;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.Apis;
@@ -35,7 +33,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
 
@@ -60,16 +57,7 @@ class BalancerReporterTest {
     private ErrorCode controllerError = ErrorCode.NONE;
     private final BalancerReporter reporter =
             new BalancerReporter(
-                    new ControllerChannel() {
-                        @Override
-                        public <Q extends Message, R extends Message> void send(
-                                Api<Q, R> api,
-                                ControllerContext context,
-                                Q request,
-                                Consumer<R> onResponse) {
-                            onResponse.accept(api.errorReply(request, (short) 0, controllerError));
-                        }
-                    },
+                    new FakeController(() -> controllerError, Runnable::run),
                     7,
                     this::status,
                     () -> image,

@@ -7,15 +7,14 @@ import dev.odradek.broker.console.health.CatchUp;
 import dev.odradek.broker.console.health.HealthChecks;
 import dev.odradek.broker.console.health.StorageHealth;
 import dev.odradek.broker.forward.ControllerChannel;
+import dev.odradek.broker.forward.FakeController;
 import dev.odradek.broker.metrics.text.MetricsText;
 import dev.odradek.broker.net.http.HttpPages;
-import dev.odradek.controller.spi.ControllerContext;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.Provenance;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
-import dev.odradek.wire.Api;
-import dev.odradek.wire.codec.Message;
+import dev.odradek.wire.ErrorCode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,7 +26,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -149,17 +147,7 @@ class ConsoleTest {
     @Test
     void balancerRoutesRespondOnceIfTheControllerIsLate() {
         var late = new ArrayList<Runnable>();
-        controller =
-                new ControllerChannel() {
-                    @Override
-                    public <Q extends Message, R extends Message> void send(
-                            Api<Q, R> api,
-                            ControllerContext context,
-                            Q request,
-                            Consumer<R> onResponse) {
-                        late.add(() -> NONE.send(api, context, request, onResponse));
-                    }
-                };
+        controller = new FakeController(() -> ErrorCode.NOT_CONTROLLER, late::add);
 
         String timeout = get("/balancer");
         late.getFirst().run();
