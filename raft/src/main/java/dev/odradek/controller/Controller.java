@@ -5,11 +5,7 @@ import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.TaskExecutor;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
-import dev.odradek.controller.balance.BalanceControl;
 import dev.odradek.controller.balance.BalancerStatus;
-import dev.odradek.controller.balance.MetadataWriter;
-import dev.odradek.controller.balance.fence.EarlyFenceControl;
-import dev.odradek.controller.balance.slow.SlowBrokers;
 import dev.odradek.controller.broker.BrokerSessions;
 import dev.odradek.controller.decision.ClusterHistory;
 import dev.odradek.controller.decision.ClusterView;
@@ -34,7 +30,6 @@ import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.ErrorCode;
-import dev.odradek.wire.PrivateTag;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.metadata.BrokerRegistrationChangeRecord;
 import dev.odradek.wire.metadata.NoOpRecord;
@@ -90,10 +85,8 @@ public final class Controller implements QuorumListener {
     private final ConfigRules configs;
     private final List<VersionedRecord> bootstrap;
     private final BrokerSessions sessions;
-    private final SlowBrokers slowBrokers = new SlowBrokers();
-    private final BalanceControl balancer;
+    private final Balancer balancer;
     private final Controls controls;
-    private final EarlyFenceControl earlyFences;
     private final SnapshotTrigger snapshots;
     private final ClusterHistory history = new ClusterHistory();
     private final ArrayDeque<PendingResponse> pending = new ArrayDeque<>();
@@ -133,34 +126,24 @@ public final class Controller implements QuorumListener {
                 new SnapshotTrigger(
                         clock, settings.snapshotAfterBytes(), settings.snapshotAfterMs());
         balancer =
-                new BalanceControl(
+                new Balancer(
                         queue,
                         planner,
                         clock,
-                        new BalancerWriter(),
-                        slowBrokers,
-                        settings.sessionTimeoutMs());
+                        quorum,
+                        settings,
+                        this::view,
+                        decision -> run(_ -> decision, _ -> {}, _ -> {}));
         controls =
                 new Controls(
                         settings,
                         quorum,
                         sessions,
                         balancer,
-                        slowBrokers,
                         mutations,
                         random,
                         clock::monotonicMs,
                         clock::wallMs);
-        earlyFences =
-                new EarlyFenceControl(
-                        settings.nodeId(),
-                        queue,
-                        clock,
-                        quorum.contacts(),
-                        this::view,
-                        decision -> run(_ -> decision, _ -> {}, _ -> {}));
-        controls.brokers.extendHeartbeats(PrivateTag.SILENT_PARTNERS, earlyFences);
-        controls.brokers.extendHeartbeats(PrivateTag.DIRECTORY_MOVES, balancer.directoryMoves());
     }
 
     /// Returns the newest committed image. May be called from any thread.
@@ -181,7 +164,7 @@ public final class Controller implements QuorumListener {
 
     /// Returns the state of the balancer. May be called from any thread.
     public BalancerStatus balancerStatus() {
-        return balancer.status().with(earlyFences.counts());
+        return balancer.status();
     }
 
     /// Returns the controller's metrics. May be called from any thread.
@@ -319,7 +302,7 @@ public final class Controller implements QuorumListener {
                         records,
                         () -> quorum.append(epoch, records));
         updateSessions(records, last, newest());
-        balancer.onAppended(before, records);
+        balancer.moves.onAppended(before, records);
     }
 
     private void updateSessions(List<VersionedRecord> records, long last, ClusterImage image) {
@@ -383,8 +366,7 @@ public final class Controller implements QuorumListener {
             }
         }
         committed = history.committed().image();
-        earlyFences.onCommitted(batch);
-        balancer.onCommitted(committed);
+        balancer.onCommitted(batch, committed);
         while (!pending.isEmpty() && pending.peek().offset() <= last) {
             runCallback(pending.remove().committed());
         }
@@ -417,7 +399,6 @@ public final class Controller implements QuorumListener {
             deactivate();
             history.replace(state);
             committed = state.image();
-            earlyFences.onSnapshot(committed);
             balancer.onSnapshot(committed);
             snapshots.onSnapshot();
         });
@@ -429,7 +410,7 @@ public final class Controller implements QuorumListener {
             deactivate();
             knowsLeader |= leader.isKnown();
             leaderId = leader.leaderId();
-            earlyFences.onLeaderChange(leader);
+            balancer.earlyFences.onLeaderChange(leader);
             if (leader.isKnown()) {
                 meters.recordLeaderChange();
             }
@@ -445,9 +426,8 @@ public final class Controller implements QuorumListener {
         }
         claimedEpoch = STANDBY;
         tasks.stop();
-        earlyFences.deactivate();
         history.discardUncommitted();
-        balancer.onActive(false);
+        balancer.deactivate();
         while (!pending.isEmpty()) {
             runCallback(pending.remove().lost());
         }
@@ -466,7 +446,7 @@ public final class Controller implements QuorumListener {
         }
         claimedEpoch = epoch;
         sessions.reset(newest(), clock.monotonicMs());
-        earlyFences.activate(sessions);
+        balancer.earlyFences.activate(sessions);
         try {
             appendBatch(
                     Activation.records(
@@ -487,7 +467,7 @@ public final class Controller implements QuorumListener {
             quorum.resign(epoch);
             return;
         }
-        balancer.onActive(true);
+        balancer.moves.onActive(true);
         tasks.add(
                 0,
                 this::sessionCheckMs,
@@ -562,20 +542,6 @@ public final class Controller implements QuorumListener {
     }
 
     private ClusterView view() {
-        return new ClusterView(history.newest(), configs).with(slowBrokers);
-    }
-
-    private final class BalancerWriter implements MetadataWriter {
-        @Override
-        public ClusterView view() {
-            return Controller.this.view();
-        }
-
-        @Override
-        public boolean append(List<VersionedRecord> records) {
-            long end = newest().provenance().offset();
-            run(_ -> Decision.atomic(records, true), _ -> {}, _ -> {});
-            return newest().provenance().offset() > end;
-        }
+        return new ClusterView(history.newest(), configs).with(balancer.slowBrokers);
     }
 }

@@ -1,6 +1,5 @@
 package dev.odradek.controller;
 
-import dev.odradek.controller.balance.BalanceControl;
 import dev.odradek.controller.balance.slow.SlowBrokers;
 import dev.odradek.controller.broker.BrokerControl;
 import dev.odradek.controller.broker.BrokerSessions;
@@ -19,7 +18,6 @@ import dev.odradek.controller.spi.MutationQuotas;
 import dev.odradek.controller.spi.Quorum;
 import dev.odradek.controller.topic.TopicControl;
 import dev.odradek.controller.topic.TopicDeletion;
-import dev.odradek.wire.PrivateTag;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
@@ -49,8 +47,7 @@ final class Controls {
             ControllerSettings settings,
             Quorum quorum,
             BrokerSessions sessions,
-            BalanceControl balancer,
-            SlowBrokers slowBrokers,
+            Balancer balancer,
             MutationQuotas mutations,
             RandomGenerator random,
             LongSupplier nowMs,
@@ -59,12 +56,13 @@ final class Controls {
         this.nowMs = nowMs;
         this.wallMs = wallMs;
         registrations = new RegistrationControl(settings, sessions);
-        this.slowBrokers = slowBrokers;
+        slowBrokers = balancer.slowBrokers;
         brokers = new BrokerControl(sessions);
-        brokers.extendHeartbeats(PrivateTag.LOAD, balancer.loads());
-        brokers.extendHeartbeats(PrivateTag.SLOWNESS, slowBrokers);
+        balancer.extendHeartbeats(brokers);
         configs = new ConfigControl(settings.configPolicy());
-        topics = new TopicControl(settings, configs, mutations, balancer::avoidedBrokers, random);
+        topics =
+                new TopicControl(
+                        settings, configs, mutations, balancer.moves::avoidedBrokers, random);
         deletion = new TopicDeletion(settings, mutations);
         features = new FeatureControl(settings, quorum);
         quotas = new QuotaControl(settings);
