@@ -21,14 +21,18 @@ public final class PartnerDeadlines {
 
     /// Selects the brokers whose fetches are observed. A message from a new one is due now, because
     /// an earlier fetch may be in flight.
-    void watch(Set<Integer> brokerIds) {
+    public void watch(Set<Integer> brokerIds) {
         dueMs.keySet().retainAll(brokerIds);
         brokerIds.forEach(
                 id -> dueMs.computeIfAbsent(id, _ -> new AtomicLong(clock.monotonicMs())));
     }
 
+    public boolean isWatched(int brokerId) {
+        return dueMs.containsKey(brokerId);
+    }
+
     /// Returns the time since a message from the broker became due, or 0 if none is due.
-    long lateMs(int brokerId) {
+    public long lateMs(int brokerId) {
         AtomicLong due = dueMs.get(brokerId);
         long nowMs = clock.monotonicMs();
         return due == null ? 0 : nowMs - Math.min(due.get(), nowMs);

@@ -61,7 +61,8 @@ public final class FetchHandler implements RequestHandler<FetchRequest, FetchRes
         private final RequestContext context;
         private final Responder<FetchResponse> reply;
         private @Nullable Runnable cancel;
-        // Negative unless the fetch is from a follower.
+        // Null unless the fetch has the ID of a broker that is watched for an early fence.
+        private @Nullable FollowerConnection follower;
         private int followerId;
 
         PendingFetch(RequestContext context, Responder<FetchResponse> reply) {
@@ -73,8 +74,9 @@ public final class FetchHandler implements RequestHandler<FetchRequest, FetchRes
             // No further fetch is due after a latency probe, which replicates nothing.
             boolean isProbe = request.sessionId() == 0 && request.topics().isEmpty();
             followerId = isProbe ? -1 : FetchService.replicaId(request, context.apiVersion());
-            if (followerId >= 0) {
-                deadlines.settle(followerId);
+            if (followerId >= 0 && deadlines.isWatched(followerId)) {
+                follower = FollowerConnection.of(context.connection(), deadlines);
+                follower.onFetch(followerId, permissions.apply(context, request));
             }
             cancel =
                     fetches.fetch(
@@ -96,8 +98,8 @@ public final class FetchHandler implements RequestHandler<FetchRequest, FetchRes
             if (context.apiVersion() >= FIRST_VERSION_WITH_LEADERS) {
                 addLeaders(context, response);
             }
-            if (followerId >= 0) {
-                deadlines.expect(followerId, 0);
+            if (follower != null) {
+                follower.onResponse(followerId);
             }
             reply.send(response);
         }

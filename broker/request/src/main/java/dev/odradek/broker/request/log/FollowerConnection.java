@@ -1,0 +1,86 @@
+package dev.odradek.broker.request.log;
+
+import dev.odradek.base.check.OwnedBy;
+import dev.odradek.base.task.TaskQueue;
+import dev.odradek.broker.dispatch.ConnectionState;
+import dev.odradek.broker.dispatch.FetchAuthorization;
+import dev.odradek.broker.dispatch.FetchKey;
+import dev.odradek.broker.liveness.PartnerDeadlines;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.codec.Uuid;
+import java.util.List;
+import java.util.OptionalLong;
+
+/// Records the replica fetches of one connection in [PartnerDeadlines], if its client is authorized
+/// to replicate. Any client can send a broker's ID, and must not influence that broker's fence.
+///
+/// An idle incremental fetch reads no partition, and so is never authorized itself. The connection
+/// is therefore authorized separately, and again whenever permissions have changed.
+@OwnedBy("the connection's event loop")
+final class FollowerConnection {
+    /// A follower is authorized for all partitions or none.
+    private static final FetchKey ANY_PARTITION = new FetchKey(Uuid.ZERO, "", 0);
+
+    private final PartnerDeadlines deadlines;
+    private final TaskQueue loop;
+    private OptionalLong checkedChangeCount = OptionalLong.empty();
+    private boolean isAuthorized;
+    private boolean isFetching;
+
+    private FollowerConnection(PartnerDeadlines deadlines, TaskQueue loop) {
+        this.deadlines = deadlines;
+        this.loop = loop;
+    }
+
+    static FollowerConnection of(ConnectionState connection, PartnerDeadlines deadlines) {
+        var follower = connection.attachment(FollowerConnection.class);
+        if (follower == null) {
+            follower = new FollowerConnection(deadlines, connection.loop());
+            connection.attach(FollowerConnection.class, follower);
+        }
+        return follower;
+    }
+
+    /// @param authorization not shared with the fetch, because another thread may use it
+    void onFetch(int followerId, FetchAuthorization authorization) {
+        isFetching = true;
+        var changeCount = OptionalLong.of(authorization.changeCount());
+        if (!changeCount.equals(checkedChangeCount)) {
+            checkedChangeCount = changeCount;
+            authorize(followerId, authorization);
+        } else if (isAuthorized) {
+            deadlines.settle(followerId);
+        }
+    }
+
+    void onResponse(int followerId) {
+        isFetching = false;
+        if (isAuthorized) {
+            deadlines.expect(followerId, 0);
+        }
+    }
+
+    private void authorize(int followerId, FetchAuthorization authorization) {
+        ErrorCode error;
+        try {
+            error = authorization.authorizationError(ANY_PARTITION, true);
+        } catch (FetchAuthorization.AuthorizationPendingException _) {
+            authorization.authorizeAsync(
+                    List.of(ANY_PARTITION),
+                    true,
+                    () -> loop.tryExecute(() -> authorize(followerId, authorization)));
+            return;
+        }
+        if (error == ErrorCode.UNKNOWN_SERVER_ERROR) {
+            // The authorizer has failed, so the next fetch calls it again.
+            checkedChangeCount = OptionalLong.empty();
+        }
+        isAuthorized = error == ErrorCode.NONE;
+        if (isAuthorized) {
+            deadlines.settle(followerId);
+            if (!isFetching) {
+                onResponse(followerId);
+            }
+        }
+    }
+}
