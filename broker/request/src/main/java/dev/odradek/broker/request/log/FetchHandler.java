@@ -76,7 +76,8 @@ public final class FetchHandler implements RequestHandler<FetchRequest, FetchRes
             followerId = isProbe ? -1 : FetchService.replicaId(request, context.apiVersion());
             if (followerId >= 0 && deadlines.isWatched(followerId)) {
                 follower = FollowerConnection.of(context.connection(), deadlines);
-                follower.onFetch(followerId, permissions.apply(context, request));
+                follower.onFetch(
+                        followerId, context.receivedNanos(), permissions.apply(context, request));
             }
             cancel =
                     fetches.fetch(

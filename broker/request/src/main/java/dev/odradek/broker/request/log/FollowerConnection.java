@@ -10,20 +10,26 @@ import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Uuid;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 
 /// Records the replica fetches of one connection in [PartnerDeadlines], if its client is authorized
 /// to replicate. Any client can send a broker's ID, and must not influence that broker's fence.
 ///
 /// An idle incremental fetch reads no partition, and so is never authorized itself. The connection
-/// is therefore authorized separately, and again whenever permissions have changed.
+/// is therefore authorized separately, and again when permissions may have changed.
 @OwnedBy("the connection's event loop")
 final class FollowerConnection {
     /// A follower is authorized for all partitions or none.
     private static final FetchKey ANY_PARTITION = new FetchKey(Uuid.ZERO, "", 0);
 
+    /// Limits the calls of a custom authorizer, whose permissions may change with every fetch.
+    private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final PartnerDeadlines deadlines;
     private final TaskQueue loop;
     private OptionalLong checkedChangeCount = OptionalLong.empty();
+    private long checkedNanos;
+    private boolean isChecking;
     private boolean isAuthorized;
     private boolean isFetching;
 
@@ -41,14 +47,20 @@ final class FollowerConnection {
         return follower;
     }
 
+    /// The previous decision applies until the authorizer returns a new one, so that a slow or
+    /// failing authorizer on this broker does not make the follower overdue.
+    ///
     /// @param authorization not shared with the fetch, because another thread may use it
-    void onFetch(int followerId, FetchAuthorization authorization) {
+    void onFetch(int followerId, long receivedNanos, FetchAuthorization authorization) {
         isFetching = true;
         var changeCount = OptionalLong.of(authorization.changeCount());
-        if (!changeCount.equals(checkedChangeCount)) {
+        boolean isRecent = isAuthorized && receivedNanos - checkedNanos < RECHECK_NANOS;
+        if (!isChecking && !isRecent && !changeCount.equals(checkedChangeCount)) {
             checkedChangeCount = changeCount;
+            checkedNanos = receivedNanos;
             authorize(followerId, authorization);
-        } else if (isAuthorized) {
+        }
+        if (isAuthorized) {
             deadlines.settle(followerId);
         }
     }
@@ -61,22 +73,27 @@ final class FollowerConnection {
     }
 
     private void authorize(int followerId, FetchAuthorization authorization) {
-        ErrorCode error;
         try {
-            error = authorization.authorizationError(ANY_PARTITION, true);
+            onDecision(followerId, authorization.authorizationError(ANY_PARTITION, true));
         } catch (FetchAuthorization.AuthorizationPendingException _) {
+            isChecking = true;
             authorization.authorizeAsync(
                     List.of(ANY_PARTITION),
                     true,
                     () -> loop.tryExecute(() -> authorize(followerId, authorization)));
-            return;
         }
+    }
+
+    private void onDecision(int followerId, ErrorCode error) {
+        isChecking = false;
         if (error == ErrorCode.UNKNOWN_SERVER_ERROR) {
-            // The authorizer has failed, so the next fetch calls it again.
+            // The authorizer has failed, so a later fetch calls it again.
             checkedChangeCount = OptionalLong.empty();
-        }
-        isAuthorized = error == ErrorCode.NONE;
-        if (isAuthorized) {
+        } else if (error != ErrorCode.NONE) {
+            isAuthorized = false;
+        } else if (!isAuthorized) {
+            // The fetch that started this check has not been recorded yet.
+            isAuthorized = true;
             deadlines.settle(followerId);
             if (!isFetching) {
                 onResponse(followerId);

@@ -3,9 +3,11 @@ package dev.odradek.broker.request.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.disk.ColdReads;
+import dev.odradek.broker.dispatch.CapturingResponder;
 import dev.odradek.broker.dispatch.FetchAuthorization;
 import dev.odradek.broker.dispatch.FetchKey;
 import dev.odradek.broker.dispatch.ListenerRole;
+import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.TestConnection;
 import dev.odradek.broker.fetch.FetchService;
 import dev.odradek.broker.fetch.FetchSessions;
@@ -23,6 +25,7 @@ import dev.odradek.wire.message.FetchRequest;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -35,6 +38,8 @@ class FetchHandlerTest {
     private final PartnerDeadlines deadlines = new PartnerDeadlines(clock);
     private ErrorCode decision = ErrorCode.TOPIC_AUTHORIZATION_FAILED;
     private long permissionChanges;
+    private boolean isStalled;
+    private int authorizerCalls;
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
@@ -51,15 +56,79 @@ class FetchHandlerTest {
 
         decision = ErrorCode.TOPIC_AUTHORIZATION_FAILED;
         permissionChanges++;
+        if (authorizerBlocks) {
+            // The fetch that starts the check still counts.
+            assertThat(lateMsAfterFetch(handler)).isZero();
+        }
         assertThat(lateMsAfterFetch(handler)).isEqualTo(1_000);
     }
 
-    /// Waits a second, and sends an incremental fetch that reads no partition.
+    @Test
+    void countsFetchesOfAuthorizedFollowerWhileAuthorizerStalls() {
+        FetchHandler handler = handlerWithAuthorizedFollower();
+        isStalled = true;
+
+        for (int i = 0; i < 3; i++) {
+            permissionChanges++;
+            assertThat(lateMsAfterFetch(handler)).isZero();
+        }
+        assertThat(authorizerCalls).isOne();
+    }
+
+    @Test
+    void countsFetchesOfAuthorizedFollowerWhileAuthorizerFails() {
+        FetchHandler handler = handlerWithAuthorizedFollower();
+        decision = ErrorCode.UNKNOWN_SERVER_ERROR;
+        permissionChanges++;
+
+        for (int i = 0; i < 3; i++) {
+            assertThat(lateMsAfterFetch(handler)).isZero();
+        }
+        assertThat(authorizerCalls).isEqualTo(3);
+    }
+
+    /// A custom authorizer reports a change of permissions for every fetch.
+    @Test
+    void authorizesFollowerAtMostOncePerSecond() {
+        FetchHandler handler = handlerWithAuthorizedFollower();
+
+        for (int i = 0; i < 200; i++) {
+            tasks.runForMs(10);
+            permissionChanges++;
+            fetch(handler);
+        }
+        assertThat(authorizerCalls).isEqualTo(2);
+    }
+
+    @Test
+    void doesNotAuthorizeFollowerThatIsNotWatched() {
+        fetch(handler(true));
+
+        assertThat(authorizerCalls).isZero();
+    }
+
+    private FetchHandler handlerWithAuthorizedFollower() {
+        FetchHandler handler = handler(true);
+        deadlines.watch(Set.of(FOLLOWER));
+        decision = ErrorCode.NONE;
+        fetch(handler);
+        authorizerCalls = 0;
+        return handler;
+    }
+
     private long lateMsAfterFetch(FetchHandler handler) {
         tasks.runForMs(1_000);
-        connection.call(
-                handler, 12, new FetchRequest().replicaId(FOLLOWER).sessionId(7).sessionEpoch(1));
+        fetch(handler);
         return deadlines.lateMs(FOLLOWER);
+    }
+
+    /// Sends an incremental fetch that reads no partition.
+    private void fetch(FetchHandler handler) {
+        var request = new FetchRequest().replicaId(FOLLOWER).sessionId(7).sessionEpoch(1);
+        var context =
+                new RequestContext((short) 12, 1, "follower", clock.nanoTime(), connection.state());
+        context.loop().execute(() -> handler.handle(context, request, new CapturingResponder<>()));
+        tasks.runDue();
     }
 
     private FetchHandler handler(boolean authorizerBlocks) {
@@ -100,8 +169,11 @@ class FetchHandlerTest {
         @Override
         public void authorizeAsync(
                 List<FetchKey> partitions, boolean isFollower, Runnable onComplete) {
-            isPending = false;
-            onComplete.run();
+            authorizerCalls++;
+            if (!isStalled) {
+                isPending = false;
+                onComplete.run();
+            }
         }
 
         @Override
