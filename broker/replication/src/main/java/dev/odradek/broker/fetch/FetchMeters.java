@@ -78,7 +78,7 @@ public final class FetchMeters {
             nowNanos = nowNanos == NOT_YET ? clock.nanoTime() : nowNanos;
             if (!fetcher.isFollower()) {
                 source.meters().mark(Traffic.BYTES_OUT, sizeBytes, nowNanos);
-                source.onConsumerRead(sizeBytes);
+                source.traffic().onConsumerRead(sizeBytes);
                 continue;
             }
             var meters = source.meters().broker();

@@ -89,7 +89,7 @@ final class LocalSampler {
     }
 
     void close() {
-        partitions.all().forEach(partition -> partition.countTrafficIn(null));
+        partitions.all().forEach(partition -> partition.countTrafficIn(PartitionTraffic.UNCOUNTED));
         replicas = Map.of();
     }
 }

@@ -72,8 +72,7 @@ public final class Partition {
     private int leaderSinceEpoch;
     // NONE until the partition is closed. The log of a closed partition may never be flushed again.
     private ErrorCode closeError = ErrorCode.NONE;
-    // Null while the balancer is off.
-    private volatile @Nullable PartitionTraffic traffic;
+    private volatile PartitionTraffic traffic = PartitionTraffic.UNCOUNTED;
 
     public Partition(ReplicaContext context, PartitionLog log) {
         this.context = context;
@@ -100,26 +99,13 @@ public final class Partition {
         return meters;
     }
 
-    /// Counts later appends and reads in `counters`, or stops counting if it is null.
-    public void countTrafficIn(@Nullable PartitionTraffic counters) {
+    public PartitionTraffic traffic() {
+        return traffic;
+    }
+
+    /// Counts later appends and reads in `counters`.
+    public void countTrafficIn(PartitionTraffic counters) {
         traffic = counters;
-    }
-
-    /// Counts the bytes of a response to a consumer or a share consumer for the balancer.
-    public void onConsumerRead(int sizeBytes) {
-        PartitionTraffic counters = traffic;
-        if (counters != null) {
-            counters.onRead(sizeBytes);
-        }
-    }
-
-    /// Records an append in either role. The caller holds the lock.
-    private void onAppend(int sizeBytes) {
-        delayed.onAppend(sizeBytes);
-        PartitionTraffic counters = traffic;
-        if (counters != null) {
-            counters.onAppend(sizeBytes);
-        }
     }
 
     /// The broker's tiered storage.
@@ -428,7 +414,8 @@ public final class Partition {
             }
             if (sizeBytes > 0) {
                 leader.onAppend(writeLock.endOffsetBefore());
-                onAppend(sizeBytes);
+                delayed.onAppend(sizeBytes);
+                traffic.onAppend(sizeBytes);
                 completed = commitUpTo(log.logEndOffset(), leading);
             }
             return true;
@@ -895,7 +882,8 @@ public final class Partition {
             lock.lock();
             try {
                 if (log.logEndOffset() > writeLock.endOffsetBefore()) {
-                    onAppend(sizeBytes);
+                    delayed.onAppend(sizeBytes);
+                    traffic.onAppend(sizeBytes);
                 }
                 completed = delayed.onCommit(committedBefore, log.offsets(), ErrorCode.NONE);
             } finally {

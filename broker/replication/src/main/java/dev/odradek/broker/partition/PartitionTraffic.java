@@ -6,6 +6,9 @@ import java.util.concurrent.atomic.LongAdder;
 ///
 /// Thread-safe. Counting never waits, even if many event loops read the same partition.
 public final class PartitionTraffic {
+    /// Counts nothing. All partitions share it while the balancer is off.
+    public static final PartitionTraffic UNCOUNTED = new PartitionTraffic();
+
     private final LongAdder appended = new LongAdder();
     private final LongAdder read = new LongAdder();
 
@@ -20,10 +23,15 @@ public final class PartitionTraffic {
     }
 
     void onAppend(int sizeBytes) {
-        appended.add(sizeBytes);
+        if (this != UNCOUNTED) {
+            appended.add(sizeBytes);
+        }
     }
 
-    void onRead(int sizeBytes) {
-        read.add(sizeBytes);
+    /// Counts the bytes of a response to a consumer or a share consumer.
+    public void onConsumerRead(int sizeBytes) {
+        if (this != UNCOUNTED) {
+            read.add(sizeBytes);
+        }
     }
 }

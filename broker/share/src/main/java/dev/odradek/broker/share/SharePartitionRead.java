@@ -345,7 +345,7 @@ final class SharePartitionRead {
         int until = batches.endOfBytes(acquired.getLast().lastOffset());
         if (source != null) {
             source.partition().meters().markNow(Traffic.BYTES_OUT, until - from);
-            source.partition().onConsumerRead(until - from);
+            source.partition().traffic().onConsumerRead(until - from);
             source.partition().meters().markNow(Traffic.FETCH_REQUESTS, 1);
         }
         ReleasableRecords part =
