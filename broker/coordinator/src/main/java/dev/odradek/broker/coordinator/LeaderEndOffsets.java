@@ -12,12 +12,11 @@ import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.Endpoint;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.ListOffsetsMessages;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.ListOffsetsRequest;
-import dev.odradek.wire.message.ListOffsetsRequest.ListOffsetsPartition;
-import dev.odradek.wire.message.ListOffsetsRequest.ListOffsetsTopic;
 import dev.odradek.wire.message.ListOffsetsResponse;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -34,7 +33,6 @@ import java.util.function.Supplier;
 @OwnedBy("any thread")
 public final class LeaderEndOffsets implements EndOffsets {
     private static final int CONSUMER = -1;
-    private static final int ANY_EPOCH = -1;
 
     private final int brokerId;
     private final String listener;
@@ -95,7 +93,8 @@ public final class LeaderEndOffsets implements EndOffsets {
             int leader,
             List<TopicPartition> partitions,
             Consumer<Map<TopicPartition, OffsetQuery>> then) {
-        ListOffsetsRequest request = request(partitions);
+        ListOffsetsRequest request =
+                ListOffsetsMessages.request(CONSUMER, partitions, OffsetForTime.LATEST);
         if (leader == brokerId) {
             var results = new HashMap<TopicPartition, OffsetQuery>();
             partitions.forEach(
@@ -116,22 +115,6 @@ public final class LeaderEndOffsets implements EndOffsets {
                         _ -> request,
                         timeoutMs,
                         outcome -> then.accept(results(partitions, outcome)));
-    }
-
-    private static ListOffsetsRequest request(List<TopicPartition> partitions) {
-        var topics = new LinkedHashMap<String, ListOffsetsTopic>();
-        for (TopicPartition partition : partitions) {
-            topics.computeIfAbsent(partition.topic(), name -> new ListOffsetsTopic().name(name))
-                    .partitions()
-                    .add(
-                            new ListOffsetsPartition()
-                                    .partitionIndex(partition.partition())
-                                    .currentLeaderEpoch(ANY_EPOCH)
-                                    .timestamp(OffsetForTime.LATEST));
-        }
-        return new ListOffsetsRequest()
-                .replicaId(CONSUMER)
-                .topics(new ArrayList<>(topics.values()));
     }
 
     private OffsetQuery findLocally(TopicPartition partition, ListOffsetsRequest request) {

@@ -15,18 +15,15 @@ import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.ListOffsetsMessages;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.DescribeLogDirsRequest;
-import dev.odradek.wire.message.ListOffsetsRequest;
-import dev.odradek.wire.message.ListOffsetsRequest.ListOffsetsPartition;
-import dev.odradek.wire.message.ListOffsetsRequest.ListOffsetsTopic;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -54,8 +51,6 @@ final class BrokerPoller {
 
     /// The replica ID for which followers respond too, with their log end offset.
     private static final int DEBUGGING_CONSUMER = -2;
-
-    private static final int ANY_EPOCH = -1;
 
     private record Replica(LogGrowth growth, ReplicaMeter meter) {}
 
@@ -162,23 +157,9 @@ final class BrokerPoller {
 
         private void listOffsets(
                 Map<TopicPartition, PolledLog> page, long timestamp, Runnable then) {
-            var topics = new LinkedHashMap<String, ListOffsetsTopic>();
-            for (TopicPartition each : page.keySet()) {
-                topics.computeIfAbsent(each.topic(), name -> new ListOffsetsTopic().name(name))
-                        .partitions()
-                        .add(
-                                new ListOffsetsPartition()
-                                        .partitionIndex(each.partition())
-                                        .currentLeaderEpoch(ANY_EPOCH)
-                                        .timestamp(timestamp));
-            }
-            var request =
-                    new ListOffsetsRequest()
-                            .replicaId(DEBUGGING_CONSUMER)
-                            .topics(List.copyOf(topics.values()));
             send(
                     Apis.LIST_OFFSETS,
-                    request,
+                    ListOffsetsMessages.request(DEBUGGING_CONSUMER, page.keySet(), timestamp),
                     response -> {
                         for (var topic : response.topics()) {
                             for (var partition : topic.partitions()) {

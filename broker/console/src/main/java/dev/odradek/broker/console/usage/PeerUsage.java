@@ -16,18 +16,15 @@ import dev.odradek.metadata.TopicImage;
 import dev.odradek.metadata.TopicsImage;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.ListOffsetsMessages;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.MalformedMessageException;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.DescribeLogDirsRequest;
 import dev.odradek.wire.message.DescribeLogDirsResponse;
-import dev.odradek.wire.message.ListOffsetsRequest;
-import dev.odradek.wire.message.ListOffsetsRequest.ListOffsetsPartition;
-import dev.odradek.wire.message.ListOffsetsRequest.ListOffsetsTopic;
 import dev.odradek.wire.message.ListOffsetsResponse;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -48,7 +45,6 @@ record PeerUsage(ConsoleNode node, Executor workers) {
 
     private static final int TIMEOUT_MS = 10_000;
     private static final int CONSUMER = -1;
-    private static final int ANY_EPOCH = -1;
 
     /// Limits the time for which one ListOffsets request occupies a thread of the other broker.
     private static final int PARTITIONS_PER_REQUEST = 1_000;
@@ -169,25 +165,12 @@ record PeerUsage(ConsoleNode node, Executor workers) {
                     send(
                                     broker,
                                     Apis.LIST_OFFSETS,
-                                    request(partitions.subList(from, to), timestamp))
+                                    ListOffsetsMessages.request(
+                                            CONSUMER, partitions.subList(from, to), timestamp))
                             .thenAccept(response -> addOffsets(response, offsets, replicas)));
         }
         return CompletableFuture.allOf(pending.toArray(CompletableFuture<?>[]::new))
                 .thenApply(_ -> offsets);
-    }
-
-    private static ListOffsetsRequest request(List<TopicPartition> partitions, long timestamp) {
-        var topics = new LinkedHashMap<String, ListOffsetsTopic>();
-        for (TopicPartition each : partitions) {
-            topics.computeIfAbsent(each.topic(), name -> new ListOffsetsTopic().name(name))
-                    .partitions()
-                    .add(
-                            new ListOffsetsPartition()
-                                    .partitionIndex(each.partition())
-                                    .currentLeaderEpoch(ANY_EPOCH)
-                                    .timestamp(timestamp));
-        }
-        return new ListOffsetsRequest().replicaId(CONSUMER).topics(List.copyOf(topics.values()));
     }
 
     private static void addOffsets(
