@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.message.Apis;
-import dev.odradek.wire.message.CreateTopicsRequest;
 import dev.odradek.wire.message.IncrementalAlterConfigsRequest;
 import dev.odradek.wire.record.BatchScanner;
 import dev.odradek.wire.record.RecordCursor;
@@ -39,8 +38,8 @@ final class CompactedTopicTest {
                         .with("log.cleaner.backoff.ms", "3600000")
                         .format()
                         .start()) {
-            createTopic(node, TABLE, Map.of("segment.ms", "1"));
-            createTopic(node, STREAM, Map.of("segment.ms", "1", "cleanup.policy", "delete"));
+            node.createTopic(TABLE, 1, Map.of("segment.ms", "1"));
+            node.createTopic(STREAM, 1, Map.of("segment.ms", "1", "cleanup.policy", "delete"));
             for (int i = 0; i < 20; i++) {
                 produce(node, TABLE, "a", "" + i);
                 produce(node, STREAM, "a", "" + i);
@@ -72,25 +71,6 @@ final class CompactedTopicTest {
 
     private static long deadline() {
         return System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-    }
-
-    private static void createTopic(RunningNode node, String name, Map<String, String> configs)
-            throws IOException {
-        var topic =
-                new CreateTopicsRequest.CreatableTopic()
-                        .name(name)
-                        .numPartitions(1)
-                        .replicationFactor((short) 1);
-        configs.forEach((key, value) ->
-                topic.configs()
-                        .add(
-                                new CreateTopicsRequest.CreatableTopicConfig()
-                                        .name(key)
-                                        .value(value)));
-        var request = new CreateTopicsRequest().timeoutMs(10_000);
-        request.topics().add(topic);
-        assertThat(node.call(Apis.CREATE_TOPICS, 7, request).topics().getFirst().errorCode())
-                .isZero();
     }
 
     private void produce(RunningNode node, String name, String key, String value)

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.Apis;
-import dev.odradek.wire.message.CreateTopicsRequest;
 import dev.odradek.wire.message.IncrementalAlterConfigsRequest;
 import dev.odradek.wire.message.IncrementalAlterConfigsRequest.AlterConfigsResource;
 import dev.odradek.wire.message.IncrementalAlterConfigsRequest.AlterableConfig;
@@ -34,15 +33,7 @@ class DynamicVariablesNodeTest {
                             "config.providers.file.class",
                                     "org.apache.kafka.common.config.provider.FileConfigProvider",
                             "message.max.bytes", "${file:" + values + ":size}"));
-            var topics = new CreateTopicsRequest().timeoutMs(10_000);
-            topics.topics()
-                    .add(
-                            new CreateTopicsRequest.CreatableTopic()
-                                    .name("t")
-                                    .numPartitions(1)
-                                    .replicationFactor((short) 1));
-            assertThat(node.call(Apis.CREATE_TOPICS, 7, topics).topics().getFirst().errorCode())
-                    .isZero();
+            node.createTopic("t", 1, Map.of());
             Files.writeString(values, "size=4000\n");
 
             node.restart();

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.broker.node.StorageLostException;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.Apis;
-import dev.odradek.wire.message.CreateTopicsRequest;
 import dev.odradek.wire.message.DescribeLogDirsRequest;
 import dev.odradek.wire.message.DescribeLogDirsResponse.DescribeLogDirsResult;
 import dev.odradek.wire.message.MetadataRequest;
@@ -49,7 +48,7 @@ final class FailedDirectoryTest {
     @Test
     void healthyDirectoryKeepsServingAndRestartRestoresFailedOne() throws Exception {
         try (var node = node().start()) {
-            createTopic(node);
+            node.createTopic(TOPIC, PARTITIONS, Map.of());
             Map<Integer, Path> locations = locations(node);
             assertThat(locations.values()).contains(metadata, other);
             int failedPartition = partitionIn(locations, other);
@@ -86,7 +85,7 @@ final class FailedDirectoryTest {
     @Test
     void startsWithDirectoryOfflineIfItsPathIsAFile() throws Exception {
         try (var node = node().start()) {
-            createTopic(node);
+            node.createTopic(TOPIC, PARTITIONS, Map.of());
             Map<Integer, Path> locations = locations(node);
             int failedPartition = partitionIn(locations, other);
             node.stop();
@@ -113,7 +112,7 @@ final class FailedDirectoryTest {
     @Test
     void reportsMetadataDirectoryFailureImmediately() throws Exception {
         try (var node = node().start()) {
-            createTopic(node);
+            node.createTopic(TOPIC, PARTITIONS, Map.of());
             int failedPartition = partitionIn(locations(node), metadata);
             assertThat(produce(node, failedPartition, 600_000)).isEqualTo(ErrorCode.NONE);
             obstruct(failedPartition, 1);
@@ -152,18 +151,6 @@ final class FailedDirectoryTest {
                 .findFirst()
                 .orElseThrow()
                 .getKey();
-    }
-
-    private static void createTopic(RunningNode node) throws IOException {
-        var request = new CreateTopicsRequest().timeoutMs(10_000);
-        request.topics()
-                .add(
-                        new CreateTopicsRequest.CreatableTopic()
-                                .name(TOPIC)
-                                .numPartitions(PARTITIONS)
-                                .replicationFactor((short) 1));
-        assertThat(node.call(Apis.CREATE_TOPICS, 7, request).topics().getFirst().errorCode())
-                .isZero();
     }
 
     private static DescribeLogDirsResult directory(RunningNode node, Path path) throws IOException {

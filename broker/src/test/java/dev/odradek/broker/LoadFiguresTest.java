@@ -7,9 +7,6 @@ import dev.odradek.balance.DirectoryLoad;
 import dev.odradek.controller.balance.BalancerStatus;
 import dev.odradek.controller.balance.BalancerStatus.Load;
 import dev.odradek.metadata.ConfigResource;
-import dev.odradek.wire.message.Apis;
-import dev.odradek.wire.message.CreateTopicsRequest;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -36,7 +33,7 @@ class LoadFiguresTest {
     @Test
     void countsWritesAndReadsOnceBalancerIsOn() throws Exception {
         try (var node = new RunningNode(root).format().start()) {
-            createTopic(node);
+            node.createTopic(TOPIC, 1, Map.of());
             produce(node);
             node.fetch(TOPIC, 0, 0);
 
@@ -61,7 +58,7 @@ class LoadFiguresTest {
                         .with("share.coordinator.state.topic.replication.factor", "1")
                         .with("share.coordinator.state.topic.min.isr", "1");
         try (node) {
-            createTopic(node.format().start());
+            node.format().start().createTopic(TOPIC, 1, Map.of());
             produce(node);
             awaitLoad(node, load -> load.sizeBytes() > 100_000);
             node.alterConfig(ConfigResource.Type.GROUP, "g", "share.auto.offset.reset", "earliest");
@@ -123,18 +120,6 @@ class LoadFiguresTest {
                                     .toList()
                                     .equals(List.of(true, false)));
         }
-    }
-
-    private static void createTopic(RunningNode node) throws IOException {
-        var request = new CreateTopicsRequest().timeoutMs(10_000);
-        request.topics()
-                .add(
-                        new CreateTopicsRequest.CreatableTopic()
-                                .name(TOPIC)
-                                .numPartitions(1)
-                                .replicationFactor((short) 1));
-        assertThat(node.call(Apis.CREATE_TOPICS, 7, request).topics().getFirst().errorCode())
-                .isZero();
     }
 
     private static void produce(RunningNode node) throws Exception {

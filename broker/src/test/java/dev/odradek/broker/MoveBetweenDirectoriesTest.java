@@ -6,7 +6,6 @@ import dev.odradek.metadata.MetadataVersion;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.AlterReplicaLogDirsRequest;
 import dev.odradek.wire.message.Apis;
-import dev.odradek.wire.message.CreateTopicsRequest;
 import dev.odradek.wire.message.DeleteTopicsRequest;
 import dev.odradek.wire.message.DescribeLogDirsRequest;
 import dev.odradek.wire.message.UpdateFeaturesRequest;
@@ -15,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -51,7 +51,7 @@ final class MoveBetweenDirectoriesTest {
     @Test
     void movedReplicaIsServedFromNewDirectoryAndSurvivesRestart() throws Exception {
         try (var node = node().start()) {
-            createTopic(node);
+            node.createTopic(TOPIC, 1, Map.of());
             await(() -> produce(node, "value 0") == 0);
             for (int i = 1; i < 20; i++) {
                 assertThat(produce(node, "value " + i)).isEqualTo(i);
@@ -86,7 +86,7 @@ final class MoveBetweenDirectoriesTest {
     @Test
     void rejectsInvalidMovesWithKafkasErrors() throws Exception {
         try (var node = node().start()) {
-            createTopic(node);
+            node.createTopic(TOPIC, 1, Map.of());
             Path to = location().equals(first) ? second : first;
 
             assertThat(move(node, TOPIC, 0, cordoned))
@@ -101,7 +101,7 @@ final class MoveBetweenDirectoriesTest {
             assertThat(move(node, "unheard", 0, second))
                     .isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
             // The replica is created in the directory that was requested earlier.
-            createTopic(node, "unheard");
+            node.createTopic("unheard", 1, Map.of());
             await(() -> Files.isDirectory(second.resolve("unheard-0")));
         }
     }
@@ -109,7 +109,7 @@ final class MoveBetweenDirectoriesTest {
     @Test
     void cordoningHasNoEffectUntilMetadataVersionSupportsIt() throws Exception {
         try (var node = node("--release-version", "4.2").start()) {
-            createTopic(node);
+            node.createTopic(TOPIC, 1, Map.of());
             assertThat(move(node, TOPIC, 0, cordoned)).isEqualTo(ErrorCode.NONE);
             await(() -> cordoned.equals(locationOrNull()));
 
@@ -194,22 +194,6 @@ final class MoveBetweenDirectoriesTest {
                 .flatMap(topic -> topic.partitions().stream())
                 .filter(partition -> partition.isFutureKey() == future)
                 .count();
-    }
-
-    private static void createTopic(RunningNode node) throws IOException {
-        createTopic(node, TOPIC);
-    }
-
-    private static void createTopic(RunningNode node, String name) throws IOException {
-        var request = new CreateTopicsRequest().timeoutMs(10_000);
-        request.topics()
-                .add(
-                        new CreateTopicsRequest.CreatableTopic()
-                                .name(name)
-                                .numPartitions(1)
-                                .replicationFactor((short) 1));
-        assertThat(node.call(Apis.CREATE_TOPICS, 7, request).topics().getFirst().errorCode())
-                .isZero();
     }
 
     private static void delete(RunningNode node) throws IOException {

@@ -1,7 +1,6 @@
 package dev.odradek.broker;
 
 import static java.util.Objects.requireNonNull;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.CreateTopicsRequest;
@@ -84,10 +83,7 @@ final class RunningCluster implements AutoCloseable {
                         .name(name)
                         .numPartitions(partitions)
                         .replicationFactor((short) replicas);
-        var request = new CreateTopicsRequest().timeoutMs(10_000);
-        request.topics().add(topic);
-        var result = running().getFirst().call(Apis.CREATE_TOPICS, 7, request).topics().getFirst();
-        assertThat(result.errorCode()).as(result.errorMessage()).isZero();
+        running().getFirst().createTopic(topic);
         for (RunningNode node : running()) {
             await(
                     "all replicas of " + name + " in sync",

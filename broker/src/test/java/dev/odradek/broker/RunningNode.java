@@ -13,10 +13,14 @@ import dev.odradek.controller.balance.BalancerStatus;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.wire.Api;
+import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.compress.Codec;
 import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.CreateTopicsRequest;
+import dev.odradek.wire.message.CreateTopicsRequest.CreatableTopic;
+import dev.odradek.wire.message.CreateTopicsRequest.CreatableTopicConfig;
 import dev.odradek.wire.message.FetchRequest;
 import dev.odradek.wire.message.FetchResponse;
 import dev.odradek.wire.message.IncrementalAlterConfigsRequest;
@@ -206,6 +210,31 @@ final class RunningNode implements AutoCloseable {
         var result = call(Apis.INCREMENTAL_ALTER_CONFIGS, 1, request).responses().getFirst();
         if (result.errorCode() != 0) {
             throw new AssertionError(name + ": " + result.errorMessage());
+        }
+    }
+
+    /// Creates a topic with one replica per partition.
+    void createTopic(String name, int partitions, Map<String, String> configs) throws IOException {
+        var topic =
+                new CreatableTopic()
+                        .name(name)
+                        .numPartitions(partitions)
+                        .replicationFactor((short) 1);
+        configs.forEach((key, value) ->
+                topic.configs().add(new CreatableTopicConfig().name(key).value(value)));
+        createTopic(topic);
+    }
+
+    void createTopic(CreatableTopic topic) throws IOException {
+        var request = new CreateTopicsRequest().timeoutMs(10_000).topics(List.of(topic));
+        var result = call(Apis.CREATE_TOPICS, 7, request).topics().getFirst();
+        if (result.errorCode() != 0) {
+            throw new AssertionError(
+                    "%s: %s: %s"
+                            .formatted(
+                                    topic.name(),
+                                    ErrorCode.of(result.errorCode()),
+                                    result.errorMessage()));
         }
     }
 

@@ -73,25 +73,6 @@ class ServerTest {
 
     @TempDir Path root;
 
-    private static void createTopic(RunningNode node, String name, Map<String, String> configs)
-            throws IOException {
-        var topic =
-                new CreateTopicsRequest.CreatableTopic()
-                        .name(name)
-                        .numPartitions(1)
-                        .replicationFactor((short) 1);
-        configs.forEach((key, value) ->
-                topic.configs()
-                        .add(
-                                new CreateTopicsRequest.CreatableTopicConfig()
-                                        .name(key)
-                                        .value(value)));
-        var request = new CreateTopicsRequest().timeoutMs(10_000);
-        request.topics().add(topic);
-        var result = node.call(Apis.CREATE_TOPICS, 7, request).topics().getFirst();
-        assertThat(ErrorCode.of(result.errorCode())).isEqualTo(ErrorCode.NONE);
-    }
-
     /// Does not retry, because a topic must be served as soon as its creation is acknowledged.
     private static PartitionProduceResponse produce(
             RunningNode node, String name, long producerId, int sequence, String... values)
@@ -149,7 +130,7 @@ class ServerTest {
     @Test
     void producesFetchesAndDeletesRecordsAcrossRestart() throws Exception {
         try (var node = new RunningNode(root).format().start()) {
-            createTopic(node, TOPIC, Map.of());
+            node.createTopic(TOPIC, 1, Map.of());
             var metadata = node.call(Apis.METADATA, 12, new MetadataRequest().topics(null));
             assertThat(metadata.brokers()).hasSize(1);
             assertThat(metadata.brokers().getFirst().port()).isEqualTo(node.port("PLAINTEXT"));
@@ -195,7 +176,7 @@ class ServerTest {
     @Test
     void delaysResponsesUntilStartupCompletes() throws Exception {
         try (var node = new RunningNode(root).format().start()) {
-            createTopic(node, TOPIC, Map.of());
+            node.createTopic(TOPIC, 1, Map.of());
             node.stop();
 
             node.startAsync();
@@ -231,7 +212,7 @@ class ServerTest {
     @Test
     void fetchSessionReportsDeletedAndRecreatedTopic() throws Exception {
         try (var node = new RunningNode(root).format().start()) {
-            createTopic(node, TOPIC, Map.of());
+            node.createTopic(TOPIC, 1, Map.of());
             var metadata = node.call(Apis.METADATA, 12, new MetadataRequest().topics(null));
             var topic =
                     new FetchRequest.FetchTopic().topicId(metadata.topics().getFirst().topicId());
@@ -245,7 +226,7 @@ class ServerTest {
             assertThat(error(next(node, session, 1)))
                     .isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
 
-            createTopic(node, TOPIC, Map.of());
+            node.createTopic(TOPIC, 1, Map.of());
             assertThat(error(next(node, session, 2))).isEqualTo(ErrorCode.INCONSISTENT_TOPIC_ID);
         }
     }
@@ -325,7 +306,7 @@ class ServerTest {
     @Test
     void committedOffsetsSurviveRestart() throws Exception {
         try (var node = new RunningNode(root).format().start()) {
-            createTopic(node, TOPIC, Map.of());
+            node.createTopic(TOPIC, 1, Map.of());
             awaitCoordinator(node);
             var join =
                     new JoinGroupRequest()
@@ -424,7 +405,7 @@ class ServerTest {
     @Test
     void describesClusterQuorumAndLogDirectories() throws Exception {
         try (var node = new RunningNode(root).format().start()) {
-            createTopic(node, TOPIC, Map.of());
+            node.createTopic(TOPIC, 1, Map.of());
             produce(node, TOPIC, -1, -1, "a");
 
             var cluster = node.call(Apis.DESCRIBE_CLUSTER, 1, new DescribeClusterRequest());
@@ -638,7 +619,7 @@ class ServerTest {
                         .with("log.retention.check.interval.ms", "1");
         try (node) {
             node.format().start();
-            createTopic(node, TOPIC, Map.of("retention.ms", "-1"));
+            node.createTopic(TOPIC, 1, Map.of("retention.ms", "-1"));
             produce(node, TOPIC, -1, -1, "a");
             node.restart();
 
@@ -650,7 +631,7 @@ class ServerTest {
     @Test
     void topicIdAndNameResolveToSameLog() throws Exception {
         try (var node = new RunningNode(root).format().start()) {
-            createTopic(node, TOPIC, Map.of());
+            node.createTopic(TOPIC, 1, Map.of());
             produce(node, TOPIC, -1, -1, "a");
             Uuid id =
                     node.call(Apis.METADATA, 12, new MetadataRequest().topics(null))
@@ -684,7 +665,7 @@ class ServerTest {
         var node = new RunningNode(root);
         try (node) {
             node.format("-f", "metadata.version=" + level).start();
-            createTopic(node, TOPIC, Map.of("retention.ms", "123456789"));
+            node.createTopic(TOPIC, 1, Map.of("retention.ms", "123456789"));
             alterBroker(node, "", "max.connections", "1234");
             assertThat(produce(node, TOPIC, -1, -1, "a").baseOffset()).isZero();
             node.restart();

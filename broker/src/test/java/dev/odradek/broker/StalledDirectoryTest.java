@@ -269,10 +269,7 @@ final class StalledDirectoryTest {
                         new CreatableReplicaAssignment()
                                 .partitionIndex(0)
                                 .brokerIds(List.of(replicas)));
-        var request = new CreateTopicsRequest().timeoutMs(10_000);
-        request.topics().add(topic);
-        assertThat(leader.call(Apis.CREATE_TOPICS, 7, request).topics().getFirst().errorCode())
-                .isZero();
+        leader.createTopic(topic);
         await("a leader of " + name, () -> produce(leader, name) == ErrorCode.NONE);
     }
 

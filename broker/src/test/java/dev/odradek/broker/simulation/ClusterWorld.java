@@ -56,6 +56,7 @@ final class ClusterWorld implements SimulatedRun {
     private boolean writes = true;
     private final ClusterAdmin admin;
     private final ReplicationLedger ledger;
+    private final Timeline timeline;
     private final short transactionVersion;
     private final TransactionalWork transactions;
     private final @Nullable GroupWork groups;
@@ -65,19 +66,20 @@ final class ClusterWorld implements SimulatedRun {
     private @Nullable RecordDeletions deletions;
     private @Nullable ShareGroupLifecycle recreated;
     private @Nullable DeadLetterWork deadLetters;
-    private @Nullable Throwable failure;
 
     /// @param maxBrokers the maximum number of brokers, at least 1
     /// @param kind the kind of clients; the same seed gives a different run for each kind
     ClusterWorld(long seed, int maxBrokers, ClientKind kind) {
         var root = new SplittableRandom(seed);
-        this.tasks = new SimTasks(new SimClock(), root.split());
+        var clock = new SimClock();
+        this.tasks = new SimTasks(clock, root.split());
         this.network = new SimNetwork(tasks, root.split());
         this.workload = root.split();
         SplittableRandom shape = root.split();
         this.plan = ClusterPlan.draw(shape, maxBrokers);
         MetadataOrder order = shape.nextInt(4) == 0 ? MetadataOrder.ANY : MetadataOrder.JOURNALLED;
         TaskQueue operator = tasks.queue("operator", Integer.MAX_VALUE);
+        this.timeline = new Timeline(tasks, clock, operator, PROGRESS_TIMEOUT_MS, this::inspect);
         boolean hasDeadLetters = kind == ClientKind.SHARING && DeadLetterWork.isEnabledFor(seed);
         for (int id = 1; id <= plan.nodes(); id++) {
             nodes.add(
@@ -89,7 +91,7 @@ final class ClusterWorld implements SimulatedRun {
                             root.split(),
                             operator,
                             plan.flushes(),
-                            this::failed));
+                            timeline::fail));
         }
         this.faults =
                 new FaultSwarm(
@@ -119,7 +121,7 @@ final class ClusterWorld implements SimulatedRun {
             var operatorClient =
                     new ClusterClient(machine, bootstrap, root.split(), VersionCap.STABLE);
             this.upgrade =
-                    new RollingUpgrade(cluster, plan, operatorClient, root.split(), this::failed);
+                    new RollingUpgrade(cluster, plan, operatorClient, root.split(), timeline::fail);
             clientKind = root.nextBoolean() ? ClientKind.TRANSACTIONAL : ClientKind.IN_GROUPS;
         } else {
             this.upgrade = null;
@@ -246,10 +248,8 @@ final class ClusterWorld implements SimulatedRun {
         }
     }
 
-    private void failed(Throwable cause) {
-        if (failure == null) {
-            failure = cause;
-        }
+    private void inspect() {
+        ledger.inspect();
     }
 
     @Override
@@ -301,7 +301,7 @@ final class ClusterWorld implements SimulatedRun {
         }
         admin.begin(workload.nextLong(500, 10_000));
         faults.begin();
-        runUntil(() -> false, FAULTS_MS);
+        timeline.runUntil(() -> false, FAULTS_MS);
         faults.heal();
         if (deadLetters != null) {
             // A leader rejects dead-letter records from a broker whose clock is an hour ahead.
@@ -309,7 +309,7 @@ final class ClusterWorld implements SimulatedRun {
         }
         writes = false;
         admin.end();
-        boolean created = runUntil(() -> admin.topics() == topics, PROGRESS_TIMEOUT_MS);
+        boolean created = timeline.runUntil(() -> admin.topics() == topics, PROGRESS_TIMEOUT_MS);
         ViolationException.check(created, PROGRESS, "the topics were not created");
         transactions.end();
         if (groups != null) {
@@ -324,7 +324,7 @@ final class ClusterWorld implements SimulatedRun {
             partitions.forEach(partition -> producer.write(partition, 1));
         }
         boolean progress =
-                runUntil(
+                timeline.runUntil(
                         () ->
                                 cluster.isServing()
                                         && isUpgraded()
@@ -379,23 +379,6 @@ final class ClusterWorld implements SimulatedRun {
 
     private boolean areGroupsSettled() {
         return groups == null || groups.isSettled();
-    }
-
-    private boolean runUntil(java.util.function.BooleanSupplier condition, long withinMs) {
-        boolean met =
-                tasks.runUntil(
-                        () -> {
-                            ledger.inspect();
-                            return failure != null || condition.getAsBoolean();
-                        },
-                        withinMs);
-        if (failure instanceof ViolationException violation) {
-            throw violation;
-        }
-        if (failure != null) {
-            throw new IllegalStateException(failure);
-        }
-        return met;
     }
 
     private void scheduleWrite(long meanGapMs) {

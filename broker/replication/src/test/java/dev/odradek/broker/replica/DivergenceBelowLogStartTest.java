@@ -26,43 +26,12 @@ class DivergenceBelowLogStartTest {
         cluster = new ReplicaCluster(SEED);
     }
 
-    private long highWatermark(int broker, int partition) {
-        return cluster.replica(broker, partition).log().highWatermark();
-    }
-
-    private boolean isCommittedEverywhere(int partition, long offset) {
-        return cluster.nodes.keySet().stream()
-                .allMatch(id -> highWatermark(id, partition) >= offset);
-    }
-
-    private long end(int broker, int partition) {
-        return cluster.replica(broker, partition).log().logEndOffset();
-    }
-
-    private void awaitReplicated(int partition, long offset) {
-        assertThat(cluster.tasks.runUntil(() -> isCommittedEverywhere(partition, offset), 5_000))
-                .as("offset %d of partition %d is committed everywhere", offset, partition)
-                .isTrue();
-        for (int id = 2; id <= 3; id++) {
-            assertThat(cluster.contents(id, partition))
-                    .as("%s", cluster.replica(id, partition).log().epochs())
-                    .isEqualTo(cluster.contents(1, partition));
-        }
-    }
-
-    /// Creates partition 0, led by broker 1, with one record on all three replicas.
-    private void createWithOneRecord() {
-        cluster.create(0, 1, 1, 2, 3);
-        cluster.append(1, 0, "a");
-        awaitReplicated(0, 1);
-    }
-
     /// The leader has no epochs below its log start offset, 3, so it cannot report that the logs
     /// diverge at offset 1. The follower's log ends at or after offset 3.
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
     void divergedFollowerRejoinsIsrIfLeaderLogStartsWithinBatch(int divergedRecords) {
-        createWithOneRecord();
+        cluster.createWithOneRecord();
         cluster.unreachable.add(1);
         for (int i = 0; i < divergedRecords; i++) {
             cluster.append(1, 0, "diverged");
@@ -74,14 +43,14 @@ class DivergenceBelowLogStartTest {
 
         deleteRecordsAndReconnect(3);
 
-        awaitReplicated(0, 5);
+        cluster.awaitReplicated(0, 5);
         assertThat(cluster.registration(0).isr()).containsExactlyInAnyOrder(1, 2, 3);
         assertThat(cluster.replica(1, 0).log().logStartOffset()).isEqualTo(3);
     }
 
     @Test
     void followerDiscardsTransactionThatDivergedBelowLeaderLogStartOffset() {
-        createWithOneRecord();
+        cluster.createWithOneRecord();
         cluster.unreachable.add(1);
         ByteBuf transaction =
                 transactional(7, 0, "diverged")
@@ -89,7 +58,7 @@ class DivergenceBelowLogStartTest {
                         .setInt(BatchLayout.LEADER_EPOCH_AT, 0);
         cluster.replica(1, 0).log().appendAsFollower(transaction);
         cluster.append(1, 0, "diverged");
-        assertThat(end(1, 0)).isEqualTo(3);
+        assertThat(cluster.logEndOffset(1, 0)).isEqualTo(3);
         cluster.elect(0, 2, 2, 3);
         cluster.tasks.runDue();
         cluster.append(2, 0, "b");
@@ -97,16 +66,16 @@ class DivergenceBelowLogStartTest {
 
         deleteRecordsAndReconnect(2);
 
-        awaitReplicated(0, 3);
+        cluster.awaitReplicated(0, 3);
         assertThat(cluster.replica(1, 0).log().lastStableOffset()).isEqualTo(3);
         assertThat(cluster.replica(1, 0).log().hasProducer(7)).isFalse();
     }
 
     @Test
     void followerKeepsCommittedProducerStateWhenTruncatingToLeaderLogStartOffset() {
-        createWithOneRecord();
+        cluster.createWithOneRecord();
         cluster.replica(1, 0).append(batch(7, 0, "committed"), AppendOrigin.CLIENT, false);
-        awaitReplicated(0, 2);
+        cluster.awaitReplicated(0, 2);
         cluster.unreachable.add(1);
         cluster.append(1, 0, "diverged");
         cluster.elect(0, 2, 2, 3);
@@ -115,13 +84,14 @@ class DivergenceBelowLogStartTest {
 
         deleteRecordsAndReconnect(2);
 
-        awaitReplicated(0, 3);
+        cluster.awaitReplicated(0, 3);
         assertThat(cluster.replica(1, 0).log().hasProducer(7)).isTrue();
     }
 
     /// Deletes the records before `offset` on broker 2, the leader, and then reconnects broker 1.
     private void deleteRecordsAndReconnect(long offset) {
-        assertThat(cluster.tasks.runUntil(() -> highWatermark(2, 0) >= offset, 1_000)).isTrue();
+        assertThat(cluster.tasks.runUntil(() -> cluster.highWatermark(2, 0) >= offset, 1_000))
+                .isTrue();
         assertThat(cluster.replica(2, 0).log().deleteRecordsBefore(offset))
                 .isEqualTo(ErrorCode.NONE);
         cluster.unreachable.clear();

@@ -1,6 +1,7 @@
 package dev.odradek.broker.replica;
 
 import static dev.odradek.broker.partition.TestLogs.batch;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.broker.partition.Partition;
@@ -318,6 +319,37 @@ final class ReplicaCluster {
         if (!(outcome instanceof AppendOutcome.Appended)) {
             throw new AssertionError(outcome);
         }
+    }
+
+    long highWatermark(int broker, int partition) {
+        return replica(broker, partition).log().highWatermark();
+    }
+
+    boolean isCommittedEverywhere(int partition, long offset) {
+        return nodes.keySet().stream().allMatch(id -> highWatermark(id, partition) >= offset);
+    }
+
+    long logEndOffset(int broker, int partition) {
+        return replica(broker, partition).log().logEndOffset();
+    }
+
+    /// Waits until brokers 1 to 3 have committed `offset`, and checks that their logs are equal.
+    void awaitReplicated(int partition, long offset) {
+        assertThat(tasks.runUntil(() -> isCommittedEverywhere(partition, offset), 5_000))
+                .as("offset %d of partition %d is committed everywhere", offset, partition)
+                .isTrue();
+        for (int id = 2; id <= 3; id++) {
+            assertThat(contents(id, partition))
+                    .as("%s", replica(id, partition).log().epochs())
+                    .isEqualTo(contents(1, partition));
+        }
+    }
+
+    /// Creates partition 0, led by broker 1, with one record on all three replicas.
+    void createWithOneRecord() {
+        create(0, 1, 1, 2, 3);
+        append(1, 0, "a");
+        awaitReplicated(0, 1);
     }
 
     /// Returns the contents of the replica's log as a hex dump.

@@ -37,37 +37,6 @@ class ReplicationTest {
         cluster = new ReplicaCluster(SEED);
     }
 
-    private long highWatermark(int broker, int partition) {
-        return cluster.replica(broker, partition).log().highWatermark();
-    }
-
-    private boolean isCommittedEverywhere(int partition, long offset) {
-        return cluster.nodes.keySet().stream()
-                .allMatch(id -> highWatermark(id, partition) >= offset);
-    }
-
-    private long end(int broker, int partition) {
-        return cluster.replica(broker, partition).log().logEndOffset();
-    }
-
-    private void awaitReplicated(int partition, long offset) {
-        assertThat(cluster.tasks.runUntil(() -> isCommittedEverywhere(partition, offset), 5_000))
-                .as("offset %d of partition %d is committed everywhere", offset, partition)
-                .isTrue();
-        for (int id = 2; id <= 3; id++) {
-            assertThat(cluster.contents(id, partition))
-                    .as("%s", cluster.replica(id, partition).log().epochs())
-                    .isEqualTo(cluster.contents(1, partition));
-        }
-    }
-
-    /// Creates partition 0, led by broker 1, with one record on all three replicas.
-    private void createWithOneRecord() {
-        cluster.create(0, 1, 1, 2, 3);
-        cluster.append(1, 0, "a");
-        awaitReplicated(0, 1);
-    }
-
     private void flushEachMessage() {
         var config = LogConfig.defaults().with(new FlushConfig(1, Long.MAX_VALUE));
         cluster.nodes.values().forEach(node -> node.config = config);
@@ -84,7 +53,7 @@ class ReplicationTest {
         cluster.tasks.runForMs(4);
 
         assertThat(results).containsExactly(ErrorCode.NONE);
-        awaitReplicated(0, 1);
+        cluster.awaitReplicated(0, 1);
     }
 
     @ParameterizedTest
@@ -98,15 +67,15 @@ class ReplicationTest {
         cluster.append(1, 1, "a");
 
         cluster.tasks.runForMs(oneRequestAtATime ? 600 : 10);
-        assertThat(highWatermark(1, 1)).isEqualTo(1);
+        assertThat(cluster.highWatermark(1, 1)).isEqualTo(1);
         cluster.append(1, 0, "b");
-        awaitReplicated(0, 1);
-        awaitReplicated(1, 1);
+        cluster.awaitReplicated(0, 1);
+        cluster.awaitReplicated(1, 1);
     }
 
     @Test
     void followerReportsReplicationBytesAndLag() {
-        createWithOneRecord();
+        cluster.createWithOneRecord();
         ReplicaFetchers follower = cluster.node(2).replication.fetchers();
         FetcherMeters fetcher = follower.meters().iterator().next();
         BrokerMeters leader = cluster.node(1).replication.context().meters();
@@ -149,33 +118,33 @@ class ReplicationTest {
             assertThat(cluster.connections(2)).isEqualTo(fetchers);
             for (int partition = 0; partition < partitions; partition++) {
                 cluster.append(1, partition, "a");
-                awaitReplicated(partition, end(1, partition));
+                cluster.awaitReplicated(partition, cluster.logEndOffset(1, partition));
             }
         }
     }
 
     @Test
     void isolatedFollowerLeavesAndRejoinsIsr() {
-        createWithOneRecord();
+        cluster.createWithOneRecord();
 
         cluster.unreachable.add(3);
         cluster.append(1, 0, "b");
         cluster.tasks.runForMs(100);
-        assertThat(highWatermark(1, 0)).isEqualTo(1);
+        assertThat(cluster.highWatermark(1, 0)).isEqualTo(1);
         cluster.tasks.runForMs(2L * ReplicaNode.LAG_MS);
         assertThat(cluster.registration(0).isr()).containsExactly(1, 2);
-        assertThat(highWatermark(1, 0)).isEqualTo(2);
+        assertThat(cluster.highWatermark(1, 0)).isEqualTo(2);
 
         cluster.unreachable.clear();
         cluster.tasks.runForMs(2_000);
         assertThat(cluster.registration(0).isr()).containsExactlyInAnyOrder(1, 2, 3);
-        awaitReplicated(0, 2);
+        cluster.awaitReplicated(0, 2);
     }
 
     /// KIP-101 and KIP-279: three successive leaders, each with records that no other replica has.
     @Test
     void reconcilesDivergedLogsByLeaderEpoch() {
-        createWithOneRecord();
+        cluster.createWithOneRecord();
 
         cluster.unreachable.addAll(Set.of(1, 2, 3));
         cluster.append(1, 0, "a1");
@@ -193,7 +162,7 @@ class ReplicationTest {
         cluster.unreachable.clear();
         cluster.tasks.runForMs(3_000);
 
-        awaitReplicated(0, 2);
+        cluster.awaitReplicated(0, 2);
         assertThat(cluster.registration(0).isr()).containsExactlyInAnyOrder(1, 2, 3);
     }
 
@@ -208,7 +177,7 @@ class ReplicationTest {
         assertThat(cluster.replica(1, 0).log().deleteRecordsBefore(3)).isEqualTo(ErrorCode.NONE);
         cluster.unreachable.clear();
 
-        awaitReplicated(0, 5);
+        cluster.awaitReplicated(0, 5);
 
         assertThat(cluster.replica(3, 0).log().logStartOffset()).isEqualTo(3);
         assertThat(cluster.replica(2, 0).log().logStartOffset()).isEqualTo(3);
@@ -224,7 +193,7 @@ class ReplicationTest {
         assertThat(cluster.replica(1, 0).log().deleteRecordsBefore(3)).isEqualTo(ErrorCode.NONE);
         cluster.unreachable.clear();
 
-        awaitReplicated(0, 4);
+        cluster.awaitReplicated(0, 4);
 
         assertThat(cluster.replica(3, 0).log().firstSegmentBaseOffset()).isEqualTo(1);
         assertThat(cluster.replica(3, 0).log().logStartOffset()).isEqualTo(3);
@@ -246,12 +215,12 @@ class ReplicationTest {
         cluster.append(2, 1, "a");
         cluster.tasks.runForMs(2_000);
 
-        assertThat(highWatermark(1, 0)).isZero();
+        assertThat(cluster.highWatermark(1, 0)).isZero();
         assertThat(cluster.replica(2, 0).log().logEndOffset()).isZero();
-        awaitReplicated(1, 1);
+        cluster.awaitReplicated(1, 1);
 
         cluster.corruption = _ -> {};
-        awaitReplicated(0, 1);
+        cluster.awaitReplicated(0, 1);
     }
 
     @Test
@@ -260,7 +229,7 @@ class ReplicationTest {
         cluster.create(0, 1, 1, 2, 3);
         cluster.append(1, 0, "a");
 
-        assertThat(cluster.tasks.runUntil(() -> highWatermark(1, 0) == 1, 5_000)).isTrue();
+        assertThat(cluster.tasks.runUntil(() -> cluster.highWatermark(1, 0) == 1, 5_000)).isTrue();
 
         for (int id = 1; id <= 3; id++) {
             assertThat(cluster.replica(id, 0).log().recoveryPoint()).isEqualTo(1);
@@ -282,12 +251,12 @@ class ReplicationTest {
                         1,
                         DiskError.NO_SPACE);
         cluster.append(1, 0, "a");
-        assertThat(cluster.tasks.runUntil(() -> end(2, 0) == 1, 100)).isTrue();
+        assertThat(cluster.tasks.runUntil(() -> cluster.logEndOffset(2, 0) == 1, 100)).isTrue();
 
         cluster.elect(0, 1, 1, 2);
-        cluster.tasks.runUntil(() -> highWatermark(1, 0) == 1, 5_000);
+        cluster.tasks.runUntil(() -> cluster.highWatermark(1, 0) == 1, 5_000);
 
-        assertThat(highWatermark(1, 0)).isEqualTo(1);
+        assertThat(cluster.highWatermark(1, 0)).isEqualTo(1);
         assertThat(cluster.replica(2, 0).log().recoveryPoint()).isEqualTo(1);
     }
 
@@ -300,27 +269,28 @@ class ReplicationTest {
         cluster.append(1, 0, "x".repeat(3_000));
         cluster.append(1, 0, "a");
 
-        assertThat(cluster.tasks.runUntil(() -> isCommittedEverywhere(0, 2), 1_000)).isTrue();
+        assertThat(cluster.tasks.runUntil(() -> cluster.isCommittedEverywhere(0, 2), 1_000))
+                .isTrue();
     }
 
     @Test
     void newLeaderKeepsCommittedRecords() {
-        createWithOneRecord();
+        cluster.createWithOneRecord();
         cluster.unreachable.add(1);
 
         cluster.elect(0, 2, 2, 3);
         cluster.tasks.runDue();
         cluster.append(2, 0, "b");
 
-        assertThat(cluster.tasks.runUntil(() -> highWatermark(2, 0) == 2, 200)).isTrue();
+        assertThat(cluster.tasks.runUntil(() -> cluster.highWatermark(2, 0) == 2, 200)).isTrue();
         assertThat(cluster.replica(1, 0).leadership()).isInstanceOf(Leadership.Following.class);
         cluster.unreachable.clear();
-        awaitReplicated(0, 2);
+        cluster.awaitReplicated(0, 2);
     }
 
     @Test
     void propagatesDeleteRecordsPromptly() {
-        createWithOneRecord();
+        cluster.createWithOneRecord();
         cluster.tasks.runForMs(100);
         List<ErrorCode> results = new ArrayList<>();
 
@@ -352,14 +322,14 @@ class ReplicationTest {
         cluster.tasks.runForMs(5_000);
         assertThat(cluster.replica(2, 0).log().logEndOffset()).isLessThan(400);
         cluster.tasks.runForMs(120_000);
-        awaitReplicated(0, 400);
+        cluster.awaitReplicated(0, 400);
     }
 
     /// KIP-903 requires the current broker epoch in the fetch, and an idle partition has no other
     /// reason to send a change.
     @Test
     void reregisteredBrokerRejoinsIsrOfIdlePartition() {
-        createWithOneRecord();
+        cluster.createWithOneRecord();
         cluster.tasks.runForMs(2_000);
 
         cluster.fence(3, 0);
@@ -407,12 +377,12 @@ class ReplicationTest {
 
         short notLeader = ErrorCode.NOT_LEADER_OR_FOLLOWER.code();
         assertThat(errors).containsExactly(notLeader, notLeader);
-        assertThat(highWatermark(1, 0)).isZero();
+        assertThat(cluster.highWatermark(1, 0)).isZero();
     }
 
     @Test
     void selectsReplicaInConsumerRack() {
-        createWithOneRecord();
+        cluster.createWithOneRecord();
         cluster.tasks.runForMs(600);
         var selector =
                 cluster.node(1).replication.selector(RackAwareReplicaSelector.KAFKA_CLASS_NAME);

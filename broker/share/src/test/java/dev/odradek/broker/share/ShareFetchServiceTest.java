@@ -528,8 +528,12 @@ class ShareFetchServiceTest {
         append(batch("a"));
         ShareMember member = member("m1");
         complete(member.fetch(fetchRequest(10, 500)));
-        coordinatorError = ErrorCode.NOT_COORDINATOR;
 
+        assertAcknowledgementFailsUntilCoordinatorRecovers(member);
+    }
+
+    private void assertAcknowledgementFailsUntilCoordinatorRecovers(ShareMember member) {
+        coordinatorError = ErrorCode.NOT_COORDINATOR;
         var failed = member.acknowledge(0, 0, ACCEPT);
         tasks.runDue();
         coordinatorError = ErrorCode.NONE;
@@ -679,16 +683,8 @@ class ShareFetchServiceTest {
     @Test
     void acknowledgementOfDeletedRecordFailsUntilStartOffsetIsStored() {
         ShareMember member = memberWithDeletedRecord();
-        coordinatorError = ErrorCode.NOT_COORDINATOR;
 
-        var failed = member.acknowledge(0, 0, ACCEPT);
-        tasks.runDue();
-        coordinatorError = ErrorCode.NONE;
-        var repeated = member.acknowledge(0, 0, ACCEPT);
-        tasks.runDue();
-
-        assertThat(error(failed.response())).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
-        assertThat(error(repeated.response())).isEqualTo(ErrorCode.NONE);
+        assertAcknowledgementFailsUntilCoordinatorRecovers(member);
         assertThat(states.written().getLast().startOffset()).isEqualTo(2);
     }
 
