@@ -21,7 +21,10 @@ public record Move(
         String reason) {
 
     /// The effect of a move.
-    public sealed interface Change {}
+    public sealed interface Change {
+        /// Returns the brokers to which the change copies data.
+        List<Integer> receivers();
+    }
 
     /// Changes the replica list, and so possibly the preferred leader. A list with the same brokers
     /// in a new order copies nothing. If the partition is being reassigned, this replaces the
@@ -39,8 +42,18 @@ public record Move(
         public Replicas(List<Integer> from, List<Integer> to) {
             this(from, to, Map.of());
         }
+
+        @Override
+        public List<Integer> receivers() {
+            return to.stream().filter(id -> !from.contains(id)).toList();
+        }
     }
 
     /// Moves a replica to another log directory of its broker.
-    public record Directory(int brokerId, Uuid from, Uuid to) implements Change {}
+    public record Directory(int brokerId, Uuid from, Uuid to) implements Change {
+        @Override
+        public List<Integer> receivers() {
+            return List.of(brokerId);
+        }
+    }
 }

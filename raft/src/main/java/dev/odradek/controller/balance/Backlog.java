@@ -79,7 +79,7 @@ final class Backlog {
     void onUnforeseen(List<Move> started) {
         for (Move move : started) {
             reassigning.add(move.partition());
-            for (int id : Survey.receivers(move.change())) {
+            for (int id : move.change().receivers()) {
                 unforeseenBytes.merge(id, Math.max(0, move.bytes()), Long::sum);
             }
         }
@@ -142,7 +142,7 @@ final class Backlog {
         boolean isReserved = reserved.contains(move.partition());
         // Only the planner can estimate a replica of unknown size.
         long bytes = isReserved ? 0 : move.bytes() < 0 ? Long.MAX_VALUE : move.bytes();
-        List<Integer> receivers = Survey.receivers(move.change());
+        List<Integer> receivers = move.change().receivers();
         for (int id : receivers) {
             // Only unforeseen moves can have used up the room that the plan has reserved.
             if ((!isReserved || unforeseenBytes.containsKey(id)) && !hasRoom(id, bytes)) {

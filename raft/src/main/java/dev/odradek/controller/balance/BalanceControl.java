@@ -1,9 +1,11 @@
 package dev.odradek.controller.balance;
 
+import static dev.odradek.controller.balance.BalancerLog.BUGS;
+import static dev.odradek.controller.balance.BalancerLog.LOG;
+
 import dev.odradek.balance.BalancerMode;
 import dev.odradek.balance.BalancerSettings;
 import dev.odradek.base.check.OwnedBy;
-import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.TaskExecutor;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
@@ -17,8 +19,6 @@ import dev.odradek.raft.record.VersionedRecord;
 import java.util.LinkedHashSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The balancer's place in the controller. It runs a [BalancerLoop] while this node is the active
 /// controller and the mode is not `off`. Otherwise it only times fenced brokers.
@@ -26,9 +26,6 @@ import org.slf4j.LoggerFactory;
 /// The notification methods never throw, so a bug in the balancer cannot stop the controller.
 @OwnedBy("the controller's queue")
 public final class BalanceControl {
-    static final Logger LOG = LoggerFactory.getLogger(BalanceControl.class);
-    static final BugLog BUGS = new BugLog(LOG);
-
     private final TaskQueue queue;
     private final TaskExecutor worker;
     private final Clock clock;

@@ -166,7 +166,7 @@ final class BalancerLoop {
         if (isClosed) {
             return;
         }
-        if (!BalanceControl.BUGS.run("starting the balancer's moves", this::advance)) {
+        if (!BalancerLog.BUGS.run("starting the balancer's moves", this::advance)) {
             backlog = null;
             hasFailed = true;
             ledger.countFailure();
@@ -241,7 +241,7 @@ final class BalancerLoop {
                 }
                 result = Survey.of(input.withMemory(updated), ownMoves, clock);
             } catch (RuntimeException | LinkageError | VirtualMachineError e) {
-                BalanceControl.BUGS.report("planning the balancer's moves", e);
+                BalancerLog.BUGS.report("planning the balancer's moves", e);
             }
             Survey made = result;
             PlannerMemory next = made == null ? updated : made.plan().memory();

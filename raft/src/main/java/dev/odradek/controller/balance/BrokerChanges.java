@@ -70,7 +70,7 @@ final class BrokerChanges {
         return partition == null
                 || move.goal() == Goal.LEADERS
                 || move.goal() == Goal.REPLICAS
-                || Survey.receivers(move.change()).stream().anyMatch(changed::contains)
+                || move.change().receivers().stream().anyMatch(changed::contains)
                 || partition.replicas().stream()
                         .anyMatch(id ->
                                 changed.contains(id) && !input.settings().drain().contains(id));

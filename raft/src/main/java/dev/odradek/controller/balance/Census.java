@@ -186,7 +186,7 @@ final class Census {
                                 .ifPresent(
                                         room -> spare.put(id, room / 2 - tally(id).incomingBytes)));
         for (Move move : ready) {
-            for (int id : Survey.receivers(move.change())) {
+            for (int id : move.change().receivers()) {
                 spare.computeIfPresent(id, (_, bytes) -> bytes - Math.max(0, move.bytes()));
             }
         }

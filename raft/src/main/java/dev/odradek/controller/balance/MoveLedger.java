@@ -1,6 +1,6 @@
 package dev.odradek.controller.balance;
 
-import static dev.odradek.controller.balance.BalanceControl.LOG;
+import static dev.odradek.controller.balance.BalancerLog.LOG;
 
 import dev.odradek.balance.Move;
 import dev.odradek.balance.PartitionId;

@@ -80,7 +80,7 @@ final class MoveStarter {
                 PartitionChange change =
                         ReassignmentControl.redirect(view, topic, index, partition, replicas.to());
                 replicas.directories().forEach(change::directory);
-                boolean copies = !partition.isr().containsAll(Survey.receivers(replicas));
+                boolean copies = !partition.isr().containsAll(replicas.receivers());
                 if (!copies
                         && mayLead(view, move.partition(), partition, replicas.to().getFirst())) {
                     change.election(PartitionChange.Election.PREFERRED);

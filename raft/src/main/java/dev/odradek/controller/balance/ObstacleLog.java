@@ -23,10 +23,10 @@ final class ObstacleLog {
         for (Obstacle obstacle : remember(obstacles, nowMs)) {
             String goal = MoveLedger.lowerCase(obstacle.goal());
             if (obstacle.needsOperator()) {
-                BalanceControl.LOG.warn(
+                BalancerLog.LOG.warn(
                         "The balancer is blocked (goal {}): {}", goal, obstacle.explanation());
             } else {
-                BalanceControl.LOG.info(
+                BalancerLog.LOG.info(
                         "The balancer is waiting (goal {}): {}", goal, obstacle.explanation());
             }
         }

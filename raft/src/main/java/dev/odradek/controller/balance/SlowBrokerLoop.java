@@ -58,7 +58,7 @@ final class SlowBrokerLoop {
 
     private void run() {
         checkAfter(CHECK_MS);
-        BalanceControl.BUGS.run("checking for slow brokers", this::check);
+        BalancerLog.BUGS.run("checking for slow brokers", this::check);
     }
 
     private void check() {

@@ -80,7 +80,7 @@ final class StartOrder {
     }
 
     private Entry entry(Move move, PartitionRegistration partition, int position) {
-        List<Integer> targets = Survey.receivers(move.change());
+        List<Integer> targets = move.change().receivers();
         boolean empties = move.goal() == Goal.REBUILD || move.goal() == Goal.DRAIN;
         // Leader changes and redirections come before new copies, as they do in the plan.
         if (!empties || targets.isEmpty() || partition.isReassigning()) {
@@ -112,7 +112,7 @@ final class StartOrder {
     void onStart(Move move) {
         PartitionRegistration partition = partition(move.partition());
         if (partition != null && move.change() instanceof Move.Replicas replicas) {
-            countRunning(partition, Survey.receivers(replicas));
+            countRunning(partition, replicas.receivers());
         }
     }
 

@@ -40,13 +40,4 @@ record Survey(
                 input.nowMs(),
                 clock.monotonicMs() - input.nowMs());
     }
-
-    /// Returns the brokers to which a change copies data.
-    static List<Integer> receivers(Move.Change change) {
-        return switch (change) {
-            case Move.Directory directory -> List.of(directory.brokerId());
-            case Move.Replicas replicas ->
-                    replicas.to().stream().filter(id -> !replicas.from().contains(id)).toList();
-        };
-    }
 }
