@@ -5,6 +5,6 @@ package dev.odradek.balance;
 /// @param brokerId the broker concerned, or -1 if there is no single one
 /// @param partitions the number of affected partitions
 /// @param needsOperator false if waiting is expected to remove the obstacle
-/// @param explanation says what is in the way and what the operator can do
+/// @param explanation describes the cause and what the operator can do
 public record Obstacle(
         Goal goal, int brokerId, int partitions, boolean needsOperator, String explanation) {}

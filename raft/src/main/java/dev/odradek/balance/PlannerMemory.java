@@ -53,7 +53,7 @@ public record PlannerMemory(
         return new PlannerMemory(unevenSinceMs, moved, heldUntilMs, lostSinceMs, baselines, sizes);
     }
 
-    /// Returns this memory with `partitions` left alone by every goal before `untilMs`.
+    /// Returns this memory with `partitions` excluded from every goal before `untilMs`.
     public PlannerMemory held(Collection<PartitionId> partitions, long untilMs) {
         var held = with(heldUntilMs, partitions, untilMs);
         return new PlannerMemory(unevenSinceMs, movedMs, held, lostSinceMs, baselines, sizes);

@@ -22,7 +22,7 @@ final class BalancerEvents extends EventCounts<BalancerEvents.Event> {
         STALLED_LEADER_REPLACED,
         /// The healed cluster kept a breach that an obstacle explains.
         OBSTACLE,
-        /// The healed cluster left dead brokers alone because too many of them are gone.
+        /// The healed cluster rebuilt no replicas because too many brokers are down.
         REBUILD_BRAKED,
         BROKER_JOINED,
         BROKER_LOST,

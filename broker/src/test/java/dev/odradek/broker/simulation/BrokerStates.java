@@ -73,7 +73,7 @@ record BrokerStates(
         return ids.map(this::rack).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /// Whether so many brokers are gone that a network fault is the likely cause.
+    /// Whether so many brokers are down that a network fault is the likely cause.
     boolean isMassFailure(List<Integer> brokers, IntPredicate isGone) {
         List<Integer> gone = brokers.stream().filter(isGone::test).toList();
         return 3 * gone.size() > brokers.size()

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/// Records from the network when controllers have heard from brokers, and when followers have
+/// Records from the network when controllers received requests from brokers, and when followers
 /// fetched from leaders.
 final class ContactLog {
     /// A replication partner may report a silence of a second. The rest allows for the time that a
@@ -80,7 +80,7 @@ final class ContactLog {
                 || clock.monotonicMs() - known.lastMs >= OVERDUE_MS;
     }
 
-    /// Whether a broker has asked to be fenced at or after a time.
+    /// Whether a broker has requested to be fenced at or after a time.
     boolean hasWantedFence(int brokerId, long sinceMs) {
         return wantedFenceMs.getOrDefault(brokerId, Long.MIN_VALUE) >= sinceMs;
     }

@@ -72,7 +72,7 @@ final class FenceChecks {
         }
     }
 
-    /// A broker that refuses connections or asks for it is fenced at once even without the
+    /// A broker that refuses connections or requests a fence is fenced at once even without the
     /// balancer. The requests of the controller's own broker do not cross the network.
     private boolean isEarly(int brokerId, Change change) {
         SimProcess process = processes.get(brokerId);

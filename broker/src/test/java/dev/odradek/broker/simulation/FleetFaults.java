@@ -30,7 +30,7 @@ final class FleetFaults {
     private final TaskQueue queue;
     private final BalancerEvents events;
     private final SplittableRandom random;
-    // The hosts that the controller cannot hear, once for each pause or blocked link.
+    // The hosts that cannot reach the controller, once for each pause or blocked link.
     private final List<SimHost> silent = new ArrayList<>();
     private Consumer<String> notes = _ -> {};
     private boolean isHealed;

@@ -91,7 +91,7 @@ final class BalancedCluster implements AutoCloseable {
         admin.setBalancer("mode", "heal");
     }
 
-    /// Requests a drain that cannot succeed, and waits for the active controller to say why.
+    /// Requests a drain that cannot succeed, and waits for the active controller to report why.
     void assertDrainMovesNothing(String brokerIds, String explanation) {
         Placement before = admin.awaitRest(Duration.ofSeconds(1));
         Member controller = cluster.member(admin.quorum().leaderId());

@@ -80,9 +80,8 @@ final class Figures {
                     } else if (cluster.impaired.get(partition)) {
                         readLeaving(partition, broker, load);
                     }
-                    // The last figures of a broker that is gone are used only if there are no
-                    // others. Without a leader,
-                    // the others may be those of an unfinished copy.
+                    // The last figures of an absent broker are used only if there are no others.
+                    // Without a leader, the others may be those of an unfinished copy.
                     if (!broker.isGone
                             || partitions.sizeBytes[partition] == PartitionTable.UNKNOWN_SIZE
                             || !partitions.registration(partition).hasLeader()) {

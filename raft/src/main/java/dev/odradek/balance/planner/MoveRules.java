@@ -8,7 +8,7 @@ import java.util.BitSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Decides whether a move is allowed. Every goal asks here, so none can undo an earlier one.
+/// Decides whether a move is allowed. All goals use these rules, so none can undo an earlier one.
 ///
 /// A move replaces replicas one for one, and the controller removes the old ones only when the new
 /// ones are in sync, so no move lowers the number of copies (`MovesKeepCopies`). [Schedule] decides
@@ -95,7 +95,7 @@ final class MoveRules {
         return excludedTopics.get(topic);
     }
 
-    /// Returns the reason why `goal` must leave the partition alone, or null if there is none.
+    /// Returns the reason why `goal` must not move the partition, or null if there is none.
     @Nullable Hindrance check(Goal goal, int partition) {
         if (cluster.impaired.get(partition)) {
             PartitionRegistration registration = partitions.registration(partition);

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which brokers are dead, and explains why the replicas of the others that are gone are
-/// not rebuilt yet (`NoEarlyRebuild`).
+/// Decides which brokers are dead, and explains why the replicas of other absent brokers are not
+/// rebuilt yet (`NoEarlyRebuild`).
 ///
 /// If a whole rack of several brokers or over a third of all brokers is gone, the cause is probably
 /// the network, and copying would fill the survivors. Then only the operator's `drain` declares a

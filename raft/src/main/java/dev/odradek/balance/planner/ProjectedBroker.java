@@ -48,7 +48,7 @@ final class ProjectedBroker {
     /// The number of replicas that the image assigns to [DirectoryId#LOST].
     int lostReplicas;
 
-    /// Whether the broker is gone for good, so that its replicas are rebuilt.
+    /// Whether the broker is considered permanently lost, so that its replicas are rebuilt.
     boolean isDead;
 
     /// Whether its lost replicas have been lost for long enough to be rebuilt.

@@ -97,7 +97,7 @@ final class ClusterFacts {
                 .toList();
     }
 
-    /// Whether over a third of the brokers, or a whole rack of several brokers, is gone.
+    /// Whether over a third of the brokers, or a whole rack of several brokers, is down.
     boolean isMassFailure(IntPredicate isGone) {
         var gone = cluster.brokers.keySet().stream().filter(isGone::test).toList();
         return gone.size() * 3 > cluster.brokers.size()

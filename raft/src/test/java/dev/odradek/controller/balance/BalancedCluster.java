@@ -29,7 +29,7 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /// A [TestCluster] whose brokers have no rack, report load figures every second, and copy a replica
-/// only when the test says so.
+/// only when the test requests it.
 final class BalancedCluster {
     static final long CAPACITY_BYTES = 1_000_000_000;
     static final long SESSION_MS = 9_000;

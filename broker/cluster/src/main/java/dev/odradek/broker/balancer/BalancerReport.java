@@ -25,7 +25,7 @@ public enum BalancerReport {
         this.code = (byte) code;
     }
 
-    /// The report cannot be provided at present. The message says why, for the operator.
+    /// The report cannot be provided at present. The message gives the operator the reason.
     public static final class UnavailableException extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -41,7 +41,7 @@ public enum BalancerReport {
         return request;
     }
 
-    /// Returns null if the request asks for no report that this release knows.
+    /// Returns null if the request names no report that this release supports.
     static @Nullable BalancerReport requestedBy(ListPartitionReassignmentsRequest request) {
         byte[] field = PrivateTag.BALANCER_REPORT.find(request.unknownTaggedFields());
         for (BalancerReport report : values()) {

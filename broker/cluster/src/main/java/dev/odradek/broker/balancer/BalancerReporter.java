@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// A channel to the controller in this process that adds a [BalancerReport] to each response whose
-/// request asks for one. Reports are written on a worker, because a plan can be large.
+/// request names one. Reports are written on a worker, because a plan can be large.
 public final class BalancerReporter implements ControllerChannel {
     /// The maximum number of reports that wait for the worker.
     static final int PENDING_MAX = 32;

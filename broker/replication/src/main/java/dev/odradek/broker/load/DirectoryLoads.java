@@ -58,8 +58,9 @@ final class DirectoryLoads {
         return loads;
     }
 
-    /// Without device numbers, as in DescribeLogDirs, the figures have to tell. Two nearly empty
-    /// disks of one size then count as one volume, which understates the capacity.
+    /// Without device numbers, as in DescribeLogDirs, volumes are identified by their total and
+    /// used space. Two nearly empty disks of one size then count as one volume, which understates
+    /// the capacity.
     private static boolean shareVolume(Measured a, Measured b) {
         if (a.equals(b)) {
             return true;

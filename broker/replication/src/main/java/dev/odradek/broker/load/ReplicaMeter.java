@@ -41,7 +41,7 @@ final class ReplicaMeter {
             in.add(appendedBytes, nowMs - measuredMs);
         }
         if (!hasMeasured || isLeader != wasLeader) {
-            // Consumers move with the leadership, so earlier reads say nothing about later ones.
+            // Consumers move with the leadership, so earlier reads do not predict later ones.
             out.reset();
             roleSinceMs = nowMs;
         } else if (readBytes != UNKNOWN) {
