@@ -1,10 +1,9 @@
 package dev.odradek.balance.planner;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.odradek.balance.Goal;
 import dev.odradek.balance.Obstacle;
 import dev.odradek.balance.planner.TentativeMoves.Transfer;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,18 +16,25 @@ import org.jspecify.annotations.Nullable;
 /// The gain of a move is the amount by which it lowers the penalties of [Share] and [TopicSpread].
 /// The search is greedy: it accepts the moves whose gain per byte exceeds a threshold, and lowers
 /// the threshold until the brokers are even. Each pass also revises the moves found so far, because
-/// later ones often make an earlier one unnecessary or misplaced. The planned moves together lower
-/// the sum of all penalties, so they end (`BalancerRests`).
+/// later ones often make an earlier one unnecessary or misplaced, and [Pressure] steers it toward
+/// the limits that are still exceeded. The planned moves together lower the sum of all penalties,
+/// so they end (`BalancerRests`).
 final class ReplicaGoal implements EvennessGoal {
     private static final double FIRST_THRESHOLD = 8;
 
     /// Below this gain per cost, a large partition would travel for a slight advantage.
     private static final double LAST_THRESHOLD = 0.002;
 
-    private static final double THRESHOLD_STEP = 0.7;
-    private static final int PASSES_PER_THRESHOLD = 2;
+    /// Below this threshold the pressure is no longer adjusted, so that the search settles.
+    private static final double SETTLING_THRESHOLD = 0.02;
 
-    private record Found(Transfer move, String reason) {}
+    /// Below this threshold there is no pressure, so that the search ends on the plain penalties.
+    private static final double PLAIN_THRESHOLD = 0.005;
+
+    private static final double THRESHOLD_STEP = 0.7;
+    private static final int PASSES_PER_THRESHOLD = 4;
+
+    private record Found(List<Transfer> transfers, String reason) {}
 
     private final Draft draft;
     private final Projection cluster;
@@ -77,8 +83,11 @@ final class ReplicaGoal implements EvennessGoal {
             keepMovesThatHelpAlone();
         }
         var outcome = new Outcome(moves.size() > 0, isComplete, imbalance(Share.START));
-        moves.takeBack()
-                .forEach(move -> found.put(move.partition(), new Found(move, reason(move))));
+        for (Transfer move : moves.takeBack()) {
+            found.computeIfAbsent(move.partition(), _ -> new Found(new ArrayList<>(), reason(move)))
+                    .transfers()
+                    .add(move);
+        }
         return outcome;
     }
 
@@ -129,15 +138,20 @@ final class ReplicaGoal implements EvennessGoal {
 
     /// Schedules the moves that were found, except those of partitions that have to rest.
     void schedule() {
-        List<Transfer> startable = startable();
-        for (Transfer move : startable) {
-            Copy copy = draft.placement.move(move.partition(), move.source(), move.target());
-            String reason = requireNonNull(found.get(move.partition())).reason();
-            draft.schedule.reassign(Goal.REPLICAS, move.partition(), List.of(copy), reason);
-        }
         int waiting =
-                (int) found.keySet().stream().filter(each -> !draft.rules.mayEvenOut(each)).count()
-                        - startable.size();
+                (int) found.keySet().stream().filter(each -> !draft.rules.mayEvenOut(each)).count();
+        var startable = new LinkedHashMap<Integer, List<Copy>>();
+        for (Transfer move : startable()) {
+            startable
+                    .computeIfAbsent(move.partition(), _ -> new ArrayList<>())
+                    .add(draft.placement.move(move.partition(), move.source(), move.target()));
+        }
+        found.forEach((partition, each) -> {
+            List<Copy> copies = startable.get(partition);
+            if (copies != null) {
+                draft.schedule.reassign(Goal.REPLICAS, partition, copies, each.reason());
+            }
+        });
         if (waiting > 0) {
             String explanation =
                     "Further moves wait for "
@@ -151,8 +165,8 @@ final class ReplicaGoal implements EvennessGoal {
     /// later plan might otherwise reverse them, and so on every hour.
     private List<Transfer> startable() {
         double surplus = 0;
-        for (Found each : found.values()) {
-            Transfer move = each.move();
+        for (Transfer move :
+                found.values().stream().flatMap(each -> each.transfers().stream()).toList()) {
             if (mayStart(move)) {
                 surplus += surplus(move);
                 moves.apply(move);
@@ -164,19 +178,20 @@ final class ReplicaGoal implements EvennessGoal {
 
     /// Returns false if the search stopped at the limit on moves.
     private boolean search(EveningCandidates candidates) {
+        var pressure = new Pressure(draft, brokers, spread, candidates.partitions);
         for (double threshold = FIRST_THRESHOLD;
-                threshold >= LAST_THRESHOLD;
+                threshold >= LAST_THRESHOLD && moves.size() < candidates.maxMoves && !isEven();
                 threshold *= THRESHOLD_STEP) {
-            boolean hasChanged = true;
-            for (int pass = 0; pass < PASSES_PER_THRESHOLD && hasChanged; pass++) {
-                hasChanged = pass(candidates, threshold);
-            }
-            if (moves.size() >= candidates.maxMoves) {
-                return false;
-            }
-            if (isEven()) {
-                return true;
-            }
+            passes(candidates, threshold, pressure);
+            // Scaling the pressure with the threshold keeps the price of each limit in bytes.
+            pressure.scale(threshold > PLAIN_THRESHOLD ? THRESHOLD_STEP : 0);
+        }
+        pressure.scale(0);
+        if (moves.size() >= candidates.maxMoves) {
+            return false;
+        }
+        if (isEven()) {
+            return true;
         }
         var exchanges = new Exchanges(draft, brokers, spread, moves, candidates.partitions);
         boolean hasChanged = true;
@@ -186,20 +201,33 @@ final class ReplicaGoal implements EvennessGoal {
         return true;
     }
 
+    private void passes(EveningCandidates candidates, double threshold, Pressure pressure) {
+        boolean isSettling = threshold <= SETTLING_THRESHOLD;
+        for (int pass = 0; pass < PASSES_PER_THRESHOLD; pass++) {
+            boolean hasChanged = pass(candidates, threshold);
+            if (isSettling ? !hasChanged : isEven()) {
+                return;
+            }
+            if (!isSettling) {
+                pressure.adjust();
+            }
+        }
+    }
+
     /// Returns whether any move has changed.
     private boolean pass(EveningCandidates candidates, double threshold) {
         boolean hasChanged = false;
         for (int i = 0;
                 i < candidates.partitions.length && moves.size() < candidates.maxMoves;
                 i++) {
-            hasChanged |= moves.revise(candidates.partitions[i], each -> bestMove(each, threshold));
+            int partition = candidates.partitions[i];
+            hasChanged |= moves.revise(partition, () -> bestMove(partition, threshold));
         }
         return hasChanged;
     }
 
     /// Returns the partition's move with the greatest gain, or null if none is worth its cost.
     private @Nullable Transfer bestMove(int partition, double threshold) {
-
         var topic = spread.of(partitions.topicOf(partition));
         int start = cluster.start(partition);
         var leavingGains = new double[cluster.end(partition) - start];

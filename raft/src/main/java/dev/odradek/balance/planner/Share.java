@@ -10,7 +10,7 @@ final class Share {
 
     /// The deviation from which [#penalty] rises. It is a little below [#STOP], because the penalty
     /// starts too flat to pay for a move.
-    private static final double AIM = 0.04;
+    private static final double AIM = 0.047;
 
     private final int brokerId;
     private final String measure;
@@ -23,6 +23,11 @@ final class Share {
     private double high;
     private double aimLow;
     private double aimHigh;
+
+    /// The amounts by which [Pressure] raises the lower aim and lowers the upper one.
+    private double upward;
+
+    private double downward;
 
     /// @param measure the name of the load in messages
     Share(int brokerId, String measure) {
@@ -85,8 +90,19 @@ final class Share {
     /// is moved for more evenness than required. It is quadratic outside, so the worst broker comes
     /// first.
     double penalty(double delta) {
-        double excess = Math.max(load + delta - aimHigh, aimLow - load - delta);
-        return excess <= 0 ? 0 : excess * excess / (unit * scale);
+        double above = Math.max(0, load + delta - aimHigh + downward);
+        double below = Math.max(0, aimLow - load - delta + upward);
+        return (above * above + below * below) / (unit * scale);
+    }
+
+    void adjustPressure() {
+        downward = Pressure.next(downward, load - aimHigh);
+        upward = Pressure.next(upward, aimLow - load);
+    }
+
+    void scalePressure(double factor) {
+        downward *= factor;
+        upward *= factor;
     }
 
     /// Returns the cost of adding `amount`, which is lowest on the relatively emptiest broker.

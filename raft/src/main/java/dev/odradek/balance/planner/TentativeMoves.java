@@ -1,15 +1,15 @@
 package dev.odradek.balance.planner;
 
 import dev.odradek.balance.Goal;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The moves of [Goal#REPLICAS] that are part of the projection, but may still be taken back. A
-/// partition has at most one.
+/// partition may have one [Transfer] for each replica.
 final class TentativeMoves {
     /// The cost of any move, as a fraction of the mean partition size. Without it, the smallest
     /// partitions would always win, and many more would move.
@@ -25,13 +25,14 @@ final class TentativeMoves {
 
     private final Draft draft;
     private final PartitionTable partitions;
-    private final Map<Integer, Applied> applied = new LinkedHashMap<>();
+    private final Map<Integer, List<Applied>> applied = new LinkedHashMap<>();
 
     TentativeMoves(Draft draft) {
         this.draft = draft;
         partitions = draft.partitions;
     }
 
+    /// Returns the number of partitions that move.
     int size() {
         return applied.size();
     }
@@ -48,9 +49,13 @@ final class TentativeMoves {
         return draft.rules.isResting(partition) ? cost * WAITING : cost;
     }
 
-    /// Whether [MoveRules] allow the move, apart from its effect on leaders.
+    /// Whether [MoveRules] allow the move, apart from its effect on leaders. No replica moves
+    /// twice, or to a broker that the partition is leaving.
     boolean isPossible(int partition, ProjectedBroker source, ProjectedBroker target) {
-        return draft.rules.check(Goal.REPLICAS, partition, source, target) == null;
+        List<Integer> current = partitions.registration(partition).replicas();
+        return (!contains(partition)
+                        || (current.contains(source.id) && !current.contains(target.id)))
+                && draft.rules.check(Goal.REPLICAS, partition, source, target) == null;
     }
 
     /// Whether a leadership that has to move with its replica does not overload the new leader.
@@ -79,32 +84,44 @@ final class TentativeMoves {
         var undo = draft.cluster.undoOfReplace(transfer.partition(), transfer.source());
         Copy copy =
                 draft.placement.move(transfer.partition(), transfer.source(), transfer.target());
-        applied.put(transfer.partition(), new Applied(transfer, () -> undo.accept(copy)));
+        applied.computeIfAbsent(transfer.partition(), _ -> new ArrayList<>())
+                .add(new Applied(transfer, () -> undo.accept(copy)));
     }
 
-    /// Takes back the partition's move, if it has one, and applies the one that `choice` then
-    /// returns, if any.
+    /// Takes back the partition's transfers, and applies those that `next` then returns, until it
+    /// returns null. Their number grows by at most one, so that other partitions get their turn.
     ///
-    /// @return whether the move has changed
-    boolean revise(int partition, IntFunction<@Nullable Transfer> choice) {
-        Applied old = applied.get(partition);
-        if (old != null) {
-            old.undo().run();
-        }
-        Transfer transfer = choice.apply(partition);
-        if (transfer != null) {
+    /// @return whether the transfers have changed
+    boolean revise(int partition, Supplier<@Nullable Transfer> next) {
+        List<Transfer> old = takeBack(partition);
+        for (int i = 0; i <= old.size(); i++) {
+            Transfer transfer = next.get();
+            if (transfer == null) {
+                break;
+            }
             apply(transfer);
-        } else if (old != null) {
-            applied.remove(partition);
         }
-        return !Objects.equals(transfer, old == null ? null : old.transfer());
+        return !old.equals(transfers(partition));
     }
 
-    /// Takes back all moves, and returns them in the order in which they were first found.
+    /// Takes back all transfers, and returns them partition by partition.
     List<Transfer> takeBack() {
-        applied.values().forEach(each -> each.undo().run());
-        var transfers = applied.values().stream().map(Applied::transfer).toList();
-        applied.clear();
+        var transfers = new ArrayList<Transfer>();
+        List.copyOf(applied.keySet()).forEach(partition -> transfers.addAll(takeBack(partition)));
         return transfers;
+    }
+
+    private List<Transfer> takeBack(int partition) {
+        List<Transfer> transfers = transfers(partition);
+        List<Applied> old = applied.remove(partition);
+        if (old != null) {
+            old.reversed().forEach(each -> each.undo().run());
+        }
+        return transfers;
+    }
+
+    private List<Transfer> transfers(int partition) {
+        List<Applied> own = applied.get(partition);
+        return own == null ? List.of() : own.stream().map(Applied::transfer).toList();
     }
 }

@@ -44,7 +44,7 @@ class ReplicaGoalTest {
             cluster.addTopic("t" + topic, 36, 3, (1 + topic) * GIB / 4);
         }
         cluster.addBrokers(3, "a", "b", "c");
-        assertThat(cluster.plan().ready()).hasSize(3 * MoveSlots.PER_BROKER);
+        assertThat(copies(cluster.plan().ready())).isEqualTo(3 * MoveSlots.PER_BROKER);
         assertThat(copies(cluster.settleForGood())).isLessThanOrEqualTo(1080 * 28 / 100);
         assertEven(each -> (double) each.sizeBytes, Share.STOP);
         assertThat(List.of(10, 11, 12))
@@ -81,10 +81,8 @@ class ReplicaGoalTest {
                                 .traffic(each.leader == 2 ? 4 << 20 : 1 << 20, 0));
         cluster.settleForGood();
 
-        // One partition is up to 4.6% of a broker's load, so the search may end just outside the
-        // tolerance.
-        assertEven(each -> (double) each.sizeBytes, 2 * Share.STOP);
-        assertEven(each -> (double) each.bytesInPerSecond, 2 * Share.STOP);
+        assertEven(each -> (double) each.sizeBytes, Share.STOP);
+        assertEven(each -> (double) each.bytesInPerSecond, Share.STOP);
     }
 
     @Test

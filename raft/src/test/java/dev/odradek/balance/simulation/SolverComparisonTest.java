@@ -68,11 +68,10 @@ class SolverComparisonTest {
         assertThat(ratios[0])
                 .as("a ratio below 1 means that the program is wrong")
                 .isGreaterThan(0.999);
-        assertThat(total).isLessThanOrEqualTo(1.2);
+        assertThat(ratios[last]).isLessThanOrEqualTo(1.2);
         assertThat(busiest[last]).isLessThanOrEqualTo(1.1);
         // Leaders change only by reordering, one at a time. That cannot relieve a broker of
-        // partitions
-        // with a single replica, or always separate two very busy ones.
+        // partitions with a single replica, or always separate two very busy ones.
         assertThat(leaders[last * 95 / 100]).isLessThanOrEqualTo(1.1);
     }
 
