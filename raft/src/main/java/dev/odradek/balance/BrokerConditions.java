@@ -11,8 +11,11 @@ import java.util.SortedSet;
 ///   run this release of Odradek
 /// @param awaited the brokers whose first figures are expected shortly. They receive no replicas
 ///   until then, because their disks may be full
+/// @param starting the brokers that have only just become active. After a disk replacement, they
+///   may still be recreating their replicas
 public record BrokerConditions(
         SortedMap<Integer, Long> fencedSinceMs,
         SortedSet<Integer> slow,
         SortedSet<Integer> paced,
-        SortedSet<Integer> awaited) {}
+        SortedSet<Integer> awaited,
+        SortedSet<Integer> starting) {}

@@ -56,6 +56,7 @@ public final class InventedCluster {
         public boolean isShuttingDown;
         public boolean isSlow;
         public boolean isAwaited;
+        public boolean isStarting;
         public boolean isKafka;
         public boolean reportsLoad = true;
 
@@ -386,13 +387,20 @@ public final class InventedCluster {
     public PlanInput input(SortedMap<Integer, BrokerLoad> loads) {
         var conditions =
                 new BrokerConditions(
-                        new TreeMap<>(), new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
+                        new TreeMap<>(),
+                        new TreeSet<>(),
+                        new TreeSet<>(),
+                        new TreeSet<>(),
+                        new TreeSet<>());
         for (Broker broker : brokers.values()) {
             if (broker.fencedSinceMs != null) {
                 conditions.fencedSinceMs().put(broker.id, broker.fencedSinceMs);
             }
             if (broker.isSlow) {
                 conditions.slow().add(broker.id);
+            }
+            if (broker.isStarting) {
+                conditions.starting().add(broker.id);
             }
             if (broker.isAwaited) {
                 conditions.awaited().add(broker.id);

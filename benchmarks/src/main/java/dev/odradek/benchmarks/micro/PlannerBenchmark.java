@@ -89,7 +89,11 @@ public class PlannerBenchmark {
         var changed = IntStream.range(BROKERS - CHANGED_BROKERS, BROKERS).boxed().toList();
         var conditions =
                 new BrokerConditions(
-                        new TreeMap<>(), new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
+                        new TreeMap<>(),
+                        new TreeSet<>(),
+                        new TreeSet<>(),
+                        new TreeSet<>(),
+                        new TreeSet<>());
         IntStream.range(0, BROKERS).forEach(conditions.paced()::add);
         if (scenario == Scenario.REBUILDING) {
             changed.forEach(id -> conditions.fencedSinceMs().put(id, 0L));

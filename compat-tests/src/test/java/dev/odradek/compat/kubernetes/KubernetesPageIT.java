@@ -169,7 +169,9 @@ class KubernetesPageIT {
 
     private void refillsReplacedVolumes() {
         String directoryId = "grep directory.id /var/lib/odradek/data-0/log/meta.properties";
-        String size = "bash -c 'cat /var/lib/odradek/data-0/log/load-*/*.log | wc -c'";
+        // The pattern excludes the logs that the balancer has moved away, which await deletion.
+        String size =
+                "bash -O extglob -c 'cat /var/lib/odradek/data-0/log/load-+([0-9])/*.log | wc -c'";
         String oldId = inPod("broker-1", directoryId);
         String oldSize = inPod("broker-1", size);
         follow(REPLACE);

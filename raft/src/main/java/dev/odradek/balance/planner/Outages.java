@@ -39,8 +39,13 @@ final class Outages {
         for (ProjectedBroker broker : cluster.brokers) {
             if (broker.isGone) {
                 judgeGone(broker, brake);
-            } else if (broker.lostReplicas > 0) {
+                continue;
+            }
+            if (broker.lostReplicas > 0) {
                 judgeLost(broker);
+            }
+            if (broker.isStarting && broker.strandedReplicas > 0) {
+                explainStranded(broker);
             }
         }
     }
@@ -129,6 +134,17 @@ final class Outages {
                                     + Phrases.minutes(remainingMs)
                                     + " unless the directory recovers."));
         }
+    }
+
+    private void explainStranded(ProjectedBroker broker) {
+        String explanation =
+                "Broker "
+                        + broker.id
+                        + " has just started, and has "
+                        + Phrases.count(broker.strandedReplicas, "replica")
+                        + " in a failed or missing log directory. Rebuilding starts shortly, unless the disk was replaced and the broker recreates them.";
+        obstacles.add(
+                new Obstacle(Goal.REBUILD, broker.id, broker.strandedReplicas, false, explanation));
     }
 
     private long lostSince(ProjectedBroker broker) {

@@ -32,6 +32,7 @@ final class ProjectedBroker {
     final boolean isDraining;
     final boolean isSlow;
     final boolean isAwaited;
+    final boolean isStarting;
     final boolean isPaced;
     final boolean isCordoned;
     final BrokerDisks disks;
@@ -47,6 +48,9 @@ final class ProjectedBroker {
 
     /// The number of replicas that the image assigns to [DirectoryId#LOST].
     int lostReplicas;
+
+    /// The number of replicas in other directories that the broker's registration lacks.
+    int strandedReplicas;
 
     /// Whether the broker is considered permanently lost, so that its replicas are rebuilt.
     boolean isDead;
@@ -70,6 +74,7 @@ final class ProjectedBroker {
         isDraining = input.settings().drain().contains(id);
         isSlow = input.conditions().slow().contains(id);
         isAwaited = input.conditions().awaited().contains(id);
+        isStarting = input.conditions().starting().contains(id);
         isPaced = input.conditions().paced().contains(id);
         disks = new BrokerDisks(registration, figures, isPaced, input.settings().diskPercent());
         bytes = new Share(id, "disk usage");

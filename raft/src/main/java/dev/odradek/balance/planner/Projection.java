@@ -67,9 +67,14 @@ final class Projection {
                             ? DirectoryId.MIGRATING
                             : registration.directories().get(i);
             broker.hostedReplicas++;
-            isHealthy &= broker.isActive && broker.isOnline(directory);
+            boolean isOnline = broker.isOnline(directory);
+            isHealthy &= broker.isActive && isOnline;
             if (!registration.removingReplicas().contains(ids.get(i))) {
-                broker.lostReplicas += directory.equals(DirectoryId.LOST) ? 1 : 0;
+                if (directory.equals(DirectoryId.LOST)) {
+                    broker.lostReplicas++;
+                } else if (!isOnline) {
+                    broker.strandedReplicas++;
+                }
                 volumes[position] = broker.disks.find(directory);
                 replicas[position++] = broker;
             }

@@ -7,7 +7,8 @@ import dev.odradek.metadata.DirectoryId;
 /// in-sync replicas first.
 ///
 /// A broker does not recreate a replica while one of its directories is offline, because the data
-/// may still be there. Such a replica is therefore rebuilt on another broker.
+/// may still be there. Such a replica is therefore rebuilt on another broker. If the disk has been
+/// replaced, the broker recreates the replica as soon as it has started, and nothing has to move.
 final class RebuildGoal {
     private final Draft draft;
     private final Projection cluster;
@@ -52,9 +53,9 @@ final class RebuildGoal {
         if (broker.isGone || !cluster.isInOfflineDirectory(partition, broker)) {
             return broker.isDead;
         }
-        return broker.isLossFinal
-                || !DirectoryId.LOST.equals(
-                        partitions.registration(partition).directory(broker.id));
+        boolean isWithdrawn =
+                DirectoryId.LOST.equals(partitions.registration(partition).directory(broker.id));
+        return isWithdrawn ? broker.isLossFinal : !broker.isStarting;
     }
 
     private static String reason(ProjectedBroker broker) {

@@ -51,6 +51,10 @@ public final class LoadTable implements HeartbeatHandler {
     /// lagging behind a change in the metadata.
     private static final int HEARTBEATS_BEFORE_UNPACED = 3;
 
+    /// The time that a broker gets to create the logs of a replaced disk, and to report their
+    /// directory.
+    static final long STARTING_MS = 30_000;
+
     /// The state of one registration of a broker.
     private static final class Broker {
         final int id;
@@ -142,6 +146,15 @@ public final class LoadTable implements HeartbeatHandler {
             }
         }
         return Collections.unmodifiableSortedSet(awaited);
+    }
+
+    /// Returns the brokers for [dev.odradek.balance.BrokerConditions#starting()].
+    public SortedSet<Integer> starting(ClusterImage image, long nowMs) {
+        var starting = new TreeSet<Integer>();
+        registered(image).stream()
+                .filter(broker -> nowMs - broker.activeSinceMs < STARTING_MS)
+                .forEach(broker -> starting.add(broker.id));
+        return Collections.unmodifiableSortedSet(starting);
     }
 
     private Collection<Broker> registered(ClusterImage image) {

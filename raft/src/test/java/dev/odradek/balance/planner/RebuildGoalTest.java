@@ -219,6 +219,21 @@ class RebuildGoalTest {
     }
 
     @Test
+    void letsAStartingBrokerRecreateTheReplicasOfAReplacedDisk() {
+        cluster.addBroker(1, null, 100 * GIB, 100 * GIB);
+        cluster.addBrokers(2).addPartition("t", 1, 2);
+        cluster.failDirectory(1, 0);
+        cluster.broker(1).isStarting = true;
+        Plan waiting = cluster.plan();
+        assertThat(all(waiting)).isEmpty();
+        assertThat(obstacle(waiting, Goal.REBUILD).explanation())
+                .contains("Broker 1 has just started", "1 replica");
+
+        cluster.broker(1).isStarting = false;
+        assertThat(cluster.plan().ready()).extracting(Plans::target).containsExactly(List.of(3, 2));
+    }
+
+    @Test
     void givesAWithdrawnReplicaTimeToReturn() {
         var partition = cluster.addBrokers(3).addPartition("t", 1, 2);
         partition.directories.put(2, DirectoryId.LOST);

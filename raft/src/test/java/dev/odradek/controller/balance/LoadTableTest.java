@@ -100,6 +100,18 @@ class LoadTableTest {
     }
 
     @Test
+    void brokerIsStartingForLimitedTimeAfterUnfencing() {
+        cluster.fence(3);
+        List.of(1, 2, 3).forEach(this::assigned);
+        nowMs += LoadTable.STARTING_MS;
+        assigned(3);
+        cluster.unfence(3);
+
+        assertThat(table.starting(cluster.image(), nowMs)).containsExactly(3);
+        assertThat(table.starting(cluster.image(), nowMs + LoadTable.STARTING_MS)).isEmpty();
+    }
+
+    @Test
     void awaitsFirstFiguresForLimitedTimeAfterUnfencing() {
         cluster.fence(3);
         List.of(1, 2, 3).forEach(this::assigned);
