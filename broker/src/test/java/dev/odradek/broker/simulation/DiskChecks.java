@@ -12,9 +12,11 @@ import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.TopicPartition;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /// Samples the space of all log directories, and checks that the balancer's moves fit into them.
@@ -43,11 +45,13 @@ final class DiskChecks {
 
     /// @param sizes the committed bytes of the largest replica of each partition
     /// @param replicaSizes the bytes of each replica on a running broker
+    /// @param running the IDs of the running brokers
     private record Sample(
             long timeMs,
             Map<Directory, Space> spaces,
             Map<TopicPartition, Long> sizes,
-            Map<Replica, Long> replicaSizes) {
+            Map<Replica, Long> replicaSizes,
+            Set<Integer> running) {
         long sizeBytes(TopicPartition partition) {
             return sizes.getOrDefault(partition, 0L);
         }
@@ -76,7 +80,11 @@ final class DiskChecks {
         }
         var sizes = new HashMap<>(samples.isEmpty() ? Map.of() : samples.getLast().sizes());
         var replicaSizes = new HashMap<Replica, Long>();
+        var running = new HashSet<Integer>();
         for (ClusterNode node : fleet.presentBrokers()) {
+            if (node.machine.isRunning()) {
+                running.add(node.id);
+            }
             for (Partition replica : node.partitions()) {
                 PartitionLog log = replica.log();
                 replicaSizes.put(new Replica(replica.topicPartition(), node.id), log.sizeBytes());
@@ -85,7 +93,7 @@ final class DiskChecks {
                 }
             }
         }
-        return new Sample(nowMs, spaces, sizes, replicaSizes);
+        return new Sample(nowMs, spaces, sizes, replicaSizes, running);
     }
 
     long sizeBytes(TopicPartition partition) {
@@ -178,10 +186,13 @@ final class DiskChecks {
         long bytes = 0;
         for (var each : Replicas.of(states.image()).entrySet()) {
             long sizeBytes = now.sizeBytes(each.getKey());
-            Long copiedBytes = figures.replicaSizes().get(new Replica(each.getKey(), brokerId));
             if (each.getValue().addingReplicas().contains(brokerId)) {
                 bytes += sizeBytes;
-            } else if (copiedBytes != null && each.getValue().replicas().contains(brokerId)) {
+            } else if (figures.running().contains(brokerId)
+                    && each.getValue().replicas().contains(brokerId)) {
+                long copiedBytes =
+                        figures.replicaSizes()
+                                .getOrDefault(new Replica(each.getKey(), brokerId), 0L);
                 bytes += Math.max(0, sizeBytes - copiedBytes);
             }
         }

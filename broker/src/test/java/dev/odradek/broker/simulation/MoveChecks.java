@@ -212,9 +212,11 @@ final class MoveChecks {
                 Set.copyOf(Replicas.target(after)).size() >= Replicas.target(before).size(),
                 MOVES_KEEP_COPIES,
                 "lowers the replication factor");
+        // A new replica that the operator has abandoned can raise the ISR above the replication
+        // factor.
+        int inSync = Replicas.without(before.isr(), before.addingReplicas()).size();
         move.check(
-                after.isr().size()
-                        >= Replicas.without(before.isr(), before.addingReplicas()).size(),
+                after.isr().size() >= Math.min(inSync, Replicas.target(before).size()),
                 MOVES_KEEP_COPIES,
                 "shrinks the ISR");
         move.check(
