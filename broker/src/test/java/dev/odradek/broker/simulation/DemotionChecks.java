@@ -94,11 +94,20 @@ final class DemotionChecks {
                 .forEach((name, partition) ->
                         ViolationException.check(
                                 partition.leader() != plan.slowBroker()
-                                        || partition.isr().size() == 1,
+                                        || partition.isr().size() == 1
+                                        || isLastResort(partition, states),
                                 SLOW_BROKER_LEADS_NOTHING,
                                 "the slow broker still leads %s: %s with %s",
                                 name,
                                 partition,
                                 states));
+    }
+
+    /// A new partition is placed on a slow broker rather than a drained one, which then leads it
+    /// until the next scan.
+    private static boolean isLastResort(PartitionRegistration partition, BrokerStates states) {
+        return partition.partitionEpoch() == 0
+                && partition.isr().stream()
+                        .allMatch(id -> id == partition.leader() || states.isDrained(id));
     }
 }
