@@ -61,13 +61,13 @@ final class Kubernetes implements AutoCloseable {
                 export KUBECONFIG=$PWD/cluster/kubeconfig
                 env -C cluster unshare --net --mount --pid --fork --kill-child --mount-proc \\
                   bash "$resources/cluster.sh" "$archive" >cluster.log 2>&1 &
-                cluster=$!
-                trap 'touch cluster/stop; wait $cluster' EXIT
-                outside() { nsenter --target $cluster --net "$@"; }
+                cluster_pid=$!
+                trap 'touch cluster/stop; wait $cluster_pid' EXIT
+                outside() { nsenter --target $cluster_pid --net "$@"; }
                 kubectl() { outside kubectl "$@"; }
                 helm() { outside helm "$@"; }
                 client() { kubectl exec -i client -- "$@"; }
-                until grep -qx ready cluster.log; do kill -0 $cluster || { cat cluster.log; false; }; sleep 1; done
+                until grep -qx ready cluster.log; do kill -0 $cluster_pid || { cat cluster.log; false; }; sleep 1; done
                 """);
         return kubernetes;
     }
