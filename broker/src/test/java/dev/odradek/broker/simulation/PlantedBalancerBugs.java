@@ -38,7 +38,7 @@ final class PlantedBalancerBugs {
                             .plantedBy(
                                     dropCall(
                                             "balance.planner.MoveRules", "keepsRacks", "losesRack"))
-                            .foundBy(MoveChecks.MOVES_KEEP_RACKS, 4, LONG),
+                            .foundBy(MoveChecks.MOVES_KEEP_RACKS, 15, LONG),
                     bug(HARM, "DISK_BOUND_IGNORED")
                             .describedAs(
                                     "Cruise Control #1590: the planner fills directories up to their capacity")
@@ -103,7 +103,7 @@ final class PlantedBalancerBugs {
                             .describedAs("the planner moves a partition that is being reassigned")
                             .plantedBy(
                                     dropCall("balance.planner.MoveRules", "check", "isReassigning"))
-                            .foundBy(MoveChecks.OPERATOR_WINS, 7, LONG),
+                            .foundBy(MoveChecks.OPERATOR_WINS, 37, LONG),
                     bug(DISOBEDIENCE, "NEW_TOPIC_ON_DRAINED_BROKER")
                             .describedAs(
                                     "Strimzi #13063: the placement of new topics ignores the drain list")
@@ -170,7 +170,7 @@ final class PlantedBalancerBugs {
                                             "balance.planner.RebuildGoal",
                                             "isLost",
                                             "isInOfflineDirectory"))
-                            .foundBy(HealedBalance.HEALED_OR_EXPLAINED, 3, LONG),
+                            .foundBy(HealedBalance.HEALED_OR_EXPLAINED, 53, LONG),
                     bug(NO_END, "FULL_DIRECTORY_NOT_REPORTED")
                             .describedAs("a directory that cannot be relieved has no obstacle")
                             .plantedBy(
