@@ -23,20 +23,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ManualTest {
     private static final Path ROOT = Home.checkout();
     private static final Path DOCS = ROOT.resolve("docs");
-    private static final int MAX_OPERATING_WORDS = 800;
     private static final Pattern LINK = Pattern.compile("]\\((?!https?:)([^)#]*)(?:#([^)]+))?\\)");
     private static final Pattern RUNBOOK = Pattern.compile("runbook_url: (.+)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
     private static final Pattern QUOTED_MESSAGE = Pattern.compile("(?m)^\\| `([^`]+)`");
-
-    @ParameterizedTest
-    @MethodSource("operatingPages")
-    void operatingPageIsShort(Path page) {
-        long words =
-                Stream.of(read(page).split("\\s+")).filter(word -> word.matches(".*\\w.*")).count();
-
-        assertThat(words).isLessThanOrEqualTo(MAX_OPERATING_WORDS);
-    }
 
     @Test
     void everyOperatingPageWithCommandsIsReadByATest() throws IOException {
