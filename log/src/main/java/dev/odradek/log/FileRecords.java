@@ -11,4 +11,8 @@ public interface FileRecords extends ReleasableRecords {
 
     /// Returns the byte position of the region in the file.
     int position();
+
+    /// Whether the log has been truncated since the read, so that the region may hold other
+    /// records. Bytes of the region are valid only if this returns false **after** they were read.
+    boolean isTruncated();
 }

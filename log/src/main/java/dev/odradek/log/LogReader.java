@@ -52,6 +52,7 @@ final class LogReader {
         // Read the truncation count first, so that a position removed by a concurrent truncation is
         // not cached as valid after it.
         int truncations = state.truncations;
+        TruncationWatch watch = state.truncationWatch;
         End end = state.end;
         LogOffsets offsets = state.offsets();
         SegmentList segments = state.segments;
@@ -116,7 +117,8 @@ final class LogReader {
                             segment.baseOffset(),
                             offsets,
                             aborted,
-                            false);
+                            false,
+                            () -> watch.isTruncatedBelow(untilOffset));
                 }
             } finally {
                 if (!kept) {

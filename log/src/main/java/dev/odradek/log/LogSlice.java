@@ -8,6 +8,7 @@ import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The region of a segment file returned by a read. It consists of batches: the first may start
@@ -21,6 +22,7 @@ public final class LogSlice implements LogRead, FileRecords {
     private final LogOffsets offsets;
     private final List<AbortedTransaction> abortedTransactions;
     private final boolean firstBatchTooLarge;
+    private final BooleanSupplier isTruncated;
 
     LogSlice(
             @Nullable FileLease lease,
@@ -29,7 +31,8 @@ public final class LogSlice implements LogRead, FileRecords {
             long segmentBaseOffset,
             LogOffsets offsets,
             List<AbortedTransaction> abortedTransactions,
-            boolean firstBatchTooLarge) {
+            boolean firstBatchTooLarge,
+            BooleanSupplier isTruncated) {
         this.lease = lease;
         this.position = position;
         this.sizeBytes = sizeBytes;
@@ -37,10 +40,11 @@ public final class LogSlice implements LogRead, FileRecords {
         this.offsets = offsets;
         this.abortedTransactions = abortedTransactions;
         this.firstBatchTooLarge = firstBatchTooLarge;
+        this.isTruncated = isTruncated;
     }
 
     static LogSlice empty(LogOffsets offsets, boolean firstBatchTooLarge) {
-        return new LogSlice(null, 0, 0, -1, offsets, List.of(), firstBatchTooLarge);
+        return new LogSlice(null, 0, 0, -1, offsets, List.of(), firstBatchTooLarge, () -> false);
     }
 
     @Override
@@ -79,6 +83,11 @@ public final class LogSlice implements LogRead, FileRecords {
         return firstBatchTooLarge;
     }
 
+    @Override
+    public boolean isTruncated() {
+        return isTruncated.getAsBoolean();
+    }
+
     /// Returns the lease on the file. The slice must not be empty.
     @Override
     public FileLease lease() {
@@ -114,10 +123,12 @@ public final class LogSlice implements LogRead, FileRecords {
                 segmentBaseOffset,
                 offsets,
                 abortedTransactions,
-                false);
+                false,
+                isTruncated);
     }
 
-    /// Copies the slice to `target` at its writer index, and advances that index.
+    /// Copies the slice to `target` at its writer index, and advances that index. Leaves the index
+    /// unchanged if the slice [#isTruncated].
     public void readInto(ByteBuf target) throws IOException {
         if (sizeBytes == 0) {
             return;
@@ -133,9 +144,9 @@ public final class LogSlice implements LogRead, FileRecords {
                 break;
             }
         }
-        // A concurrent truncation may have shortened the file. Readers tolerate an incomplete last
-        // batch.
-        target.writerIndex(at + done);
+        if (!isTruncated()) {
+            target.writerIndex(at + done);
+        }
     }
 
     /// Releases the file lease.

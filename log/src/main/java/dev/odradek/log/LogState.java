@@ -63,6 +63,8 @@ final class LogState {
     // Incremented at the start and the end of each truncation, which invalidates positions found
     // before or during it.
     volatile int truncations;
+    // Replaced at the start and the end of each truncation within a segment.
+    volatile TruncationWatch truncationWatch = new TruncationWatch();
     // The number of segments that have been renamed and are awaiting deletion.
     final AtomicInteger segmentsPendingDeletion = new AtomicInteger();
     volatile TieredOffset tieredOffset = TieredOffset.NONE;
@@ -167,6 +169,13 @@ final class LogState {
                                 startsAtCheckpoint ? Math.min(offset, startOffset) : startOffset);
             }
         }
+    }
+
+    /// Invalidates the cached file positions, and the slices that reach beyond `offset`. The caller
+    /// holds the write lock.
+    void invalidateReadsFrom(long offset) {
+        truncations++;
+        truncationWatch = truncationWatch.truncateTo(offset);
     }
 
     /// Sets whether a truncation is in progress, during which only the holder of the write lock may

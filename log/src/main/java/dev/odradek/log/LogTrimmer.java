@@ -165,7 +165,7 @@ final class LogTrimmer {
         int keptCount = before.floor(offset) + 1;
         List<Segment> dropped = before.all().subList(keptCount, before.size());
         Segment segment = before.get(keptCount - 1);
-        state.truncations++;
+        state.invalidateReadsFrom(offset);
         TruncationMark.set(environment.disk(), state.directory);
         flush.truncateTo(offset);
         state.highWatermark = Math.min(state.highWatermark, offset);
@@ -173,7 +173,7 @@ final class LogTrimmer {
         segment.truncateTo(offset, environment.clock().wallMs());
         state.end = new End(offset, segment, segment.sizeBytes());
         state.segments = before.firstOnly(keptCount);
-        state.truncations++;
+        state.invalidateReadsFrom(offset);
         state.startOffset = Math.min(state.startOffset, offset);
         truncateEpochs(offset);
         // The snapshot at the first segment of a tiered log stands for the remote records.

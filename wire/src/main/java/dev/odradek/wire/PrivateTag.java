@@ -23,7 +23,9 @@ public enum PrivateTag {
     /// ListPartitionReassignments: a report of the balancer, for the HTTP port of any node.
     BALANCER_REPORT(0x4F49),
     /// BrokerHeartbeat: present if the broker's own settings do not make it pace reassignments.
-    UNPACED(0x4F4A);
+    UNPACED(0x4F4A),
+    /// BrokerHeartbeat: the ends of the logs of partitions without a leader.
+    LOG_ENDS(0x4F4B);
 
     private final int number;
 

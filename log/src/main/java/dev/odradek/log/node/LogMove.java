@@ -181,12 +181,20 @@ final class LogMove {
             truncations = seen;
             aligned = true;
         }
+        long highWatermark = original.highWatermark();
         int bytes = copyFrom(future.logEndOffset(), end);
-        future.highWatermark(original.highWatermark());
+        if (isSourceTruncated()) {
+            return new Copied(bytes, false);
+        }
+        future.highWatermark(highWatermark);
         future.deleteRecordsBefore(Math.min(original.logStartOffset(), future.highWatermark()));
-        return new Copied(
-                bytes,
-                future.logEndOffset() >= end && seen == original.maintenance().truncations());
+        return new Copied(bytes, future.logEndOffset() >= end && !isSourceTruncated());
+    }
+
+    /// Whether the source was truncated after the logs were aligned. Its new records would then
+    /// hide the divergence, because the last epochs of both logs would match.
+    private boolean isSourceTruncated() {
+        return truncations != original.maintenance().truncations();
     }
 
     private void followConfig() {
@@ -211,6 +219,10 @@ final class LogMove {
             }
             case LogRead.Remote _ -> {
                 beginAgain();
+                yield 0;
+            }
+            case LogSlice slice when isSourceTruncated() -> {
+                slice.release();
                 yield 0;
             }
             case LogSlice slice -> {

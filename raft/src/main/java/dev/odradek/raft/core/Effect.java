@@ -35,7 +35,9 @@ public sealed interface Effect {
     record AppendKraftVersion(short version, VoterSet voters) implements Effect {}
 
     /// Appends the records fetched from the leader, unchanged.
-    record AppendFetched(RecordBytes records) implements Effect {}
+    ///
+    /// @param epoch the epoch in which the sender was the leader
+    record AppendFetched(RecordBytes records, int epoch) implements Effect {}
 
     /// Flushes the log. The driver confirms with [RaftEvent.Flushed].
     record Flush() implements Effect {}

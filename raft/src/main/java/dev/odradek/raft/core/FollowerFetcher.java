@@ -168,7 +168,7 @@ final class FollowerFetcher {
             effects.add(new Effect.BeginDownload(snapshot));
         } else {
             if (e.records().sizeBytes() > 0) {
-                effects.changeLog(new Effect.AppendFetched(e.records()));
+                effects.changeLog(new Effect.AppendFetched(e.records(), r.epoch()));
                 if (config.mayBecomeVoter()) {
                     effects.add(new Effect.Flush());
                 }

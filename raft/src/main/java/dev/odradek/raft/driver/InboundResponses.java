@@ -137,7 +137,7 @@ final class InboundResponses {
         if (r.errorCode() != 0
                 || r.responses().isEmpty()
                 || r.responses().getFirst().partitions().isEmpty()
-                || isCorrupt(r.responses().getFirst().partitions().getFirst().records())) {
+                || isCorrupt(send, r.responses().getFirst().partitions().getFirst().records())) {
             return failed(send);
         }
         FetchResponse.PartitionData p = r.responses().getFirst().partitions().getFirst();
@@ -165,15 +165,20 @@ final class InboundResponses {
                 records == null ? new BufferedRecords(Unpooled.EMPTY_BUFFER) : records);
     }
 
-    /// Whether the first batch of the fetched records is truncated or corrupt, so that nothing can
-    /// be appended. The sender is then treated as unresponsive: the fetch is retried after a
-    /// backoff, and if the sender is the leader, an election may start.
-    private static boolean isCorrupt(@Nullable RecordBytes records) {
+    /// Whether the first batch of the fetched records is truncated, corrupt or of an impossible
+    /// epoch, so that nothing can be appended. The sender is then treated as unresponsive: the
+    /// fetch is retried after a backoff, and if the sender is the leader, an election may start.
+    private static boolean isCorrupt(Effect.Send send, @Nullable RecordBytes records) {
         if (!(records instanceof BufferedRecords(var buffer)) || !buffer.isReadable()) {
             return false;
         }
         var scanner = new BatchScanner().over(buffer);
-        return !scanner.next() || !scanner.batch().isCrcValid();
+        if (!scanner.next() || !scanner.batch().isCrcValid()) {
+            return true;
+        }
+        int epoch = scanner.batch().partitionLeaderEpoch();
+        return send.request() instanceof Effect.Request.Fetch fetch
+                && (epoch > fetch.epoch() || epoch < fetch.lastEpoch());
     }
 
     private static RaftEvent fromSnapshotResponse(Effect.Send send, FetchSnapshotResponse r) {

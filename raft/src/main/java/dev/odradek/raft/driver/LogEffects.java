@@ -139,7 +139,10 @@ final class LogEffects implements AutoCloseable {
 
     /// Appends the complete, valid batches that continue at the log end offset. The remaining
     /// records are dropped, and the next fetch requests them again.
-    void appendFetched(RecordBytes records) throws IOException {
+    ///
+    /// A batch's epoch is checked separately, because the CRC does not cover it, and because a
+    /// Kafka leader may replace its records while it is sending them (KAFKA-18723).
+    void appendFetched(RecordBytes records, int leaderEpoch) throws IOException {
         if (!(records instanceof BufferedRecords buffered)) {
             Invariant.check(false, "fetched records are not in memory: %s", records);
             return;
@@ -155,6 +158,17 @@ final class LogEffects implements AutoCloseable {
                         batch.baseOffset(),
                         store.end().offset(),
                         batch.isCrcValid() ? "valid" : "invalid");
+                return;
+            }
+            int epoch = batch.partitionLeaderEpoch();
+            if (epoch > leaderEpoch || epoch < store.end().epoch()) {
+                log.warn(
+                        "Skipped the batch at offset {} fetched from the quorum leader: its epoch {}"
+                                + " is not between {} and {}. Fetching it again",
+                        batch.baseOffset(),
+                        epoch,
+                        store.end().epoch(),
+                        leaderEpoch);
                 return;
             }
             List<QuorumRecord> control;

@@ -291,7 +291,7 @@ final class QuorumLoop {
                                         new QuorumRecord.Voters(e.voters())));
                 case Effect.AppendFetched e -> {
                     long before = store.end().offset();
-                    logEffects.appendFetched(e.records());
+                    logEffects.appendFetched(e.records(), e.epoch());
                     meters.fetched().mark(store.end().offset() - before);
                 }
                 case Effect.Flush _ -> logEffects.flush();

@@ -2,6 +2,7 @@ package dev.odradek.raft.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.wire.record.BatchLayout;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -77,6 +78,32 @@ class FailoverTest {
                 .isTrue();
         assertThat(cluster.network.requestsSent - before).isLessThan(1_000);
         cluster.commitOne(1_000);
+    }
+
+    /// KAFKA-18723.
+    @ParameterizedTest
+    @ValueSource(ints = {-1, 64})
+    void replacesLeaderThatSendsBatchesOfImpossibleEpoch(int difference) {
+        var cluster = QuorumCluster.ofVoters(3, SEED);
+        cluster.commitOne(5_000);
+        cluster.converge(1_000);
+        QuorumCluster.Node leader = cluster.awaitLeader(0);
+        int epoch = leader.quorum().leader().epoch();
+        cluster.network.corruptNode = leader.id;
+        cluster.network.damage =
+                records -> records.setInt(BatchLayout.LEADER_EPOCH_AT, epoch + difference);
+
+        leader.quorum().append(epoch, List.of(TestQuorum.config("x", "y")));
+
+        assertThat(
+                        cluster.tasks.runUntil(
+                                () ->
+                                        cluster.leader() instanceof QuorumCluster.Node now
+                                                && now.id != leader.id,
+                                10_000))
+                .isTrue();
+        cluster.commitOne(1_000);
+        cluster.converge(5_000);
     }
 
     @Test

@@ -41,6 +41,12 @@ final class QuorumNetwork {
     int requestsSent;
     // The node that sends corrupt records in its fetch responses, or 0 for none.
     int corruptNode;
+    // Changes a copy of the records that `corruptNode` sends.
+    Consumer<ByteBuf> damage =
+            records -> {
+                int last = records.writerIndex() - 1;
+                records.setByte(last, records.getByte(last) ^ 1);
+            };
 
     QuorumNetwork(QuorumCluster cluster) {
         this.cluster = cluster;
@@ -169,13 +175,12 @@ final class QuorumNetwork {
                 });
     }
 
-    private static void corrupt(FetchResponse response) {
+    private void corrupt(FetchResponse response) {
         FetchResponse.PartitionData partition =
                 response.responses().getFirst().partitions().getFirst();
         if (partition.records() instanceof BufferedRecords(var records) && records.isReadable()) {
             ByteBuf damaged = Unpooled.copiedBuffer(records);
-            int last = damaged.writerIndex() - 1;
-            damaged.setByte(last, damaged.getByte(last) ^ 1);
+            damage.accept(damaged);
             partition.records(new BufferedRecords(damaged));
         }
     }

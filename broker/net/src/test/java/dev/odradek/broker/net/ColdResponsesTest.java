@@ -91,6 +91,11 @@ class ColdResponsesTest {
             FileLease lease, int position, int sizeBytes, AtomicInteger held)
             implements FileRecords {
         @Override
+        public boolean isTruncated() {
+            return false;
+        }
+
+        @Override
         public void release() {
             lease.release();
             held.decrementAndGet();

@@ -1,6 +1,7 @@
 package dev.odradek.broker.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.FileLease;
@@ -16,20 +17,25 @@ import dev.odradek.wire.message.FetchRequest;
 import dev.odradek.wire.message.FetchResponse;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Checks that records backed by file ranges are sent completely and released exactly once, even if
 /// the client does not read them.
@@ -42,6 +48,7 @@ class FileResponsesTest {
     private final AtomicInteger held = new AtomicInteger();
     private final byte[] content = new byte[FILE_BYTES];
     private volatile List<int[]> ranges = List.of();
+    private volatile BooleanSupplier truncation = () -> false;
     private final TestNode node =
             new TestNode(
                     new StubHandler<>(
@@ -160,6 +167,33 @@ class FileResponsesTest {
         assertThat(node.closed(CloseReason.STORAGE)).isEqualTo(1);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {FileRangeSender.MIN_SENDFILE_BYTES / 2, FILE_BYTES})
+    void responseStaysIncompleteIfLogIsTruncatedWhileClientPauses(int rangeBytes)
+            throws IOException {
+        ranges = Collections.nCopies(FILE_BYTES / rangeBytes, new int[] {0, rangeBytes});
+        RawClient client = node.slowClient();
+        client.send(Apis.FETCH, 12, 1, new FetchRequest());
+        TestNode.await("the response is in flight", () -> held.get() > 0);
+        node.server.sweep();
+
+        truncation = () -> true;
+
+        assertThat(client.endsWithin(FILE_BYTES - 1)).isTrue();
+    }
+
+    @Test
+    void responseStaysIncompleteIfLogIsTruncatedDuringLastTransfer() throws IOException {
+        ranges = List.of(new int[] {0, FileRangeSender.MIN_SENDFILE_BYTES});
+        truncation = () -> held.get() == 0;
+        RawClient client = node.client();
+
+        client.send(Apis.FETCH, 12, 1, new FetchRequest());
+
+        assertThatThrownBy(() -> client.receive(Apis.FETCH, 12, 1))
+                .isInstanceOf(EOFException.class);
+    }
+
     private FetchResponse.FetchableTopicResponse topic() {
         var partitions =
                 ranges.stream()
@@ -174,15 +208,25 @@ class FileResponsesTest {
         try {
             FileLease lease = handles.lease(directory.resolve("f"));
             held.incrementAndGet();
-            return new TrackedFileRecords(lease, position, sizeBytes, held);
+            return new TrackedFileRecords(
+                    lease, position, sizeBytes, held, () -> truncation.getAsBoolean());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     private record TrackedFileRecords(
-            FileLease lease, int position, int sizeBytes, AtomicInteger held)
+            FileLease lease,
+            int position,
+            int sizeBytes,
+            AtomicInteger held,
+            BooleanSupplier truncation)
             implements FileRecords {
+        @Override
+        public boolean isTruncated() {
+            return truncation.getAsBoolean();
+        }
+
         @Override
         public void release() {
             lease.release();

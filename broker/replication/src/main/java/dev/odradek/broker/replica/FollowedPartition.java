@@ -32,6 +32,7 @@ final class FollowedPartition {
     private final Partition partition;
     private final int leaderEpoch;
     private final Key key;
+    private final FetchedEpochs epochs;
     // Whether the partition is in the leader's fetch session. The next three fields are the number
     // of the request that last sent the partition's position, and the offsets that it sent.
     boolean inSession;
@@ -76,6 +77,7 @@ final class FollowedPartition {
     FollowedPartition(Partition partition, int leaderEpoch) {
         this.partition = partition;
         this.leaderEpoch = leaderEpoch;
+        this.epochs = new FetchedEpochs(leaderEpoch);
         this.key = new Key(partition.topicId(), partition.topicPartition().partition());
     }
 
@@ -161,12 +163,20 @@ final class FollowedPartition {
                 records.readableBytes(),
                 followed -> {
                     AppendOutcome outcome =
-                            records.isReadable() ? followed.appendAsFollower(records) : NOTHING;
+                            records.isReadable() ? appendTo(followed, records) : NOTHING;
                     if (!(outcome instanceof AppendOutcome.Rejected)) {
                         adoptLeaderOffsets(followed, data);
                     }
                     return outcome;
                 });
+    }
+
+    private AppendOutcome appendTo(PartitionLog followed, ByteBuf records) {
+        ByteBuf acceptable = epochs.acceptable(records);
+        return acceptable.isReadable()
+                ? followed.appendAsFollower(acceptable)
+                : new AppendOutcome.Rejected(
+                        ErrorCode.FENCED_LEADER_EPOCH, "the records are from a later leader epoch");
     }
 
     /// @return null if the leader epoch has ended or this instance is retired
@@ -201,7 +211,7 @@ final class FollowedPartition {
                         records.readableBytes(),
                         followed -> {
                             followed.truncateFullyAndStartAt(first);
-                            AppendOutcome outcome = followed.appendAsFollower(records);
+                            AppendOutcome outcome = appendTo(followed, records);
                             adoptLeaderOffsets(followed, data);
                             return outcome;
                         });

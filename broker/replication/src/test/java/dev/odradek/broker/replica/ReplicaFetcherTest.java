@@ -1,5 +1,6 @@
 package dev.odradek.broker.replica;
 
+import static dev.odradek.broker.partition.TestLogs.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.net.PeerAddress;
@@ -13,6 +14,8 @@ import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.FetchResponse.PartitionData;
 import dev.odradek.wire.metadata.PartitionRecord;
 import dev.odradek.wire.metadata.TopicRecord;
+import dev.odradek.wire.record.BatchLayout;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -99,6 +102,44 @@ class ReplicaFetcherTest {
                 .partitionIndex(partition)
                 .highWatermark(highWatermark)
                 .records(new BufferedRecords(Unpooled.wrappedBuffer(records)));
+    }
+
+    /// Returns partition data with one batch for each epoch, from offset 0 on.
+    private static PartitionData batchesOfEpochs(int... epochs) {
+        ByteBuf records = Unpooled.buffer();
+        for (int offset = 0; offset < epochs.length; offset++) {
+            records.writeBytes(
+                    batch("a")
+                            .setLong(BatchLayout.BASE_OFFSET_AT, offset)
+                            .setInt(BatchLayout.LEADER_EPOCH_AT, epochs[offset]));
+        }
+        return new PartitionData().records(new BufferedRecords(records));
+    }
+
+    /// KAFKA-18723. The sender's successor may also have batches of an earlier epoch.
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void dropsBatchesThatReplacedTheLeadersDuringTheResponse(int replacingEpoch) {
+        cluster.elect(0, 1, 1, 2, 3);
+        cluster.tasks.runDue();
+        follow(orders(0));
+
+        respond(0, batchesOfEpochs(0, 1, replacingEpoch, replacingEpoch));
+
+        assertThat(orders(0).log().latestEpoch()).isOne();
+        assertThat(leader.offsets()).containsEntry(0, 2L);
+    }
+
+    @Test
+    void acceptsLaterEpochOnlyOnceTheSenderHasProvedThatItStillLeads() {
+        follow(orders(0));
+
+        respond(0, batchesOfEpochs(5, 5));
+        cluster.tasks.runForMs(1_000);
+        assertThat(orders(0).log().logEndOffset()).isZero();
+
+        respond(0, batchesOfEpochs(5, 5, 6));
+        assertThat(orders(0).log().logEndOffset()).isEqualTo(2);
     }
 
     /// The leader could mistake the fetcher for another in-sync process with the same broker ID.

@@ -20,6 +20,11 @@ record AcquiredSlice(LogSlice slice, int skippedBytes, int sizeBytes) implements
     }
 
     @Override
+    public boolean isTruncated() {
+        return slice.isTruncated();
+    }
+
+    @Override
     public void release() {
         slice.release();
     }

@@ -90,10 +90,27 @@ public final class FileRangeSender {
     @Nullable ByteBuf nextCopy(ByteBufAllocator allocator, int bytes) throws IOException {
         ByteBuf chunk =
                 nextPosition == loadedAt ? read(allocator, bytes) : readResident(allocator, bytes);
-        if (chunk != null) {
-            nextPosition += bytes;
+        if (chunk == null) {
+            return null;
         }
+        if (isTruncated()) {
+            chunk.release();
+            throw truncation();
+        }
+        nextPosition += bytes;
         return chunk;
+    }
+
+    /// See [FileRecords#isTruncated]. The size of the response has already been sent, so the only
+    /// way to withdraw the records is to close the connection.
+    boolean isTruncated() {
+        return records.isTruncated();
+    }
+
+    IOException truncation() {
+        return new IOException(
+                records.lease().file().path()
+                        + " was truncated while it was being sent; the client will fetch again");
     }
 
     /// Returns the next chunk for `sendfile`, or null if sending it would block on the disk.

@@ -61,7 +61,9 @@ public final class InMemoryResponse {
             case FileRecords inFile -> {
                 var bytes = ByteBuffer.allocate(inFile.sizeBytes());
                 inFile.lease().file().read(bytes, inFile.position());
-                frame.writeBytes(bytes.flip());
+                if (!inFile.isTruncated()) {
+                    frame.writeBytes(bytes.flip());
+                }
             }
             default ->
                     throw new IllegalStateException(

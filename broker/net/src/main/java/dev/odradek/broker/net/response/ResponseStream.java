@@ -302,12 +302,29 @@ public final class ResponseStream {
         }
         if (isCopied) {
             window.written(bytes);
+            write(context, chunk);
+        } else {
+            context.write(chunk)
+                    .addListener(write -> onTransferred(context, file, write.cause(), onReady));
         }
-        write(context, chunk);
         if (file.remainingBytes() == 0 && file.isLong()) {
             coldReads.prefetch(file.lease(), file.nextPosition());
         }
         return true;
+    }
+
+    /// Runs before any later byte is sent, so a response whose file changed during a transfer stays
+    /// incomplete.
+    private static void onTransferred(
+            ChannelHandlerContext context,
+            FileRangeSender file,
+            @Nullable Throwable failure,
+            Consumer<@Nullable IOException> onReady) {
+        if (file.isTruncated()) {
+            onReady.accept(file.truncation());
+        } else if (failure != null) {
+            context.pipeline().fireExceptionCaught(failure);
+        }
     }
 
     private void load(FileRangeSender file, Consumer<@Nullable IOException> onReady) {
