@@ -42,4 +42,8 @@ public final class RegisteredEpoch {
             file.write(ByteBuffer.wrap(content), 0);
         }
     }
+
+    public static void delete(Disk disk, Path directory) throws IOException {
+        disk.delete(directory.resolve(FILE_NAME));
+    }
 }

@@ -17,7 +17,6 @@ import dev.odradek.log.PartitionLog;
 import dev.odradek.log.compact.CleanableLog;
 import dev.odradek.log.compact.LogCleaner;
 import dev.odradek.log.node.LogDirectoryView.FutureLog;
-import dev.odradek.log.recover.RecoveryRequest.Trust;
 import dev.odradek.log.segment.PartitionDirectoryName;
 import dev.odradek.log.segment.PartitionDirectoryName.Purpose;
 import dev.odradek.wire.TopicPartition;
@@ -734,6 +733,11 @@ public final class LogDirectories {
         }
     }
 
+    /// Returns the partitions whose logs were found at startup to have lost records.
+    public Set<TopicPartition> incompleteAtStartup() {
+        return loading.incomplete();
+    }
+
     /// Returns the broker epoch of the previous process, for the broker's registration.
     ///
     /// @return -1 unless all directories have the same epoch and have lost no data
@@ -742,9 +746,7 @@ public final class LogDirectories {
         boolean all =
                 offlineCount() == 0
                         && directories.stream()
-                                .allMatch(d ->
-                                        d.trust() != Trust.FLUSHED
-                                                && d.brokerEpochAtShutdown().equals(first));
+                                .allMatch(d -> d.brokerEpochAtShutdown().equals(first));
         return all ? first.orElse(-1) : -1;
     }
 

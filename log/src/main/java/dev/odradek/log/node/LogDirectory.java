@@ -48,7 +48,7 @@ final class LogDirectory implements PartitionLog.Checkpoints {
     private final @Nullable Uuid id;
     private final Trust trust;
     private final boolean mayHideFailedWrites;
-    private final OptionalLong brokerEpochAtShutdown;
+    private volatile OptionalLong brokerEpochAtShutdown;
     private final DirectoryHealth health;
     private final FileSystemFlush fileSystem;
     private final DirectoryWorkers workers;
@@ -57,6 +57,9 @@ final class LogDirectory implements PartitionLog.Checkpoints {
     private Map<TopicPartition, LogSummary> summaries;
     // Whether the clean-shutdown marker of the previous process is still in place.
     private volatile boolean markedClean;
+    private boolean isLoaded;
+    // Whether the previous broker epoch was removed from the disk for the duration of recovery.
+    private boolean isEpochWithdrawn;
     // The content of the checkpoint files, so that unchanged files are not rewritten.
     private final Map<OffsetCheckpoint, Map<TopicPartition, Long>> written =
             new EnumMap<>(OffsetCheckpoint.class);
@@ -256,8 +259,22 @@ final class LogDirectory implements PartitionLog.Checkpoints {
 
     /// Records that all logs are loaded. From now on, written data survives a process crash as long
     /// as the kernel keeps running.
-    void markLoaded() {
+    ///
+    /// @param isComplete false if any log of the node has lost records. Neither this process nor a
+    ///   later one then reports the previous broker epoch.
+    synchronized void markLoaded(boolean isComplete) {
         summaries = Map.of();
+        try {
+            if (!isComplete || trust == Trust.FLUSHED) {
+                brokerEpochAtShutdown = OptionalLong.empty();
+                beforeRepair();
+            } else if (isEpochWithdrawn && brokerEpochAtShutdown.isPresent()) {
+                RegisteredEpoch.write(disk, path, brokerEpochAtShutdown.getAsLong());
+            }
+        } catch (IOException e) {
+            handleIoError("failed to record the result of recovery", e);
+        }
+        isLoaded = true;
         if (!markedClean) {
             health.markPageCache(false);
         }
@@ -282,9 +299,19 @@ final class LogDirectory implements PartitionLog.Checkpoints {
         }
     }
 
+    /// Called before recovery changes a log. If it removes records and the process then crashes,
+    /// the next process must not take the shortened log for a complete one.
+    synchronized void beforeRepair() throws IOException {
+        if (!isLoaded && !isEpochWithdrawn) {
+            RegisteredEpoch.delete(disk, path);
+            isEpochWithdrawn = true;
+        }
+        deleteCleanMarker();
+    }
+
     /// Deletes the clean-shutdown marker durably. Required before any write that a crash could
     /// leave incomplete.
-    synchronized void deleteCleanMarker() throws IOException {
+    private synchronized void deleteCleanMarker() throws IOException {
         if (markedClean) {
             LogManifest.delete(disk, path);
             CleanShutdownMarker.delete(disk, path);

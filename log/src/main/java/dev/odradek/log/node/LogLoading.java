@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -60,6 +61,8 @@ final class LogLoading {
     private final AtomicInteger loadedCount = new AtomicInteger();
     private final AtomicInteger resumedCount = new AtomicInteger();
     private final AtomicLong progressLoggedMs = new AtomicLong();
+    private final StartupLosses losses = new StartupLosses();
+    private Set<TopicPartition> incomplete = Set.of();
 
     LogLoading(
             LogEnvironment environment,
@@ -99,9 +102,10 @@ final class LogLoading {
                 (directory, each) -> directory.health().failed(String.valueOf(each.getMessage())));
         logs.values().removeIf(this::isLost);
         futures.values().removeIf(this::isLost);
+        incomplete = losses.finish();
         directories.stream()
                 .filter(directory -> !failedDirectories.containsKey(directory))
-                .forEach(LogDirectory::markLoaded);
+                .forEach(directory -> directory.markLoaded(incomplete.isEmpty()));
         if (logs.isEmpty()) {
             return;
         }
@@ -150,6 +154,11 @@ final class LogLoading {
         return logs;
     }
 
+    /// See [StartupLosses].
+    Set<TopicPartition> incomplete() {
+        return incomplete;
+    }
+
     /// Returns the loaded future logs, whether or not their source logs exist.
     Map<TopicPartition, PartitionLog> futures() {
         return futures;
@@ -166,6 +175,8 @@ final class LogLoading {
         Map<TopicPartition, Long> recoveryPoints = directory.read(OffsetCheckpoint.RECOVERY_POINT);
         Map<TopicPartition, Long> highWatermarks = directory.read(OffsetCheckpoint.HIGH_WATERMARK);
         directory.read(OffsetCheckpoint.CLEANER);
+        losses.expect(recoveryPoints);
+        losses.expect(highWatermarks);
         if (directory.trust() != Trust.CLEAN_STOP) {
             // The previous process may have created a partition directory without syncing its
             // directory entry. That log is used from now on, so the entry must be durable.
@@ -193,6 +204,9 @@ final class LogLoading {
             TopicPartition partition = parsed.partition();
             if (partition.topic().equals(InternalTopics.CLUSTER_METADATA)) {
                 continue;
+            }
+            if (parsed.purpose() != Purpose.FUTURE) {
+                losses.onFound(partition);
             }
             switch (parsed.purpose()) {
                 case DELETE -> dropped.computeIfAbsent(directory, _ -> new ArrayList<>()).add(path);
@@ -242,6 +256,9 @@ final class LogLoading {
         try {
             LogConfig config = configs.computeIfAbsent(partition.topic(), topicConfigs);
             PartitionLog loaded = open(found, null, config);
+            if (!loaded.maintenance().isFuture()) {
+                losses.onLoaded(loaded, Math.max(highWatermark, found.recoveryPoint()));
+            }
             loaded.highWatermark(highWatermark);
             loaded.maintenance().markFromEarlierProcess();
             loaded.maintenance().scheduleBackgroundFlush();
@@ -353,7 +370,7 @@ final class LogLoading {
                 config.compaction().enabled() || at.directory().wasCleaned(at.partition()),
                 environment.clock().wallMs(),
                 () -> config.segments().randomJitterMs(environment.random()),
-                at.directory()::deleteCleanMarker);
+                at.directory()::beforeRepair);
     }
 
     /// @param topicId the ID to assign if the log has none, or null to assign none
@@ -374,6 +391,9 @@ final class LogLoading {
         RecoveredLog recovered = LogRecovery.open(request);
         scannedBytes.addAndGet(recovered.scannedBytes());
         truncatedBytes.addAndGet(recovered.truncatedBytes());
+        if (recovered.truncatedBytes() > 0 && at.trust() != Trust.FLUSHED) {
+            losses.onTruncated(at.partition());
+        }
         Uuid found = topicId(at, topicId != null);
         if (found == null && topicId != null) {
             PartitionMetadata.write(environment.disk(), at.path(), topicId);

@@ -1,0 +1,68 @@
+package dev.odradek.log.node;
+
+import dev.odradek.log.PartitionLog;
+import dev.odradek.wire.TopicPartition;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Finds the logs that have fewer records than the previous process left in them. Such a replica
+/// must not count as complete, however that process ended: if it were elected, the other replicas
+/// would truncate their logs to match. Thread-safe.
+final class StartupLosses {
+    private static final Logger log = LoggerFactory.getLogger(StartupLosses.class);
+
+    private final Set<TopicPartition> expected = ConcurrentHashMap.newKeySet();
+    private final Set<TopicPartition> found = ConcurrentHashMap.newKeySet();
+    private final Set<TopicPartition> incomplete = ConcurrentHashMap.newKeySet();
+
+    /// Notes the partitions that had records according to a checkpoint.
+    void expect(Map<TopicPartition, Long> checkpoint) {
+        checkpoint.forEach((partition, offset) -> {
+            if (offset > 0) {
+                expected.add(partition);
+            }
+        });
+    }
+
+    /// Notes a partition whose directory exists, or was renamed on purpose.
+    void onFound(TopicPartition partition) {
+        found.add(partition);
+    }
+
+    /// Notes that recovery cut off bytes that no power loss explains.
+    void onTruncated(TopicPartition partition) {
+        incomplete.add(partition);
+    }
+
+    /// @param checkpointed an offset that the log had reached
+    void onLoaded(PartitionLog loaded, long checkpointed) {
+        if (loaded.logEndOffset() < checkpointed) {
+            log.warn(
+                    "Log {} ends at offset {}, but had reached offset {}. The missing records will be"
+                            + " fetched again if another replica has them",
+                    loaded.directory(),
+                    loaded.logEndOffset(),
+                    checkpointed);
+            incomplete.add(loaded.topicPartition());
+        }
+    }
+
+    /// Returns the partitions that have lost records. Call it once, after all logs are loaded.
+    Set<TopicPartition> finish() {
+        expected.removeAll(found);
+        for (TopicPartition partition : new TreeSet<>(expected)) {
+            log.warn(
+                    "The directory of {} is missing, although a checkpoint lists it. If this broker still has"
+                            + " that replica, it will be fetched again from another replica",
+                    partition);
+        }
+        incomplete.addAll(expected);
+        expected.clear();
+        found.clear();
+        return Set.copyOf(incomplete);
+    }
+}

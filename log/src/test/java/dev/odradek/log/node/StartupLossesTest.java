@@ -1,0 +1,89 @@
+package dev.odradek.log.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.base.disk.Disk;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Tests when a node may report its previous broker epoch, which keeps its replicas electable.
+final class StartupLossesTest {
+    private static final long EPOCH = 42;
+    private static final Path PARTITION = MovingNode.A.resolve("orders-0");
+    private static final Path SEGMENT = PARTITION.resolve("00000000000000000000.log");
+
+    private final MovingNode node = new MovingNode(1);
+
+    @BeforeEach
+    void start() {
+        node.start();
+        node.directories.recordBrokerEpoch(EPOCH);
+        node.tasks.runDue();
+        node.append(4);
+    }
+
+    private long killAndOpen() {
+        node.disk.kill();
+        node.open();
+        return node.directories.previousBrokerEpoch();
+    }
+
+    private void assertLossOutlastsRestarts() {
+        assertThat(killAndOpen()).isEqualTo(-1);
+        assertThat(node.directories.incompleteAtStartup()).containsExactly(MovingNode.ORDERS);
+        assertThat(killAndOpen()).isEqualTo(-1);
+        node.directories.close(-1);
+        assertThat(killAndOpen()).isEqualTo(-1);
+    }
+
+    @Test
+    void crashesThatLoseNothingKeepTheEpoch() {
+        assertThat(killAndOpen()).isEqualTo(EPOCH);
+        assertThat(killAndOpen()).isEqualTo(EPOCH);
+    }
+
+    @Test
+    void deletedPartitionIsNoLoss() {
+        node.directories.checkpoints().writeHighWatermarks();
+        node.directories.delete(MovingNode.ORDERS);
+
+        assertThat(killAndOpen()).isEqualTo(EPOCH);
+    }
+
+    @Test
+    void flippedBitIsALoss() throws IOException {
+        node.disk.flipBit(SEGMENT, node.mount.sizeBytes(SEGMENT) * 8 - 1);
+
+        assertLossOutlastsRestarts();
+    }
+
+    @Test
+    void segmentShortenedAfterCleanShutdownIsALoss() throws IOException {
+        node.directories.close(EPOCH);
+        try (var file = node.mount.open(SEGMENT, Disk.Access.UPDATE)) {
+            file.truncate(file.sizeBytes() / 2);
+        }
+
+        assertLossOutlastsRestarts();
+    }
+
+    @Test
+    void missingPartitionDirectoryIsALoss() throws IOException {
+        node.directories.close(EPOCH);
+        node.mount.deleteTree(PARTITION);
+
+        assertLossOutlastsRestarts();
+    }
+
+    @Test
+    void crashBeforeRegistrationDoesNotHidePowerLoss() {
+        node.disk.syncFromOtherProcess();
+        node.append(2);
+        node.disk.cutPower();
+        node.open();
+
+        assertThat(killAndOpen()).isEqualTo(-1);
+    }
+}
