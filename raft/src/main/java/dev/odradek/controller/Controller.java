@@ -10,6 +10,7 @@ import dev.odradek.controller.broker.BrokerSessions;
 import dev.odradek.controller.decision.ClusterHistory;
 import dev.odradek.controller.decision.ClusterView;
 import dev.odradek.controller.decision.Decision;
+import dev.odradek.controller.recovery.UncleanRecovery;
 import dev.odradek.controller.spi.ConfigRules;
 import dev.odradek.controller.spi.ControllerContext;
 import dev.odradek.controller.spi.ControllerSettings;
@@ -86,6 +87,7 @@ public final class Controller implements QuorumListener {
     private final List<VersionedRecord> bootstrap;
     private final BrokerSessions sessions;
     private final Balancer balancer;
+    private final UncleanRecovery recovery;
     private final Controls controls;
     private final SnapshotTrigger snapshots;
     private final ClusterHistory history = new ClusterHistory();
@@ -125,21 +127,16 @@ public final class Controller implements QuorumListener {
         snapshots =
                 new SnapshotTrigger(
                         clock, settings.snapshotAfterBytes(), settings.snapshotAfterMs());
-        balancer =
-                new Balancer(
-                        queue,
-                        planner,
-                        clock,
-                        quorum,
-                        settings,
-                        this::view,
-                        decision -> run(_ -> decision, _ -> {}, _ -> {}));
+        Consumer<Decision<?>> append = decision -> run(_ -> decision, _ -> {}, _ -> {});
+        balancer = new Balancer(queue, planner, clock, quorum, settings, this::view, append);
+        recovery = new UncleanRecovery(queue, clock, this::view, append);
         controls =
                 new Controls(
                         settings,
                         quorum,
                         sessions,
                         balancer,
+                        recovery,
                         mutations,
                         random,
                         clock::monotonicMs,
@@ -303,6 +300,7 @@ public final class Controller implements QuorumListener {
                         () -> quorum.append(epoch, records));
         updateSessions(records, last, newest());
         balancer.moves.onAppended(before, records);
+        recovery.onAppended(records, newest());
     }
 
     private void updateSessions(List<VersionedRecord> records, long last, ClusterImage image) {
@@ -428,6 +426,7 @@ public final class Controller implements QuorumListener {
         tasks.stop();
         history.discardUncommitted();
         balancer.deactivate();
+        recovery.reset(STANDBY);
         while (!pending.isEmpty()) {
             runCallback(pending.remove().lost());
         }
@@ -445,6 +444,7 @@ public final class Controller implements QuorumListener {
             return;
         }
         claimedEpoch = epoch;
+        recovery.reset(epoch);
         sessions.reset(newest(), clock.monotonicMs());
         balancer.earlyFences.activate(sessions);
         try {
@@ -542,6 +542,6 @@ public final class Controller implements QuorumListener {
     }
 
     private ClusterView view() {
-        return new ClusterView(history.newest(), configs).with(balancer.slowBrokers);
+        return new ClusterView(history.newest(), configs).with(balancer.slowBrokers).with(recovery);
     }
 }

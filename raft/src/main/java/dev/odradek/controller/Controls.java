@@ -10,6 +10,7 @@ import dev.odradek.controller.config.FeatureControl;
 import dev.odradek.controller.config.QuotaControl;
 import dev.odradek.controller.partition.PartitionControl;
 import dev.odradek.controller.partition.ReassignmentControl;
+import dev.odradek.controller.recovery.UncleanRecovery;
 import dev.odradek.controller.security.AclControl;
 import dev.odradek.controller.security.ScramControl;
 import dev.odradek.controller.security.TokenControl;
@@ -18,6 +19,7 @@ import dev.odradek.controller.spi.MutationQuotas;
 import dev.odradek.controller.spi.Quorum;
 import dev.odradek.controller.topic.TopicControl;
 import dev.odradek.controller.topic.TopicDeletion;
+import dev.odradek.wire.PrivateTag;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
@@ -48,6 +50,7 @@ final class Controls {
             Quorum quorum,
             BrokerSessions sessions,
             Balancer balancer,
+            UncleanRecovery recovery,
             MutationQuotas mutations,
             RandomGenerator random,
             LongSupplier nowMs,
@@ -55,10 +58,11 @@ final class Controls {
         this.quorum = quorum;
         this.nowMs = nowMs;
         this.wallMs = wallMs;
-        registrations = new RegistrationControl(settings, sessions);
+        registrations = new RegistrationControl(settings, sessions, recovery::onUncleanRestart);
         slowBrokers = balancer.slowBrokers;
         brokers = new BrokerControl(sessions);
         balancer.extendHeartbeats(brokers);
+        brokers.extendHeartbeats(PrivateTag.LOG_ENDS, recovery);
         configs = new ConfigControl(settings.configPolicy());
         topics =
                 new TopicControl(

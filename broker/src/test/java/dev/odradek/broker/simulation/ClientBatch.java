@@ -46,7 +46,7 @@ record ClientBatch(
                                                                 .records(records(timestampMs))))));
     }
 
-    private BufferedRecords records(long timestampMs) {
+    BufferedRecords records(long timestampMs) {
         ByteBuf bytes = Unpooled.buffer();
         try (var builder = new RecordBatchBuilder(bytes, Codec.NONE)) {
             builder.producer(producerId, producerEpoch, sequence)

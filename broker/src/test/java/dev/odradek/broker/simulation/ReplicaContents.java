@@ -67,11 +67,15 @@ final class ReplicaContents {
     }
 
     private static ByteBuf committed(PartitionLog log) {
+        return read(log, ReadBound.HIGH_WATERMARK, log.highWatermark());
+    }
+
+    static ByteBuf read(PartitionLog log, ReadBound bound, long untilOffset) {
         ByteBuf content = Unpooled.buffer();
         var scanner = new BatchScanner();
         long offset = log.localStartOffset();
-        while (offset < log.highWatermark()) {
-            LogRead read = log.read(offset, READ_BYTES, ReadBound.HIGH_WATERMARK, true);
+        while (offset < untilOffset) {
+            LogRead read = log.read(offset, READ_BYTES, bound, true);
             if (!(read instanceof LogSlice slice) || slice.isEmpty()) {
                 throw new ViolationException(LOGS_MATCH, "%s ends at %d", log, offset);
             }

@@ -63,6 +63,8 @@ public final class BrokerControl {
         if (stale.isFailure() || broker == null) {
             return Decision.responseOnly(response.errorCode(stale.code().code()));
         }
+        // The handlers come first, because the elections below depend on their fields.
+        response.unknownTaggedFields(handlers.handle(view.image(), request, nowMs));
         boolean isCaughtUp = request.currentMetadataOffset() >= sessions.registrationOffset(broker);
         var lost = lostDirectories(view, broker, request);
         var previous = state(broker);
@@ -105,7 +107,7 @@ public final class BrokerControl {
                                 change(broker).cordonedLogDirs(new ArrayList<>(cordoned)), 3));
             }
         }
-        response.unknownTaggedFields(handlers.handle(view.image(), request, nowMs));
+
         return Decision.of(
                 records,
                 response.isCaughtUp(isCaughtUp)

@@ -31,6 +31,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -40,8 +41,15 @@ import org.jspecify.annotations.Nullable;
 public final class RegistrationControl {
     private final ControllerSettings settings;
     private final BrokerSessions sessions;
+    private final ObjIntConsumer<ClusterView> onUncleanRestart;
 
-    public RegistrationControl(ControllerSettings settings, BrokerSessions sessions) {
+    /// @param onUncleanRestart receives the ID of a broker that may have lost records, with the
+    ///   state before its new registration
+    public RegistrationControl(
+            ControllerSettings settings,
+            BrokerSessions sessions,
+            ObjIntConsumer<ClusterView> onUncleanRestart) {
+        this.onUncleanRestart = onUncleanRestart;
         this.settings = settings;
         this.sessions = sessions;
     }
@@ -99,6 +107,9 @@ public final class RegistrationControl {
                     context.apiVersion() >= 3
                             && existing != null
                             && existing.epoch() == request.previousBrokerEpoch();
+            if (!wasClean) {
+                onUncleanRestart.accept(view, id);
+            }
             records.addAll(cleanUp(view, id, wasClean, request.logDirs()));
             record.brokerEpoch(newEpoch);
         }

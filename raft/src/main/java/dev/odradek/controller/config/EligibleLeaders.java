@@ -43,7 +43,8 @@ final class EligibleLeaders {
                         delta.apply(view.image().provenance()),
                         view.index(),
                         view.configs(),
-                        view.ratings());
+                        view.ratings(),
+                        view.logs());
         boolean all = false;
         var topics = new ArrayList<TopicImage>();
         for (var resource : delta.configs().keySet()) {

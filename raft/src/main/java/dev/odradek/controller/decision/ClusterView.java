@@ -17,6 +17,7 @@ import dev.odradek.wire.codec.Uuid;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 
@@ -25,20 +26,31 @@ import java.util.function.Predicate;
 /// @param image the newest image, which may be uncommitted
 /// @param index the index of the image's partitions
 /// @param ratings decides among the replicas that an election may choose
+/// @param logs decides if none of them is known to be complete
 public record ClusterView(
         ClusterImage image,
         PartitionIndex index,
         ConfigRules configs,
-        LeaderFitness.Ratings ratings) {
+        LeaderFitness.Ratings ratings,
+        ReplicaLogs logs) {
     private static final String MIN_ISR = "min.insync.replicas";
     private static final String UNCLEAN = "unclean.leader.election.enable";
 
     public ClusterView(ClusterHistory.State state, ConfigRules configs) {
-        this(state.image(), state.partitions(), configs, LeaderFitness.Ratings.ALL_HEALTHY);
+        this(
+                state.image(),
+                state.partitions(),
+                configs,
+                LeaderFitness.Ratings.ALL_HEALTHY,
+                ReplicaLogs.UNKNOWN);
     }
 
     public ClusterView with(LeaderFitness.Ratings other) {
-        return new ClusterView(image, index, configs, other);
+        return new ClusterView(image, index, configs, other, logs);
+    }
+
+    public ClusterView with(ReplicaLogs other) {
+        return new ClusterView(image, index, configs, ratings, other);
     }
 
     public MetadataVersion version() {
@@ -115,6 +127,16 @@ public record ClusterView(
                 this::isActive);
     }
 
+    /// Elects a leader if the partition has none, from outside the ISR if the topic allows that.
+    public Optional<VersionedRecord> electIfLeaderless(
+            TopicImage topic, int partitionId, PartitionRegistration partition) {
+        if (partition.hasLeader()) {
+            return Optional.empty();
+        }
+        var rules = new TopicRules(minIsr(topic), isUncleanElectionEnabled(topic));
+        return change(rules, topic, partitionId, partition, this::isActive).record();
+    }
+
     /// The relevant configs of a topic, looked up once for all its partitions.
     private record TopicRules(int minIsr, boolean isUncleanElectionEnabled) {}
 
@@ -146,7 +168,8 @@ public record ClusterView(
                                         rules.minIsr(),
                                         acceptableLeader,
                                         this::defaultDirectory))
-                        .ratings(ratings);
+                        .ratings(ratings)
+                        .logs(logs);
         return rules.isUncleanElectionEnabled()
                 ? change.election(PartitionChange.Election.UNCLEAN)
                 : change;

@@ -3,6 +3,8 @@ package dev.odradek.controller.decision;
 import static dev.odradek.metadata.PartitionRegistration.NO_LEADER;
 import static dev.odradek.metadata.PartitionRegistration.NO_LEADER_CHANGE;
 
+import dev.odradek.controller.decision.ReplicaLogs.Awaited;
+import dev.odradek.controller.decision.ReplicaLogs.Ballot;
 import dev.odradek.metadata.LeaderRecoveryState;
 import dev.odradek.metadata.MetadataVersion;
 import dev.odradek.metadata.PartitionRegistration;
@@ -32,8 +34,11 @@ public final class PartitionChange {
         /// Like `ONLINE`, but also replaces the current leader by a replica with a better
         /// [LeaderFitness].
         FITTEST,
-        /// Like `ONLINE`, but falls back to any live replica, which may lose records.
-        UNCLEAN
+        /// Like `ONLINE`, but falls back to the live replica with the most records, which may lack
+        /// some. The partial copy of a reassignment is never elected.
+        UNCLEAN,
+        /// Like `UNCLEAN`, on an operator's request: does not wait, and may elect a partial copy.
+        FORCED
     }
 
     /// The constraints on all changes of one partition.
@@ -65,6 +70,7 @@ public final class PartitionChange {
     private Election election = Election.ONLINE;
     private int uncleanShutdownBroker = NO_LEADER;
     private LeaderFitness.Ratings ratings = LeaderFitness.Ratings.ALL_HEALTHY;
+    private ReplicaLogs logs = ReplicaLogs.UNKNOWN;
 
     PartitionChange(Uuid topicId, int partitionId, PartitionRegistration current, Rules rules) {
         this.topicId = topicId;
@@ -107,6 +113,11 @@ public final class PartitionChange {
 
     PartitionChange ratings(LeaderFitness.Ratings target) {
         ratings = target;
+        return this;
+    }
+
+    PartitionChange logs(ReplicaLogs known) {
+        logs = known;
         return this;
     }
 
@@ -248,28 +259,62 @@ public final class PartitionChange {
         if (leader != NO_LEADER) {
             return new ElectionResult(leader, false);
         }
-        // The ISR stays empty if the feature is disabled while the partition has no leader.
-        if ((rules.isElrEnabled() || current.isr().isEmpty())
-                && elr.isEmpty()
-                && isr.isEmpty()
-                && current.lastKnownElr().size() == 1
-                && replicas.contains(current.lastKnownElr().getFirst())
-                && rules.acceptableLeader().test(current.lastKnownElr().getFirst())) {
-            return new ElectionResult(current.lastKnownElr().getFirst(), true);
+        leader = electedByLogs();
+        return new ElectionResult(leader, leader != NO_LEADER && !isr.contains(leader));
+    }
+
+    /// Elects a leader although no live replica is known to have all committed records.
+    private int electedByLogs() {
+        int last = lastLeaderIfNoneIsComplete();
+        Awaited awaited =
+                switch (election) {
+                    case FORCED -> Awaited.NONE;
+                    case UNCLEAN -> Awaited.LIVE;
+                    case PREFERRED, ONLINE, FITTEST -> Awaited.ALL;
+                };
+        IntPredicate isLive = rules.acceptableLeader();
+        if (replicas.contains(last) && isLive.test(last)) {
+            return logs.choose(
+                    new Ballot(topicId, partitionId, current, replicas, last, isLive, awaited));
         }
-        if (election == Election.UNCLEAN) {
-            for (int replica : replicas) {
-                if (rules.acceptableLeader().test(replica)) {
-                    return new ElectionResult(replica, true);
-                }
+        if (awaited == Awaited.ALL) {
+            return NO_LEADER;
+        }
+        var candidates = new ArrayList<>(without(replicas, adding));
+        if (election == Election.FORCED) {
+            candidates.addAll(without(replicas, candidates));
+        }
+        for (int first : candidates) {
+            if (isLive.test(first)) {
+                return logs.choose(
+                        new Ballot(
+                                topicId, partitionId, current, candidates, first, isLive, awaited));
             }
         }
-        return new ElectionResult(NO_LEADER, false);
+        return NO_LEADER;
+    }
+
+    /// Returns NO_LEADER while a replica with all committed records may still return.
+    private int lastLeaderIfNoneIsComplete() {
+        if (isInDoubt()) {
+            return isr.getFirst();
+        }
+        // The ISR stays empty if the feature is disabled while the partition has no leader.
+        boolean noneIsComplete =
+                (rules.isElrEnabled() || current.isr().isEmpty()) && elr.isEmpty() && isr.isEmpty();
+        return noneIsComplete && current.lastKnownElr().size() == 1
+                ? current.lastKnownElr().getFirst()
+                : NO_LEADER;
+    }
+
+    private boolean isInDoubt() {
+        return !current.hasLeader() && isr.size() == 1 && logs.isInDoubt(topicId, partitionId);
     }
 
     private boolean mayLead(int replica) {
         return (isr.contains(replica) || (isr.isEmpty() && elr.contains(replica)))
-                && rules.acceptableLeader().test(replica);
+                && rules.acceptableLeader().test(replica)
+                && !isInDoubt();
     }
 
     private boolean isFitter(int replica, int other) {

@@ -228,7 +228,7 @@ public final class PartitionControl {
                         .election(
                                 type == PREFERRED
                                         ? PartitionChange.Election.PREFERRED
-                                        : PartitionChange.Election.UNCLEAN)
+                                        : PartitionChange.Election.FORCED)
                         .record();
         if (record.isEmpty()) {
             return ApiError.of(
@@ -263,19 +263,7 @@ public final class PartitionControl {
     /// Elects leaders for leaderless partitions, from outside the ISR if the topic allows unclean
     /// elections. The response indicates whether more work remains.
     public Decision<Boolean> electForLeaderless(ClusterView view) {
-        return visit(
-                view,
-                view.index().leaderless(),
-                (topic, id, partition) -> {
-                    if (partition.hasLeader()) {
-                        return Optional.empty();
-                    }
-                    var change = view.change(topic, id, partition);
-                    if (view.isUncleanElectionEnabled(topic)) {
-                        change.election(PartitionChange.Election.UNCLEAN);
-                    }
-                    return change.record();
-                });
+        return visit(view, view.index().leaderless(), view::electIfLeaderless);
     }
 
     private interface PartitionVisitor {

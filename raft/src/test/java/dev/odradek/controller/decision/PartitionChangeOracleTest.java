@@ -141,6 +141,13 @@ class PartitionChangeOracleTest {
             var record = ours.record();
             var expected = theirs.build();
 
+            // Kafka keeps a removed replica in the ELR, which blocks the last known leader.
+            if (record.isPresent()
+                    && ((PartitionChangeRecord) record.get().message()).replicas()
+                            instanceof List<Integer> kept
+                    && !kept.containsAll(before.elr())) {
+                continue;
+            }
             String description =
                     "round " + round + ": " + before + " alive " + alive + " " + version;
             if (expected.isPresent() && referencesNonReplica(before, expected.get().message())) {
@@ -202,17 +209,7 @@ class PartitionChangeOracleTest {
 
     private void applyRandomChanges(
             PartitionRegistration before, PartitionChange ours, PartitionChangeBuilder theirs) {
-        switch (random.nextInt(3)) {
-            case 0 -> {}
-            case 1 -> {
-                ours.election(PartitionChange.Election.PREFERRED);
-                theirs.setElection(PartitionChangeBuilder.Election.PREFERRED);
-            }
-            default -> {
-                ours.election(PartitionChange.Election.UNCLEAN);
-                theirs.setElection(PartitionChangeBuilder.Election.UNCLEAN);
-            }
-        }
+        boolean addsReplicas = !before.addingReplicas().isEmpty();
         if (random.nextBoolean()) {
             var isr = randomSubset(before.replicas());
             ours.isr(isr);
@@ -227,6 +224,19 @@ class PartitionChangeOracleTest {
             adding.removeAll(removing);
             ours.replicas(replicas, removing, adding);
             theirs.setTargetReplicas(replicas).setTargetRemoving(removing).setTargetAdding(adding);
+            addsReplicas = !adding.isEmpty();
+        }
+        // Unlike Kafka's, our unclean elections exclude the replicas that are being added.
+        switch (random.nextInt(addsReplicas ? 2 : 3)) {
+            case 0 -> {}
+            case 1 -> {
+                ours.election(PartitionChange.Election.PREFERRED);
+                theirs.setElection(PartitionChangeBuilder.Election.PREFERRED);
+            }
+            default -> {
+                ours.election(PartitionChange.Election.UNCLEAN);
+                theirs.setElection(PartitionChangeBuilder.Election.UNCLEAN);
+            }
         }
         if (random.nextInt(4) == 0) {
             int lost = random.nextInt(6);

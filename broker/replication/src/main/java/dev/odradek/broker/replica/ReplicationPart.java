@@ -28,6 +28,7 @@ import dev.odradek.broker.replica.local.DirectoryMoves;
 import dev.odradek.broker.replica.local.HostedPartitions;
 import dev.odradek.broker.replica.local.LogDirFailureHandler;
 import dev.odradek.broker.replica.local.LogDirectoryMonitor;
+import dev.odradek.broker.replica.local.LogEndReporter;
 import dev.odradek.broker.replica.local.LogsPart;
 import dev.odradek.broker.replica.local.OrderedMoves;
 import dev.odradek.broker.replica.local.ReplicaApplier;
@@ -61,6 +62,7 @@ public final class ReplicationPart implements NodePart {
     private final ReplicaApplier replicas;
     private final LogDirectoryMonitor spaceReview;
     private final UsageReporter usage;
+    private final LogEndReporter logEnds;
     private final WorkerPool moveStarter;
 
     public ReplicationPart(
@@ -117,6 +119,13 @@ public final class ReplicationPart implements NodePart {
                         moveStarter));
         directories.setListener(new LogDirFailureHandler(node, replicas, lifecycle));
         lifecycle.extendHeartbeats(PrivateTag.SILENT_PARTNERS, partnerWatch());
+        this.logEnds =
+                new LogEndReporter(
+                        node.nodeId(),
+                        directories,
+                        lifecycle::brokerEpoch,
+                        lifecycle::heartbeatNow);
+        lifecycle.extendHeartbeats(PrivateTag.LOG_ENDS, logEnds);
     }
 
     private PartnerWatch partnerWatch() {
@@ -200,14 +209,15 @@ public final class ReplicationPart implements NodePart {
 
     @Override
     public List<MetadataPublisher.Subscriber> subscribers() {
-        // The replica applier comes last for two reasons: the logs that it creates must avoid
+        // The replica applier comes late for two reasons: the logs that it creates must avoid
         // cordoned directories, and `min.insync.replicas` must be known before it applies the ISR.
         return List.of(
                 new CordonedDirectories(node.live(), logs(), lifecycle::directoriesCordoned),
                 new AddedReplicaPlacement(node.nodeId(), logs(), partitions, this::balancer),
                 replication::onImage,
                 new TopicConfigChanges(node.live(), replicas),
-                replicas);
+                replicas,
+                logEnds);
     }
 
     @Override

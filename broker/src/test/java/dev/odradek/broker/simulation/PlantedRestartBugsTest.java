@@ -1,0 +1,44 @@
+package dev.odradek.broker.simulation;
+
+import static dev.odradek.sim.planted.CodeEdit.dropCall;
+import static dev.odradek.sim.planted.PlantedBug.Tier.BUILD;
+import static dev.odradek.sim.planted.PlantedBug.bug;
+
+import dev.odradek.sim.planted.PlantedBug;
+import dev.odradek.sim.planted.PlantedBugSuite;
+import dev.odradek.sim.planted.Simulation;
+import java.util.List;
+
+/// Tests that the random restarts find the planted bugs.
+class PlantedRestartBugsTest extends PlantedBugSuite {
+    private static final int SEEDS_MAX = 100;
+
+    /// The row of sim/faults.md.
+    private static final int FAULT = 8;
+
+    private static final List<PlantedBug> BUGS =
+            List.of(
+                    bug(FAULT, "LOGS_NOT_COMPARED")
+                            .describedAs(
+                                    "the last leader is elected although another replica has more records")
+                            .plantedBy(
+                                    dropCall(
+                                            "controller.recovery.LogComparison",
+                                            "best",
+                                            "isAheadOf"))
+                            .foundBy(RestartWorld.ACKNOWLEDGED_RECORDS_SURVIVE, 2, BUILD),
+                    bug(FAULT, "LOG_ENDS_REPORTED_ONCE")
+                            .describedAs(
+                                    "a new controller does not get the reports that its predecessor had")
+                            .plantedBy(
+                                    dropCall(
+                                            "broker.replica.local.LogEndReporter",
+                                            "confirm",
+                                            "putAll"))
+                            .foundBy(RestartWorld.PARTITION_RECOVERS, 13, BUILD));
+
+    @Override
+    protected List<Simulation> simulations() {
+        return List.of(new Simulation(RestartScheduleTest::run, SEEDS_MAX, BUGS));
+    }
+}
