@@ -3,6 +3,7 @@ package dev.odradek.log;
 import dev.odradek.base.disk.DiskFailureKind;
 import dev.odradek.base.disk.ResidentReads;
 import dev.odradek.log.index.CorruptIndexException;
+import dev.odradek.log.segment.DamagedSegmentException;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,7 @@ import org.slf4j.LoggerFactory;
 /// | --- | --- |
 /// | disk full or out of file descriptors | the call fails; the next may succeed |
 /// | the same, partway through a truncation | this log rejects writes until it is reopened |
+/// | a damaged segment | the call fails; partway through a truncation, as above |
 /// | any other failure, or a failed fsync | the log directory fails, see [DirectoryHealth] |
 ///
 /// Thread-safe.
@@ -137,7 +139,7 @@ final class LogHealth {
     /// Handles an operation that failed partway, so that the state in memory may not match the
     /// disk.
     LogFailureException failedPartway(String operation, IOException cause) {
-        if (DiskFailureKind.of(cause).isTransient()) {
+        if (reportIfDamage(cause) || DiskFailureKind.of(cause).isTransient()) {
             failLog(operation, cause);
         } else {
             handleDiskError(operation, cause);
@@ -148,7 +150,7 @@ final class LogHealth {
     /// Handles a failed read. A missing file or an invalid index may be caused by a concurrent
     /// change to the log.
     LogFailureException failedToRead(String operation, IOException cause) {
-        boolean corrupt = cause instanceof CorruptIndexException;
+        boolean corrupt = reportIfDamage(cause) || cause instanceof CorruptIndexException;
         if (!closed && !corrupt && DiskFailureKind.of(cause) == DiskFailureKind.BROKEN) {
             // Marking the directory as failed writes a file, which may block. On an event loop this
             // call throws, so that the read is retried on a worker thread.
@@ -165,9 +167,18 @@ final class LogHealth {
         }
         if (cause instanceof CorruptIndexException) {
             failLog(operation, cause);
-        } else {
+        } else if (!reportIfDamage(cause)) {
             directoryHealth.failed(directory + ": " + operation + " failed: " + text(cause));
         }
+    }
+
+    /// @return whether the cause is a damaged segment
+    private static boolean reportIfDamage(IOException cause) {
+        if (cause instanceof DamagedSegmentException damage) {
+            damage.report();
+            return true;
+        }
+        return false;
     }
 
     private void failLog(String operation, IOException cause) {

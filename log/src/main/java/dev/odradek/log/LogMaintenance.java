@@ -158,6 +158,7 @@ public final class LogMaintenance {
             if (!isUsable() || state.health.isFrozen()) {
                 return 0;
             }
+            trimmer.confirmExpiry();
             return state.isTiered()
                     ? tieredRetention().apply()
                     : trimmer.applyRetention(startCheckpoint);
@@ -177,6 +178,7 @@ public final class LogMaintenance {
         state.segmentsLock.lock();
         try {
             if (isUsable() && !state.health.isFrozen()) {
+                trimmer.confirmExpiry();
                 tieredRetention().expire();
             }
         } catch (IOException e) {

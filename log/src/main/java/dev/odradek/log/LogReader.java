@@ -5,6 +5,7 @@ import dev.odradek.log.LogState.End;
 import dev.odradek.log.LogState.OffsetLocation;
 import dev.odradek.log.index.AbortedTransaction;
 import dev.odradek.log.segment.BatchPosition;
+import dev.odradek.log.segment.DamagedSegmentException;
 import dev.odradek.log.segment.Segment;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -14,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Locates the bytes for a read. Takes no lock: it uses the published state, and retries if a
 /// segment is removed concurrently.
+///
+/// A read skips offsets only where the headers around the gap are valid. Otherwise it throws
+/// [DamagedSegmentException].
 final class LogReader {
     private static final int ATTEMPTS = 20;
 
@@ -28,6 +32,7 @@ final class LogReader {
             throws IOException {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             SegmentList seen = state.segments;
+            int truncations = state.truncations;
             try {
                 LogRead read = tryRead(fromOffset, maxBytes, bound, atLeastOneBatch);
                 if (read != null) {
@@ -35,6 +40,8 @@ final class LogReader {
                 }
             } catch (NoSuchFileException e) {
                 // The segment's files were removed. Retry with the latest segment list.
+            } catch (DamagedSegmentException e) {
+                state.throwUnlessTruncated(e, truncations);
             }
             if (seen.equals(state.segments)) {
                 state.awaitSegmentChange();
@@ -96,12 +103,36 @@ final class LogReader {
                 if (first == null || first.sizeBytes() > maxBytes) {
                     first = segment.find(lease, fromOffset, untilPosition);
                 }
-                if (first != null) {
+                Segment next = segments.after(i);
+                long endOffset = next == null ? end.offset() : next.baseOffset();
+                if (first == null) {
+                    if (untilPosition == segment.sizeBytes()
+                            && next != null
+                            && segment.hasIndexed(fromOffset, endOffset)) {
+                        throw new DamagedSegmentException(
+                                segment,
+                                untilPosition,
+                                "the file ends before its last indexed batch");
+                    }
+                } else {
+                    segment.checkBelow(first.position(), first.lastOffset(), endOffset);
                     int available = untilPosition - first.position();
                     if (first.sizeBytes() > maxBytes && !atLeastOneBatch) {
                         return LogSlice.empty(offsets, true);
                     }
                     int bytes = Math.min(available, Math.max(maxBytes, first.sizeBytes()));
+                    // A reader would follow a damaged base offset in the slice. Reading all headers
+                    // is too
+                    // expensive for every fetch, so do it for copies of committed records, and at
+                    // the ends of a segment.
+                    boolean isCopy =
+                            bound == ReadBound.LOG_END && fromOffset < offsets.highWatermark();
+                    if (isCopy
+                            || first.position() == 0
+                            || (next != null && bytes == available)
+                            || segment.isDamaged()) {
+                        bytes = segment.verifyHeaders(lease, first.position(), bytes, endOffset);
+                    }
                     List<AbortedTransaction> aborted =
                             bound == ReadBound.LAST_STABLE
                                     ? abortedIn(segments, i, first, fromOffset, bytes, end)
@@ -114,7 +145,7 @@ final class LogReader {
                             lease,
                             first.position(),
                             bytes,
-                            segment.baseOffset(),
+                            segment,
                             offsets,
                             aborted,
                             false,

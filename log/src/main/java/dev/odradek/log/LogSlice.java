@@ -4,10 +4,12 @@ import dev.odradek.base.check.Invariant;
 import dev.odradek.base.disk.FileLease;
 import dev.odradek.log.index.AbortedTransaction;
 import dev.odradek.log.segment.BatchFileScan;
+import dev.odradek.log.segment.Segment;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +20,7 @@ public final class LogSlice implements LogRead, FileRecords {
     private final @Nullable FileLease lease;
     private final int position;
     private final int sizeBytes;
-    private final long segmentBaseOffset;
+    private final @Nullable Segment segment;
     private final LogOffsets offsets;
     private final List<AbortedTransaction> abortedTransactions;
     private final boolean firstBatchTooLarge;
@@ -28,7 +30,7 @@ public final class LogSlice implements LogRead, FileRecords {
             @Nullable FileLease lease,
             int position,
             int sizeBytes,
-            long segmentBaseOffset,
+            @Nullable Segment segment,
             LogOffsets offsets,
             List<AbortedTransaction> abortedTransactions,
             boolean firstBatchTooLarge,
@@ -36,7 +38,7 @@ public final class LogSlice implements LogRead, FileRecords {
         this.lease = lease;
         this.position = position;
         this.sizeBytes = sizeBytes;
-        this.segmentBaseOffset = segmentBaseOffset;
+        this.segment = segment;
         this.offsets = offsets;
         this.abortedTransactions = abortedTransactions;
         this.firstBatchTooLarge = firstBatchTooLarge;
@@ -44,7 +46,7 @@ public final class LogSlice implements LogRead, FileRecords {
     }
 
     static LogSlice empty(LogOffsets offsets, boolean firstBatchTooLarge) {
-        return new LogSlice(null, 0, 0, -1, offsets, List.of(), firstBatchTooLarge, () -> false);
+        return new LogSlice(null, 0, 0, null, offsets, List.of(), firstBatchTooLarge, () -> false);
     }
 
     @Override
@@ -64,7 +66,7 @@ public final class LogSlice implements LogRead, FileRecords {
 
     /// Returns the base offset of the segment, or -1 if the slice is empty.
     public long segmentBaseOffset() {
-        return segmentBaseOffset;
+        return segment == null ? -1 : segment.baseOffset();
     }
 
     /// Returns the log's offsets at the time of the read.
@@ -104,7 +106,8 @@ public final class LogSlice implements LogRead, FileRecords {
     ///
     /// @param chunkBytes the number of bytes to read at a time
     public BatchFileScan scan(int chunkBytes) {
-        return new BatchFileScan(lease().file(), position, position + sizeBytes, chunkBytes);
+        return Objects.requireNonNull(segment)
+                .scan(lease(), position, position + sizeBytes, chunkBytes);
     }
 
     /// Returns the slice without an incomplete last batch. The result replaces this slice, which
@@ -120,7 +123,7 @@ public final class LogSlice implements LogRead, FileRecords {
                 lease,
                 position,
                 end - position,
-                segmentBaseOffset,
+                segment,
                 offsets,
                 abortedTransactions,
                 false,
@@ -160,7 +163,7 @@ public final class LogSlice implements LogRead, FileRecords {
     @Override
     public String toString() {
         return "LogSlice(segment "
-                + segmentBaseOffset
+                + segmentBaseOffset()
                 + ", "
                 + sizeBytes
                 + " bytes at "

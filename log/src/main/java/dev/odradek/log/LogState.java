@@ -4,6 +4,7 @@ import dev.odradek.base.disk.ResidentReads;
 import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.producer.ProducerStates;
 import dev.odradek.log.recover.RecoveredLog;
+import dev.odradek.log.segment.DamagedSegmentException;
 import dev.odradek.log.segment.Segment;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
@@ -264,6 +265,17 @@ final class LogState {
             lock.lock();
         }
         lock.unlock();
+    }
+
+    /// Throws `damage` unless a truncation may explain it, in which case the reader must retry.
+    ///
+    /// @param seen the truncation count before the read
+    void throwUnlessTruncated(DamagedSegmentException damage, int seen)
+            throws DamagedSegmentException {
+        awaitSegmentChange();
+        if (truncations == seen) {
+            throw damage;
+        }
     }
 
     /// Publishes the first unstable offset and the producer metrics. Call after every change to the

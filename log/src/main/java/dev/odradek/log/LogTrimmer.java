@@ -73,6 +73,32 @@ final class LogTrimmer {
         return count;
     }
 
+    /// Checks the timestamps of the segments that `retention.ms` is about to delete against their
+    /// batches. The caller holds the segments lock.
+    void confirmExpiry() throws IOException {
+        RetentionConfig config = state.config.retention();
+        if (!config.enabled() || config.retentionMs() < 0) {
+            return;
+        }
+        long cutoffMs = environment.clock().wallMs() - config.retentionMs();
+        SegmentList segments = state.segments;
+        for (Segment segment : segments.all()) {
+            if (segment.sizeBytes() == 0 || segment.largestTimestampMs() >= cutoffMs) {
+                continue;
+            }
+            if (!segment.equals(segments.active())) {
+                segment.confirmLargestTimestamp();
+                continue;
+            }
+            state.lock.lock();
+            try {
+                segment.confirmLargestTimestamp();
+            } finally {
+                state.lock.unlock();
+            }
+        }
+    }
+
     /// The caller holds the write lock.
     List<Retention.Candidate> candidates() throws IOException {
         SegmentList segments = state.segments;

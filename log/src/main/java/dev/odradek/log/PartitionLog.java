@@ -8,6 +8,7 @@ import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.log.producer.VerificationGuard;
 import dev.odradek.log.producer.VerificationStart;
 import dev.odradek.log.recover.RecoveredLog;
+import dev.odradek.log.segment.Segment;
 import dev.odradek.log.segment.TimestampOffset;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
@@ -259,6 +260,11 @@ public final class PartitionLog {
     /// Returns the reason why appends are rejected, or null if the log is healthy.
     public @Nullable String failure() {
         return state.health.failure();
+    }
+
+    /// Whether this process has found damage in one of the log's current segments.
+    public boolean isDamaged() {
+        return state.segments.all().stream().anyMatch(Segment::isDamaged);
     }
 
     /// Whether the log directory is stalled, in which case any access to the log's files may block.

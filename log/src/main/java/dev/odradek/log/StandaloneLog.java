@@ -4,6 +4,7 @@ import dev.odradek.log.checkpoint.PageCacheMark;
 import dev.odradek.log.checkpoint.PartitionMetadata;
 import dev.odradek.log.recover.LogRecovery;
 import dev.odradek.log.recover.RecoveredLog;
+import dev.odradek.log.recover.RecoveryCheck;
 import dev.odradek.log.recover.RecoveryRequest;
 import dev.odradek.log.recover.StartRule;
 import dev.odradek.wire.TopicPartition;
@@ -23,7 +24,8 @@ public final class StandaloneLog {
             Path directory,
             TopicPartition partition,
             Uuid topicId,
-            LogConfig config)
+            LogConfig config,
+            RecoveryCheck check)
             throws IOException {
         environment.disk().createDirectories(directory);
         RecoveredLog recovered =
@@ -41,7 +43,9 @@ public final class StandaloneLog {
                                 false,
                                 environment.clock().wallMs(),
                                 () -> config.segments().randomJitterMs(environment.random()),
-                                () -> {}));
+                                () -> {}),
+                        null,
+                        check);
         recovered.segments().getLast().file().ensureCreated();
         Uuid found = PartitionMetadata.read(environment.disk(), directory);
         if (found == null) {

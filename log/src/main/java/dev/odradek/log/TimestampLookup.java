@@ -2,6 +2,8 @@ package dev.odradek.log;
 
 import dev.odradek.base.disk.FileLease;
 import dev.odradek.log.segment.BatchFileScan;
+import dev.odradek.log.segment.BatchPosition;
+import dev.odradek.log.segment.DamagedSegmentException;
 import dev.odradek.log.segment.Segment;
 import dev.odradek.log.segment.TimestampOffset;
 import dev.odradek.wire.record.BatchLayout;
@@ -42,16 +44,19 @@ final class TimestampLookup {
             return withEpoch(firstPendingUpload());
         }
         for (int attempt = 1; ; attempt++) {
+            int truncations = state.truncations;
             try {
                 return timestampMs == OffsetForTime.MAX_TIMESTAMP
                         ? findGreatest()
                         : findFirst(timestampMs);
             } catch (NoSuchFileException e) {
                 // The segment's files were deleted or renamed. Retry with the latest segment list.
-                if (attempt == ATTEMPTS) {
+                if (attempt >= ATTEMPTS) {
                     throw e;
                 }
                 state.awaitSegmentChange();
+            } catch (DamagedSegmentException e) {
+                state.throwUnlessTruncated(e, truncations);
             }
         }
     }
@@ -70,7 +75,10 @@ final class TimestampLookup {
     private @Nullable TimestampOffset findFirst(long timestampMs) throws IOException {
         long start = state.startOffset;
         for (Segment segment : state.segments.all()) {
-            if (segment.sizeBytes() > 0 && segment.largestTimestampMs() >= timestampMs) {
+            // The timestamps of damaged records are unknown, so they may match.
+            if (segment.sizeBytes() > 0
+                    && (segment.largestTimestampMs() >= timestampMs
+                            || mayHide(segment, timestampMs))) {
                 long from = Math.max(segment.timeIndex().floor(timestampMs).offset(), start);
                 TimestampOffset found = first(segment, from, start, timestampMs);
                 if (found != null) {
@@ -80,6 +88,19 @@ final class TimestampLookup {
             }
         }
         return null;
+    }
+
+    /// Whether the segment is damaged, and the next one does not begin before `timestampMs`.
+    private boolean mayHide(Segment segment, long timestampMs) throws IOException {
+        Segment next = segment.isDamaged() ? after(segment) : null;
+        return next != null
+                && next.baseOffset() > state.startOffset
+                && next.firstTimestampMs() >= timestampMs;
+    }
+
+    private @Nullable Segment after(Segment segment) {
+        SegmentList segments = state.segments;
+        return segment.isRetired() ? null : segments.after(segments.floor(segment.baseOffset()));
     }
 
     private @Nullable TimestampOffset findGreatest() throws IOException {
@@ -96,7 +117,7 @@ final class TimestampLookup {
     }
 
     /// Returns the first record at or after `startOffset` whose timestamp is at least
-    /// `timestampMs`. The scan starts at the batch indexed at or before `fromOffset`.
+    /// `timestampMs`. The scan starts at the batch that holds `fromOffset`.
     private @Nullable TimestampOffset first(
             Segment segment, long fromOffset, long startOffset, long timestampMs)
             throws IOException {
@@ -104,25 +125,42 @@ final class TimestampLookup {
         if (lease == null) {
             throw new NoSuchFileException(segment.logFile().toString());
         }
-        try (var scan =
-                segment.scan(
-                        lease,
-                        segment.offsetIndex().floor(fromOffset).position(),
-                        segment.sizeBytes(),
-                        BatchFileScan.LOOKUP_CHUNK_BYTES)) {
-            while (scan.next()) {
-                RecordBatchView batch = scan.batch();
-                if (batch.maxTimestamp() >= timestampMs && batch.lastOffset() >= startOffset) {
-                    scan.loadWhole();
-                    TimestampOffset found = firstIn(scan.batch(), startOffset, timestampMs);
-                    if (found != null) {
-                        return found;
-                    }
+        try {
+            BatchPosition from = segment.find(lease, fromOffset, segment.sizeBytes());
+            if (from == null) {
+                return null;
+            }
+            try (var scan =
+                    segment.scan(
+                            lease,
+                            from.position(),
+                            segment.sizeBytes(),
+                            BatchFileScan.LOOKUP_CHUNK_BYTES)) {
+                TimestampOffset found = firstIn(scan, startOffset, timestampMs);
+                Segment next = after(segment);
+                if (found != null && next != null) {
+                    segment.checkBelow(scan.position(), found.offset(), next.baseOffset());
                 }
+                return found;
             }
         } finally {
             lease.release();
         }
+    }
+
+    private @Nullable TimestampOffset firstIn(
+            BatchFileScan scan, long startOffset, long timestampMs) throws IOException {
+        while (scan.nextWhole()) {
+            RecordBatchView batch = scan.batch();
+            if (batch.maxTimestamp() >= timestampMs && batch.lastOffset() >= startOffset) {
+                scan.loadWhole();
+                TimestampOffset found = firstIn(scan.batch(), startOffset, timestampMs);
+                if (found != null) {
+                    return found;
+                }
+            }
+        }
+        scan.checkIntact();
         return null;
     }
 

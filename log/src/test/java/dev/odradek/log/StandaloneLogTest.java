@@ -8,6 +8,7 @@ import dev.odradek.base.disk.HandleCache;
 import dev.odradek.log.checkpoint.PageCacheMark;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.log.producer.ProducerSettings;
+import dev.odradek.log.recover.RecoveryCheck;
 import dev.odradek.sim.DiskCall;
 import dev.odradek.sim.DiskError;
 import dev.odradek.sim.MetadataOrder;
@@ -55,7 +56,8 @@ final class StandaloneLogTest {
                 DIRECTORY,
                 new TopicPartition("log", 0),
                 new Uuid(1, 2),
-                LogConfig.defaults());
+                LogConfig.defaults(),
+                RecoveryCheck.NONE);
     }
 
     private static void append(PartitionLog log) {

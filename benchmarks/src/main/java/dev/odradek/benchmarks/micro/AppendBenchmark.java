@@ -11,6 +11,7 @@ import dev.odradek.log.PartitionLog;
 import dev.odradek.log.StandaloneLog;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.log.producer.ProducerSettings;
+import dev.odradek.log.recover.RecoveryCheck;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.record.BatchLayout;
@@ -83,7 +84,8 @@ public class AppendBenchmark extends PartBenchmark {
                         directory.resolve("orders-0"),
                         new TopicPartition("orders", 0),
                         new Uuid(1, 2),
-                        LogConfig.defaults());
+                        LogConfig.defaults(),
+                        RecoveryCheck.NONE);
         kafkaBatch = ByteBuffer.wrap(bytes.clone());
         kafkaLocal = RequestLocal.withThreadConfinedCaching();
         kafkaLog = new KafkaLog(directory.resolve("payments-0"));

@@ -59,7 +59,7 @@ final class SegmentScan implements AutoCloseable {
             return false;
         }
         if (!scan.nextWhole()) {
-            if (scan.end() != BatchFileScan.End.COMPLETE) {
+            if (scan.hasEndedEarly()) {
                 throw new UncleanableLogException(
                         segment.logFile()
                                 + " is corrupt at byte "

@@ -12,6 +12,7 @@ import dev.odradek.log.checkpoint.PartitionMetadata;
 import dev.odradek.log.recover.LogRecovery;
 import dev.odradek.log.recover.LogSummary;
 import dev.odradek.log.recover.RecoveredLog;
+import dev.odradek.log.recover.RecoveryCheck;
 import dev.odradek.log.recover.RecoveryRequest;
 import dev.odradek.log.recover.RecoveryRequest.Trust;
 import dev.odradek.log.recover.StartRule;
@@ -352,6 +353,19 @@ final class LogLoading {
         }
     }
 
+    /// Prefers the manifest, which has a checksum, to a checkpoint that is lost or would delete
+    /// more.
+    private static long startOffset(LogToLoad at) {
+        Long checkpointed = at.startOffset();
+        LogSummary summary = at.summary();
+        if (summary == null) {
+            return checkpointed == null ? 0 : checkpointed;
+        }
+        return checkpointed == null
+                ? summary.logStartOffset()
+                : Math.min(checkpointed, summary.logStartOffset());
+    }
+
     private RecoveryRequest request(LogToLoad at, LogConfig config) {
         Long startOffset = at.startOffset();
         StartRule tieredRule = startOffset == null ? StartRule.EPOCHS : StartRule.CHECKPOINT;
@@ -360,7 +374,7 @@ final class LogLoading {
                 at.path(),
                 config.segments(),
                 environment.producers(),
-                startOffset == null ? 0 : startOffset,
+                startOffset(at),
                 config.tiering().enabled() ? tieredRule : StartRule.LOCAL,
                 at.recoveryPoint(),
                 at.trust(),
@@ -388,7 +402,7 @@ final class LogLoading {
                     "Log {} has changed since the last shutdown; loading it from its files",
                     at.path());
         }
-        RecoveredLog recovered = LogRecovery.open(request);
+        RecoveredLog recovered = LogRecovery.open(request, summary, RecoveryCheck.NONE);
         scannedBytes.addAndGet(recovered.scannedBytes());
         truncatedBytes.addAndGet(recovered.truncatedBytes());
         if (recovered.truncatedBytes() > 0 && at.trust() != Trust.FLUSHED) {

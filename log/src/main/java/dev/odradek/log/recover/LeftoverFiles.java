@@ -11,7 +11,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /// | `.deleted` | awaiting deletion | delete it |
 /// | `.cleaned` | cleaning was in progress | delete `.swap` files from its offset on, then it |
 /// | `.swap` | cleaning had finished | delete the segments that it replaces, then rename it |
-/// | index without a segment | a deletion was interrupted | delete it |
+/// | index without a segment | a deletion was interrupted, or see [LostRecords] | delete it |
 ///
 /// Each step is made durable before the next one depends on it, so this cleanup can itself be
 /// interrupted at any point. The `.cleaned` files are deleted after the incomplete `.swap` files,
@@ -46,7 +48,12 @@ final class LeftoverFiles {
     ///
     /// @param segments the base offsets of the segments
     /// @param snapshots the offsets of the producer state snapshots
-    record RemainingFiles(TreeSet<Long> segments, TreeSet<Long> snapshots) {}
+    /// @param orphans the indexes without a segment, for [#deleteOrphans]
+    record RemainingFiles(TreeSet<Long> segments, TreeSet<Long> snapshots, List<Name> orphans) {
+        Set<Long> orphanOffsets() {
+            return orphans.stream().map(Name::offset).collect(Collectors.toSet());
+        }
+    }
 
     RemainingFiles cleanUp() throws IOException {
         long firstCleaned = Long.MAX_VALUE;
@@ -54,6 +61,9 @@ final class LeftoverFiles {
         List<Name> swaps = new ArrayList<>();
         List<Name> found = names();
         boolean tidy = found.stream().allMatch(name -> name.suffix() == Suffix.NONE);
+        if (!tidy) {
+            completeDeletions(found);
+        }
         for (Name name : found) {
             switch (name.suffix()) {
                 case NONE -> {}
@@ -95,7 +105,34 @@ final class LeftoverFiles {
         return collectRemaining(tidy ? found : names());
     }
 
-    private RemainingFiles collectRemaining(List<Name> names) throws IOException {
+    /// Deletes the indexes of `.deleted` segments first, because without those files they would
+    /// look like the remains of lost segments.
+    private void completeDeletions(List<Name> names) throws IOException {
+        boolean deletedAny = false;
+        for (Name orphan : collectRemaining(names).orphans()) {
+            if (names.contains(new Name(orphan.offset(), Kind.LOG, Suffix.DELETED))
+                    && !names.contains(new Name(orphan.offset(), Kind.LOG, Suffix.SWAP))) {
+                delete(orphan);
+                deletedAny = true;
+            }
+        }
+        if (deletedAny) {
+            disk.syncDirectory(directory);
+        }
+    }
+
+    /// Deletes the orphaned indexes that still have no segment.
+    void deleteOrphans(RemainingFiles files) throws IOException {
+        for (Name name : files.orphans()) {
+            if (!files.segments().contains(name.offset())) {
+                log.warn("Deleting orphaned index file {}, which has no segment", path(name));
+                delete(name);
+            }
+        }
+    }
+
+    private static RemainingFiles collectRemaining(List<Name> names) {
+        var orphans = new ArrayList<Name>();
         var segments = new TreeSet<Long>();
         var snapshots = new TreeSet<Long>();
         for (Name name : names) {
@@ -113,11 +150,10 @@ final class LeftoverFiles {
                             && name.kind() != Kind.PRODUCER_SNAPSHOT
                             && name.suffix() == Suffix.NONE;
             if (index && !segments.contains(name.offset())) {
-                log.warn("Deleting orphaned index file {}, which has no segment", path(name));
-                delete(name);
+                orphans.add(name);
             }
         }
-        return new RemainingFiles(segments, snapshots);
+        return new RemainingFiles(segments, snapshots, orphans);
     }
 
     /// Deletes the segments that the swap file replaces.

@@ -36,7 +36,8 @@ import org.slf4j.LoggerFactory;
 /// After an unclean shutdown, the segment that contains the recovery point and all later segments
 /// are scanned from their first byte. Every CRC is verified; the indexes, producer state and leader
 /// epochs are rebuilt; and the log is truncated at the first invalid byte. Earlier segments are not
-/// truncated: an unreadable batch there is only reported.
+/// truncated: damage there stays in place, and reads of it fail; see also [LostRecords]. Truncated
+/// bytes that may be more than a torn write are kept as [DamagedFiles].
 ///
 /// If only the process crashed and the kernel kept running, only the last segment is scanned, and
 /// only its batch headers except at the tail; see [Trust#PAGE_CACHE]. The leader epochs are read
@@ -49,7 +50,12 @@ public final class LogRecovery {
     // trusted. Larger than a single append under the default settings.
     private static final int TAIL_BYTES = 4 * 1024 * 1024;
 
+    private static final long NO_NEXT = Long.MAX_VALUE;
+
     private final RecoveryRequest request;
+    private final RecoveryCheck check;
+    private final LostRecords lost;
+    private final DamagedFiles damagedFiles;
     private Trust trust;
     private final Disk disk;
     private final Path directory;
@@ -67,21 +73,28 @@ public final class LogRecovery {
     private long scannedBytes;
     private long truncatedBytes;
 
-    private LogRecovery(RecoveryRequest request) {
+    private LogRecovery(
+            RecoveryRequest request, @Nullable LogSummary summary, RecoveryCheck check) {
+        this.check = check;
         this.request = request;
         this.trust = request.trust();
         this.disk = request.handles().disk();
         this.directory = request.directory();
+        this.lost = new LostRecords(request, summary);
+        this.damagedFiles = new DamagedFiles(disk, directory, request.nowMs());
         this.producers = new ProducerStates(disk, directory, request.producers());
     }
 
-    public static RecoveredLog open(RecoveryRequest request) throws IOException {
-        return new LogRecovery(request).run();
+    /// @param summary the log at the last clean shutdown, or null
+    public static RecoveredLog open(
+            RecoveryRequest request, @Nullable LogSummary summary, RecoveryCheck check)
+            throws IOException {
+        return new LogRecovery(request, summary, check).run();
     }
 
     /// Returns the empty log of a newly created directory, without reading it.
     public static RecoveredLog fresh(RecoveryRequest request) {
-        var recovery = new LogRecovery(request);
+        var recovery = new LogRecovery(request, null, RecoveryCheck.NONE);
         Segment empty = recovery.newSegment(0);
         empty.file().createLater();
         return new RecoveredLog(
@@ -93,7 +106,10 @@ public final class LogRecovery {
         if (truncating && trust == Trust.PAGE_CACHE) {
             trust = Trust.FLUSHED;
         }
-        LeftoverFiles.RemainingFiles files = new LeftoverFiles(disk, directory).cleanUp();
+        var leftovers = new LeftoverFiles(disk, directory);
+        LeftoverFiles.RemainingFiles files = leftovers.cleanUp();
+        lost.markMissing(files.segments(), files.orphanOffsets(), trust);
+        leftovers.deleteOrphans(files);
         producers.setSnapshots(files.snapshots());
         readEpochs();
         List<Segment> found = new ArrayList<>();
@@ -107,17 +123,16 @@ public final class LogRecovery {
         }
         for (int i = 0; i < found.size(); i++) {
             Segment segment = found.get(i);
-            boolean last = i == found.size() - 1;
+            List<Segment> later = found.subList(i + 1, found.size());
             if (i >= firstUntrusted) {
                 readsToTheEnd = true;
-                long invalidTailBytes = scan(segment, true, last);
+                boolean isCut = recover(segment, later);
                 segments.add(segment);
-                if (invalidTailBytes > 0 || (!last && hasGapBefore(segment, found.get(i + 1)))) {
-                    dropSegments(found.subList(i + 1, found.size()));
+                if (isCut) {
                     break;
                 }
             } else {
-                openTrusted(segment, last);
+                openTrusted(segment, later);
                 segments.add(segment);
                 if (request.trust() == Trust.PAGE_CACHE
                         && found.get(i + 1).baseOffset() > request.recoveryPoint()) {
@@ -126,9 +141,11 @@ public final class LogRecovery {
             }
         }
         long endOffset = readEndOffset();
+        check.atEnd(endOffset);
+        long checkpointedStart = plausibleStart(endOffset);
         if (segments.isEmpty()) {
             endOffset = startOver(request.logStartOffset());
-        } else if (endOffset < request.logStartOffset()) {
+        } else if (endOffset < checkpointedStart) {
             request.beforeRepair().onRepair();
             log.warn(
                     "Deleting all segments of {} because its log end offset {} is below its log"
@@ -140,8 +157,7 @@ public final class LogRecovery {
         }
         long startOffset =
                 request.startRule()
-                        .startOffset(
-                                request.logStartOffset(), segments.getFirst().baseOffset(), epochs);
+                        .startOffset(checkpointedStart, segments.getFirst().baseOffset(), epochs);
         boolean scanned = firstUntrusted < found.size();
         finishEpochs(startOffset, endOffset);
         finishProducers(startOffset, endOffset, scanned);
@@ -179,6 +195,25 @@ public final class LogRecovery {
                 scannedBytes,
                 truncatedBytes,
                 directoryDurable);
+    }
+
+    /// Returns the checkpointed log start offset, or 0 if it must be wrong. Only a log that has
+    /// lost its tail can end below its start.
+    private long plausibleStart(long endOffset) {
+        boolean hasItsTail =
+                trust != Trust.FLUSHED
+                        && truncatedBytes == 0
+                        && request.recoveryPoint() > 0
+                        && endOffset >= request.recoveryPoint();
+        if (request.logStartOffset() <= endOffset || !hasItsTail) {
+            return request.logStartOffset();
+        }
+        log.error(
+                "Ignoring the checkpointed log start offset {} of {}, which is beyond its log end offset {}. Records that were deleted with DeleteRecords may have to be deleted again",
+                request.logStartOffset(),
+                directory,
+                endOffset);
+        return 0;
     }
 
     private Segment newSegment(long baseOffset) {
@@ -229,25 +264,17 @@ public final class LogRecovery {
     /// log. Compaction also leaves gaps, so a gap is ignored if there is any sign of compaction. It
     /// is also ignored if the two base offsets are further apart than one segment can span.
     private boolean hasGapBefore(Segment segment, Segment next) {
-        if (request.compacted()
-                || foundOffsetGaps
-                || producers.endOffset() >= next.baseOffset()
-                || next.baseOffset() - segment.baseOffset() > Integer.MAX_VALUE) {
-            return false;
-        }
-        log.error(
-                "Segment {} ends at offset {}, but the next segment starts at {}; truncating"
-                        + " the log at the gap",
-                segment.logFile(),
-                producers.endOffset(),
-                next.baseOffset());
-        return true;
+        return !request.compacted()
+                && !foundOffsetGaps
+                && producers.endOffset() < next.baseOffset()
+                && next.baseOffset() - segment.baseOffset() <= Integer.MAX_VALUE;
     }
 
-    private void openTrusted(Segment segment, boolean last) throws IOException {
+    private void openTrusted(Segment segment, List<Segment> later) throws IOException {
         try {
             SegmentRecovery.open(segment);
-            if (last) {
+            lost.checkIndexes(segment);
+            if (later.isEmpty()) {
                 segment.offsetIndex().loadTail();
                 trustedEndOffset = segment.readNextOffset();
             }
@@ -257,97 +284,186 @@ public final class LogRecovery {
                             + " {}",
                     segment.logFile(),
                     e.getMessage());
-            // New batches are appended to the last segment, so no invalid bytes may remain at its
-            // end.
-            scan(segment, last, last);
+            if (later.isEmpty()) {
+                // New batches are appended to it, so no invalid bytes may remain at its end.
+                recover(segment, later);
+            } else {
+                lost.markIfShortened(segment, later.getFirst().baseOffset());
+                rebuild(segment, later.getFirst().baseOffset());
+            }
             segment.indexes().write();
         }
     }
 
-    /// Scans a segment from its first byte, and rebuilds its indexes, the producer state and the
-    /// leader epochs from the valid batches.
+    /// Scans a segment, and ends the log at its first invalid byte or at a gap after it.
     ///
-    /// @param truncates whether to truncate the file after the last valid batch
-    /// @param last whether this is the last segment, which is never trusted after a crash
-    /// @return the number of bytes after the last valid batch
-    private long scan(Segment segment, boolean truncates, boolean last) throws IOException {
-        request.beforeRepair().onRepair();
-        rebuildProducersTo(segment.baseOffset());
-        producers.endOffset(segment.baseOffset());
-        if (truncates) {
-            producers.snapshot(trust == Trust.FLUSHED);
-        }
-        SegmentRecovery.startRebuild(segment, !last);
-        FileLease lease = request.handles().leaseExisting(segment.logFile());
+    /// @param later the following segments
+    /// @return whether they were removed
+    private boolean recover(Segment segment, List<Segment> later) throws IOException {
+        long nextBaseOffset = later.isEmpty() ? NO_NEXT : later.getFirst().baseOffset();
+        startScan(segment);
+        producers.snapshot(trust == Trust.FLUSHED);
+        SegmentRecovery.startRebuild(segment, !later.isEmpty());
+        Cut cut = null;
         long fileBytes;
-        String stopReason;
+        FileLease lease = request.handles().leaseExisting(segment.logFile());
         try {
             fileBytes = lease.file().sizeBytes();
-            int until = (int) Math.min(Integer.MAX_VALUE, fileBytes);
-            boolean trusted = trust == Trust.PAGE_CACHE;
-            int trustedUntil = trusted ? until - TAIL_BYTES : 0;
-            int chunkBytes =
-                    trusted ? BatchFileScan.LOOKUP_CHUNK_BYTES : BatchFileScan.SCAN_CHUNK_BYTES;
-            try (var scan = segment.scan(lease, 0, until, chunkBytes)) {
-                stopReason = index(segment, scan, trustedUntil);
+            try (var scan = scan(segment, lease, fileBytes)) {
+                String reason = index(segment, scan, fileBytes, NO_NEXT);
+                boolean isWhole = segment.sizeBytes() == fileBytes;
+                if (!isWhole || (!later.isEmpty() && hasGapBefore(segment, later.getFirst()))) {
+                    long offset = producers.endOffset();
+                    cut =
+                            new Cut(
+                                    segment.logFile(),
+                                    segment.sizeBytes(),
+                                    offset,
+                                    isWhole
+                                            ? "the next segment starts at offset " + nextBaseOffset
+                                            : reason,
+                                    nextBaseOffset,
+                                    lastWithRecords(later) < later.size()
+                                            || scan.skipDamage(offset, offset + Integer.MAX_VALUE));
+                }
             }
         } finally {
             lease.release();
         }
-        lastScanned = segment;
         scannedBytes += segment.sizeBytes();
-        long invalidBytes = fileBytes - segment.sizeBytes();
-        if (invalidBytes > 0) {
-            truncatedBytes += invalidBytes;
-            if (truncates) {
-                long position = segment.sizeBytes();
-                if (producers.endOffset() < request.recoveryPoint()) {
-                    log.error(
-                            "Segment {} is corrupt at byte {} ({}). Truncating the log to offset"
-                                    + " {}, which is below the recovery point {}, so flushed"
-                                    + " records are lost",
-                            segment.logFile(),
-                            position,
-                            stopReason,
-                            producers.endOffset(),
-                            request.recoveryPoint());
-                } else {
-                    log.info(
-                            "Truncating {} invalid bytes from segment {} at byte {} ({}); the log"
-                                    + " end offset is now {}",
-                            invalidBytes,
-                            segment.logFile(),
-                            position,
-                            stopReason,
-                            producers.endOffset());
-                }
-                SegmentRecovery.truncateUnindexed(segment);
-            } else {
-                log.error(
-                        "Segment {} is corrupt at byte {} ({}); its last {} bytes cannot be"
-                                + " served",
-                        segment.logFile(),
-                        segment.sizeBytes(),
-                        stopReason,
-                        invalidBytes);
-            }
+        if (cut != null) {
+            check.beforeCut(cut);
+            truncate(segment, cut, fileBytes - cut.position());
         }
-        if (!last) {
+        if (!later.isEmpty()) {
             SegmentRecovery.commitRebuild(segment);
         }
-        return invalidBytes;
+        if (cut != null) {
+            dropSegments(later, true);
+        }
+        return cut != null;
     }
 
-    /// Indexes the valid batches, and returns the reason why the scan stopped.
+    private void truncate(Segment segment, Cut cut, long invalidBytes) throws IOException {
+        if (invalidBytes == 0) {
+            log.error(
+                    "Segment {} ends at offset {}, but the next segment starts at {}; truncating"
+                            + " the log at the gap",
+                    cut.file(),
+                    cut.offset(),
+                    cut.nextBaseOffset());
+            return;
+        }
+        boolean wasFlushed = cut.offset() < request.recoveryPoint();
+        // A crash of the process alone leaves at most the beginning of a batch.
+        boolean mayBeTorn =
+                trust == Trust.FLUSHED || cut.reason().equals(BatchFileScan.End.CUT_OFF.toString());
+        if (wasFlushed || !mayBeTorn || cut.hasLaterRecords()) {
+            keepTail(cut, wasFlushed);
+        }
+        if (wasFlushed) {
+            log.error(
+                    "Segment {} is corrupt at byte {} ({}). Truncating the log to offset"
+                            + " {}, which is below the recovery point {}, so flushed"
+                            + " records are lost",
+                    cut.file(),
+                    cut.position(),
+                    cut.reason(),
+                    cut.offset(),
+                    request.recoveryPoint());
+        } else {
+            log.info(
+                    "Truncating {} invalid bytes from segment {} at byte {} ({}); the log"
+                            + " end offset is now {}",
+                    invalidBytes,
+                    cut.file(),
+                    cut.position(),
+                    cut.reason(),
+                    cut.offset());
+        }
+        truncatedBytes += invalidBytes;
+        SegmentRecovery.truncateUnindexed(segment);
+    }
+
+    /// @param isRequired whether a full disk fails the recovery
+    private void keepTail(Cut cut, boolean isRequired) throws IOException {
+        try {
+            damagedFiles.copyTail(cut.file(), cut.position());
+        } catch (IOException e) {
+            if (isRequired || DiskFailureKind.of(e) != DiskFailureKind.FULL) {
+                throw e;
+            }
+            log.warn(
+                    "Failed to keep the unflushed tail of {} because the disk is full, discarding it: {}",
+                    cut.file(),
+                    e.toString());
+        }
+    }
+
+    /// Rebuilds the indexes of a flushed, closed segment around any damage.
+    private void rebuild(Segment segment, long nextBaseOffset) throws IOException {
+        startScan(segment);
+        SegmentRecovery.startRebuild(segment, true);
+        int fileBytes = (int) disk.sizeBytes(segment.logFile());
+        FileLease lease = request.handles().leaseExisting(segment.logFile());
+        try (var scan = scan(segment, lease, fileBytes)) {
+            index(segment, scan, fileBytes, nextBaseOffset);
+            // Invalid bytes after the last offset, such as preallocated space, hide nothing.
+            while (segment.sizeBytes() < fileBytes && producers.endOffset() < nextBaseOffset) {
+                scan.damage().report();
+                int resumeAt =
+                        scan.skipDamage(producers.endOffset(), nextBaseOffset)
+                                ? scan.nextPosition()
+                                : fileBytes;
+                truncatedBytes += resumeAt - segment.sizeBytes();
+                SegmentRecovery.skipDamage(segment, resumeAt);
+                index(segment, scan, fileBytes, nextBaseOffset);
+            }
+        } finally {
+            lease.release();
+        }
+        scannedBytes += segment.sizeBytes();
+        if (segment.isDamaged()) {
+            SegmentRecovery.keepAbortedTransactions(segment, nextBaseOffset);
+        }
+        SegmentRecovery.commitRebuild(segment);
+    }
+
+    private void startScan(Segment segment) throws IOException {
+        request.beforeRepair().onRepair();
+        rebuildProducersTo(segment.baseOffset());
+        producers.endOffset(segment.baseOffset());
+        lastScanned = segment;
+    }
+
+    private BatchFileScan scan(Segment segment, FileLease lease, long fileBytes) {
+        return segment.scan(
+                lease,
+                0,
+                (int) Math.min(Integer.MAX_VALUE, fileBytes),
+                trust == Trust.PAGE_CACHE
+                        ? BatchFileScan.LOOKUP_CHUNK_BYTES
+                        : BatchFileScan.SCAN_CHUNK_BYTES);
+    }
+
+    /// Rebuilds the indexes, the producer state and the leader epochs from the valid batches.
     ///
-    /// @param trustedUntil the position before which batches are trusted without a CRC check
-    private String index(Segment segment, BatchFileScan scan, int trustedUntil) throws IOException {
-        long previousOffset = segment.baseOffset() - 1;
+    /// @param untilOffset the first offset that cannot be in the segment
+    /// @return the reason why the scan stopped
+    private String index(Segment segment, BatchFileScan scan, long fileBytes, long untilOffset)
+            throws IOException {
+        long trustedUntil = trust == Trust.PAGE_CACHE ? fileBytes - TAIL_BYTES : 0;
+        long previousOffset = producers.endOffset() - 1;
         while (scan.nextPosition() < trustedUntil ? nextTrusted(scan) : scan.nextWhole()) {
             RecordBatchView batch = scan.batch();
-            if (batch.lastOffset() <= previousOffset
-                    || !segment.offsetIndex().canAppend(batch.lastOffset())) {
-                return "offset " + batch.lastOffset() + " after " + previousOffset;
+            String problem =
+                    batch.lastOffset() < untilOffset
+                                    && segment.offsetIndex().canAppend(batch.lastOffset())
+                            ? check.problem(batch, previousOffset + 1)
+                            : "offset " + batch.lastOffset() + " after " + previousOffset;
+            if (problem != null) {
+                scan.reject();
+                return problem;
             }
             foundOffsetGaps |=
                     batch.magic() != BatchLayout.MAGIC
@@ -465,7 +581,7 @@ public final class LogRecovery {
 
     private long startOver(long offset) throws IOException {
         boolean wasEmpty = segments.isEmpty();
-        dropSegments(segments);
+        dropSegments(segments, trust != Trust.FLUSHED);
         segments.clear();
         Segment empty = newSegment(offset);
         if (wasEmpty && offset == 0) {
@@ -479,13 +595,17 @@ public final class LogRecovery {
         return offset;
     }
 
-    private void dropSegments(List<Segment> dropped) throws IOException {
+    /// @param keepsRecords whether the batches are kept as [DamagedFiles]
+    private void dropSegments(List<Segment> dropped, boolean keepsRecords) throws IOException {
         for (Segment segment : dropped) {
             log.info(
                     "Deleting segment {}, which is beyond the end of the recovered log",
                     segment.logFile());
             segment.retire();
             segment.file().forgetHandles();
+            if (keepsRecords && disk.sizeBytes(segment.logFile()) > 0) {
+                damagedFiles.move(segment.logFile());
+            }
             for (Kind kind : Kind.values()) {
                 if (kind != Kind.PRODUCER_SNAPSHOT) {
                     disk.delete(SegmentFiles.path(directory, segment.baseOffset(), kind));

@@ -5,7 +5,7 @@ import dev.odradek.base.disk.HandleCache;
 import dev.odradek.log.producer.CompletedTransaction;
 import dev.odradek.log.producer.ProducerStates;
 import dev.odradek.log.segment.BatchFileScan;
-import dev.odradek.log.segment.BatchPosition;
+import dev.odradek.log.segment.DamagedSegmentException;
 import dev.odradek.log.segment.Segment;
 import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.RecordBatchView;
@@ -13,7 +13,7 @@ import java.io.IOException;
 import java.util.List;
 
 /// Rebuilds the producer state up to an offset by replaying the log. Reads only batch headers and
-/// the records of markers.
+/// the records of markers. Reports a damaged range, and continues after it.
 public final class ProducerReplay {
     private final HandleCache handles;
     private final ProducerStates producers;
@@ -29,11 +29,12 @@ public final class ProducerReplay {
     /// @param segments the log's segments, in ascending offset order
     /// @param untilOffset batches that start at or after this offset are skipped
     public void replayTo(List<Segment> segments, long untilOffset) throws IOException {
-        for (Segment segment : segments) {
-            if (producers.endOffset() >= untilOffset) {
-                break;
+        for (int i = 0; i < segments.size() && producers.endOffset() < untilOffset; i++) {
+            long endOffset =
+                    i + 1 < segments.size() ? segments.get(i + 1).baseOffset() : untilOffset;
+            if (producers.endOffset() < endOffset) {
+                replay(segments.get(i), Math.min(endOffset, untilOffset));
             }
-            replay(segment, untilOffset);
         }
         producers.endOffset(untilOffset);
     }
@@ -43,33 +44,41 @@ public final class ProducerReplay {
     }
 
     private void replay(Segment segment, long untilOffset) throws IOException {
+        int from = (int) segment.positionOf(producers.endOffset());
         FileLease lease = handles.leaseExisting(segment.logFile());
-        try {
-            BatchPosition first = segment.find(lease, producers.endOffset(), segment.sizeBytes());
-            if (first == null) {
-                return;
-            }
-            int from = first.position();
-            try (var scan =
-                    segment.scan(
-                            lease, from, segment.sizeBytes(), BatchFileScan.SCAN_CHUNK_BYTES)) {
+        try (var scan =
+                segment.scan(lease, from, segment.sizeBytes(), BatchFileScan.SCAN_CHUNK_BYTES)) {
+            do {
                 while (scan.next() && scan.batch().baseOffset() < untilOffset) {
-                    RecordBatchView batch = scan.batch();
-                    if (batch.magic() == BatchLayout.MAGIC && batch.hasProducerId()) {
-                        if (batch.isControl()) {
-                            scan.loadWhole();
-                        }
-                        CompletedTransaction completed = producers.replay(batch);
-                        if (completed != null) {
-                            producers.complete(completed);
-                        }
-                    }
-                    producers.endOffset(batch.nextOffset());
+                    replayBatch(segment, scan);
                 }
-                readBytes += scan.nextPosition() - from;
-            }
+                if (scan.hasEndedEarly()) {
+                    scan.damage().report();
+                }
+            } while (scan.hasEndedEarly() && scan.skipDamage(producers.endOffset(), untilOffset));
+            readBytes += scan.nextPosition() - from;
         } finally {
             lease.release();
         }
+    }
+
+    private void replayBatch(Segment segment, BatchFileScan scan) throws IOException {
+        RecordBatchView batch = scan.batch();
+        if (batch.magic() == BatchLayout.MAGIC && batch.hasProducerId()) {
+            if (batch.isControl()) {
+                scan.loadWhole();
+                if (!batch.isCrcValid()) {
+                    new DamagedSegmentException(
+                                    segment, scan.position(), "invalid transaction marker")
+                            .report();
+                    return;
+                }
+            }
+            CompletedTransaction completed = producers.replay(batch);
+            if (completed != null) {
+                producers.complete(completed);
+            }
+        }
+        producers.endOffset(batch.nextOffset());
     }
 }

@@ -13,8 +13,12 @@ import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.RecordBatchView;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
+import java.io.EOFException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /// Iterates over the batches of a segment file, reading in chunks. [#next] reads only headers;
 /// [#nextWhole] loads whole batches and verifies their CRC.
@@ -22,6 +26,8 @@ import java.util.zip.CRC32C;
 /// Uses one chunk of memory. A larger batch is loaded whole up to [#WHOLE_BYTES_MAX]. Beyond that,
 /// only its header is available and its CRC is computed incrementally, so a corrupt length field
 /// cannot exhaust memory.
+///
+/// The scan of a [Segment] also checks that the offsets ascend, because no CRC covers them.
 public final class BatchFileScan implements AutoCloseable {
     /// The chunk size for a lookup between two index entries.
     public static final int LOOKUP_CHUNK_BYTES = 4096;
@@ -42,9 +48,14 @@ public final class BatchFileScan implements AutoCloseable {
         /// The batch header is invalid.
         MALFORMED,
         /// The batch content does not match its CRC.
-        CRC_MISMATCH
+        CRC_MISMATCH,
+        /// The offsets of the batch do not fit between those of its neighbors.
+        OUT_OF_ORDER
     }
 
+    private static final long UNKNOWN = -1;
+
+    private final @Nullable Segment segment;
     private final DiskFile file;
     private final int until;
     private final RecordBatchView view = new RecordBatchView();
@@ -54,10 +65,17 @@ public final class BatchFileScan implements AutoCloseable {
     private int position;
     private int next;
     private End end = End.NOT_YET;
+    // The offset after the previous batch.
+    private long nextOffset = UNKNOWN;
 
     /// @param from the position of the first batch
     /// @param until the exclusive end position, at most the file size
     public BatchFileScan(DiskFile file, int from, int until, int chunkBytes) {
+        this(null, file, from, until, chunkBytes);
+    }
+
+    BatchFileScan(@Nullable Segment segment, DiskFile file, int from, int until, int chunkBytes) {
+        this.segment = segment;
         this.file = file;
         this.until = until;
         this.window = PooledByteBufAllocator.DEFAULT.directBuffer(chunkBytes, Integer.MAX_VALUE);
@@ -88,9 +106,70 @@ public final class BatchFileScan implements AutoCloseable {
             return end(End.CUT_OFF);
         }
         view.wrapHeader(window, at);
+        if (segment != null && !isInOrder(segment.baseOffset())) {
+            return end(End.OUT_OF_ORDER);
+        }
+        nextOffset = view.nextOffset();
         position = next;
         next += PREFIX_BYTES + length;
         return true;
+    }
+
+    private boolean isInOrder(long segmentBaseOffset) throws IOException {
+        if (view.lastOffsetDelta() < 0
+                || view.lastOffset() < segmentBaseOffset
+                || view.baseOffset() < nextOffset) {
+            return false;
+        }
+        long expected = next == 0 ? segmentBaseOffset : nextOffset;
+        // Compaction leaves gaps too, but the following batch then does not lie within the gap.
+        return expected == UNKNOWN
+                || view.baseOffset() == expected
+                || !isBatchAt(next + view.sizeBytes(), expected + view.lastOffsetDelta() + 1);
+    }
+
+    /// Whether a batch with this base offset starts at position `at`. Does not move the window.
+    private boolean isBatchAt(int at, long baseOffset) throws IOException {
+        if (until - at < ANY_MAGIC_BYTES) {
+            return false;
+        }
+        ByteBuffer header = ByteBuffer.allocate(ANY_MAGIC_BYTES);
+        if (at + ANY_MAGIC_BYTES <= windowAt + windowBytes) {
+            window.getBytes(at - windowAt, header);
+        } else {
+            file.read(header, at);
+        }
+        return header.get(MAGIC_AT) == MAGIC
+                && header.getLong(BatchLayout.BASE_OFFSET_AT) == baseOffset;
+    }
+
+    /// Continues a scan that has ended early at the next batch with a valid CRC, which is searched
+    /// byte by byte.
+    ///
+    /// @param fromOffset the lowest plausible base offset of that batch
+    /// @param untilOffset the exclusive upper bound of its base offset
+    /// @return false if there is no such batch; otherwise it starts at [#nextPosition]
+    public boolean skipDamage(long fromOffset, long untilOffset) throws IOException {
+        for (int at = next + 1; at > 0 && at <= until - HEADER_BYTES; at++) {
+            load(at, HEADER_BYTES, Math.min(until - at, window.capacity()));
+            long baseOffset = window.getLong(at - windowAt);
+            if (baseOffset >= fromOffset
+                    && baseOffset < untilOffset
+                    && window.getByte(at - windowAt + MAGIC_AT) == MAGIC
+                    && isValidAt(at)) {
+                next = at;
+                nextOffset = UNKNOWN;
+                end = End.NOT_YET;
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean isValidAt(int at) throws IOException {
+        try (var candidate = new BatchFileScan(file, at, until, LOOKUP_CHUNK_BYTES)) {
+            return candidate.nextWhole();
+        }
     }
 
     /// Advances to the next batch, loads it and verifies its CRC.
@@ -149,6 +228,29 @@ public final class BatchFileScan implements AutoCloseable {
         return end;
     }
 
+    /// Ends the scan before the current batch, which the caller has found to be out of order.
+    public void reject() {
+        next = position;
+        end = End.OUT_OF_ORDER;
+    }
+
+    /// Whether the scan has ended before the end of its range.
+    public boolean hasEndedEarly() {
+        return end != End.NOT_YET && end != End.COMPLETE;
+    }
+
+    /// Describes why the scan of a segment [#hasEndedEarly].
+    public DamagedSegmentException damage() {
+        return new DamagedSegmentException(Objects.requireNonNull(segment), next, end.toString());
+    }
+
+    /// Throws the [#damage] if the scan [#hasEndedEarly].
+    public void checkIntact() throws DamagedSegmentException {
+        if (hasEndedEarly()) {
+            throw damage();
+        }
+    }
+
     @Override
     public void close() {
         window.release();
@@ -174,14 +276,15 @@ public final class BatchFileScan implements AutoCloseable {
         int count = file.read(window.internalNioBuffer(0, readBytes), at);
         if (count < readBytes) {
             windowBytes = count;
-            throw new java.io.EOFException(
-                    file.path()
-                            + " ends at byte "
-                            + (at + count)
-                            + ", expected at least "
-                            + until
-                            + " bytes");
+            throw shortened(at + count);
         }
+    }
+
+    private IOException shortened(int fileBytes) {
+        String problem = "ends at byte " + fileBytes + ", expected at least " + until + " bytes";
+        return segment == null
+                ? new EOFException(file.path() + " " + problem)
+                : new DamagedSegmentException(segment, next, "the file " + problem);
     }
 
     private int longCrc() throws IOException {
@@ -191,8 +294,9 @@ public final class BatchFileScan implements AutoCloseable {
         try {
             while (at < next) {
                 int bytes = Math.min(SCAN_CHUNK_BYTES, next - at);
-                if (file.read(piece.internalNioBuffer(0, bytes), at) < bytes) {
-                    throw new java.io.EOFException(file.path() + " ends before byte " + next);
+                int count = file.read(piece.internalNioBuffer(0, bytes), at);
+                if (count < bytes) {
+                    throw shortened(at + count);
                 }
                 crc.update(piece.nioBuffer(0, bytes));
                 at += bytes;

@@ -14,6 +14,9 @@ import org.slf4j.LoggerFactory;
 final class BatchSearch {
     private static final Logger log = LoggerFactory.getLogger(BatchSearch.class);
 
+    /// The number of index entries that a search tries before it gives up on the index.
+    private static final int ENTRIES_MAX = 16;
+
     private BatchSearch() {}
 
     /// See [Segment#find].
@@ -23,14 +26,23 @@ final class BatchSearch {
         if (entry.position() >= until && entry.position() < segment.sizeBytes()) {
             return null;
         }
-        if (entry.position() > 0) {
-            try (var scan = scan(lease, entry.position(), until)) {
-                boolean isBatch = scan.next() && scan.batch().lastOffset() <= entry.offset();
-                BatchPosition found = isBatch ? find(scan, offset) : null;
-                if (found != null || (isBatch && scan.end() == BatchFileScan.End.COMPLETE)) {
-                    return found;
+        // If an entry and its batch disagree, either may be damaged. An earlier entry decides.
+        for (int tried = 0; tried < ENTRIES_MAX && entry.position() > 0; tried++) {
+            try (var scan = scan(segment, lease, entry.position(), until)) {
+                if (scan.next() && scan.batch().lastOffset() <= entry.offset()) {
+                    // Kafka may index several batches at once, under the offset of the last.
+                    boolean isExact = scan.batch().lastOffset() == entry.offset();
+                    BatchPosition found = find(scan, offset);
+                    boolean isGap = found == null || found.baseOffset() > offset;
+                    if (!isGap || isExact || (tried > 0 && !scan.hasEndedEarly())) {
+                        scan.checkIntact();
+                        return found;
+                    }
                 }
             }
+            entry = segment.offsetIndex().floor(entry.offset() - 1);
+        }
+        if (entry.position() > 0) {
             log.warn(
                     "Offset index {} points to the wrong position {} for offset {}; scanning"
                             + " the segment from its start",
@@ -38,8 +50,10 @@ final class BatchSearch {
                     entry.position(),
                     entry.offset());
         }
-        try (var scan = scan(lease, 0, until)) {
-            return scan.next() ? find(scan, offset) : null;
+        try (var scan = scan(segment, lease, 0, until)) {
+            BatchPosition found = scan.next() ? find(scan, offset) : null;
+            scan.checkIntact();
+            return found;
         }
     }
 
@@ -55,12 +69,29 @@ final class BatchSearch {
         return null;
     }
 
+    /// See [Segment#verifyHeaders].
+    static int verifyHeaders(Segment segment, FileLease lease, int from, int bytes, long endOffset)
+            throws IOException {
+        try (var scan = scan(segment, lease, from, segment.sizeBytes())) {
+            while (scan.nextPosition() - from < bytes && scan.next()) {
+                segment.checkBelow(scan.position(), scan.batch().lastOffset(), endOffset);
+            }
+            scan.checkIntact();
+            return bytes;
+        } catch (DamagedSegmentException e) {
+            if (e.position() == from) {
+                throw e;
+            }
+            return e.position() - from;
+        }
+    }
+
     /// See [Segment#readNextOffset].
     static long nextOffset(Segment segment) throws IOException {
         long next = segment.baseOffset();
         OffsetIndex.Entry entry = segment.offsetIndex().floor(Long.MAX_VALUE);
         FileLease lease = segment.file().lease();
-        try (var scan = scan(lease, entry.position(), segment.sizeBytes())) {
+        try (var scan = scan(segment, lease, entry.position(), segment.sizeBytes())) {
             boolean entryMatches = true;
             while (scan.next()) {
                 next = scan.batch().nextOffset();
@@ -89,7 +120,7 @@ final class BatchSearch {
         TimeIndex.Entry max = segment.timeIndex().last();
         int from =
                 Math.min(segment.offsetIndex().floor(max.offset()).position(), segment.sizeBytes());
-        try (var scan = scan(lease, from, segment.sizeBytes())) {
+        try (var scan = scan(segment, lease, from, segment.sizeBytes())) {
             while (scan.next()) {
                 if (scan.batch().maxTimestamp() > max.timestampMs()) {
                     max =
@@ -101,7 +132,7 @@ final class BatchSearch {
         return max;
     }
 
-    private static BatchFileScan scan(FileLease lease, int from, int until) {
-        return new BatchFileScan(lease.file(), from, until, BatchFileScan.LOOKUP_CHUNK_BYTES);
+    private static BatchFileScan scan(Segment segment, FileLease lease, int from, int until) {
+        return segment.scan(lease, from, until, BatchFileScan.LOOKUP_CHUNK_BYTES);
     }
 }

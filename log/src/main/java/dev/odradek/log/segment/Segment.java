@@ -32,6 +32,9 @@ public final class Segment {
 
     private volatile int sizeBytes;
     private volatile boolean retired;
+    private volatile boolean damaged;
+    // Whether `maxTimestamp` was read from an index file, which has no checksum.
+    private volatile boolean isTimestampUnconfirmed;
     private volatile TimeIndex.Entry maxTimestamp;
     private volatile long createdMs;
     private long firstTimestamp = UNKNOWN;
@@ -77,8 +80,16 @@ public final class Segment {
     void reset(int validBytes) {
         maxTimestamp = indexes.times.last();
         sizeBytes = validBytes;
+        isTimestampUnconfirmed = validBytes > 0;
         bytesSinceIndexEntry = 0;
         firstTimestamp = UNKNOWN;
+    }
+
+    /// Extends the segment over damaged bytes. The next batch gets an index entry, without which no
+    /// search could reach it.
+    void extendTo(int position) {
+        sizeBytes = position;
+        bytesSinceIndexEntry = Integer.MAX_VALUE;
     }
 
     public BatchFile file() {
@@ -124,6 +135,23 @@ public final class Segment {
     public long largestTimestampMs() throws IOException {
         long timestamp = maxTimestamp.timestampMs();
         return timestamp >= 0 ? timestamp : lastModifiedMs();
+    }
+
+    /// Corrects a largest timestamp that is too low because the time index is damaged. Reads the
+    /// batch headers after the last entry of that index, once. Must not run during an append.
+    public void confirmLargestTimestamp() throws IOException {
+        if (!isTimestampUnconfirmed) {
+            return;
+        }
+        FileLease lease = file.lease();
+        try {
+            maxTimestamp = BatchSearch.maxTimestamp(this, lease);
+        } catch (DamagedSegmentException e) {
+            e.report();
+        } finally {
+            lease.release();
+        }
+        isTimestampUnconfirmed = false;
     }
 
     /// Whether an append must go to a new segment. Source: Kafka 4.3.1 LogSegment.shouldRoll.
@@ -224,9 +252,42 @@ public final class Segment {
     /// @param lease a lease from [#leaseLog]
     /// @param until the byte position at which the search ends
     /// @return null if there is no such batch before `until`
+    /// @throws DamagedSegmentException if the search meets an invalid header
     public @Nullable BatchPosition find(FileLease lease, long offset, int until)
             throws IOException {
         return BatchSearch.find(this, lease, offset, until);
+    }
+
+    /// Verifies the headers of the batches that start within `bytes` after the position `from`.
+    ///
+    /// @param endOffset the base offset of the next segment, or the log end offset
+    /// @return `bytes`, or the size of the batches before the first invalid one
+    /// @throws DamagedSegmentException if the very first batch is invalid
+    public int verifyHeaders(FileLease lease, int from, int bytes, long endOffset)
+            throws IOException {
+        return BatchSearch.verifyHeaders(this, lease, from, bytes, endOffset);
+    }
+
+    /// Checks that the batch at `position` ends before `endOffset`, where this segment ends.
+    public void checkBelow(int position, long lastOffset, long endOffset)
+            throws DamagedSegmentException {
+        if (lastOffset >= endOffset) {
+            throw new DamagedSegmentException(
+                    this,
+                    position,
+                    "offset " + lastOffset + " in a segment that ends before " + endOffset);
+        }
+    }
+
+    /// Whether the last entry of an index is in `[fromOffset, untilOffset)`. If the file has no
+    /// batch in that range, it was shortened: compaction and truncation also rewrite the indexes.
+    public boolean hasIndexed(long fromOffset, long untilOffset) {
+        long byOffset = indexes.offsets.count() == 0 ? -1 : indexes.offsets.lastOffset();
+        TimeIndex.Entry time = indexes.times.last();
+        long byTime = time.timestampMs() <= 0 ? -1 : time.offset();
+        // An index that Kafka has preallocated ends in zeros, which stand for the base offset.
+        return (byOffset > baseOffset && byOffset >= fromOffset && byOffset < untilOffset)
+                || (byTime >= fromOffset && byTime < untilOffset);
     }
 
     /// Returns the offset after the last batch, by scanning from the last index entry, or the base
@@ -266,7 +327,7 @@ public final class Segment {
     }
 
     public BatchFileScan scan(FileLease lease, int from, int until, int chunkBytes) {
-        return new BatchFileScan(lease.file(), from, until, chunkBytes);
+        return new BatchFileScan(this, lease.file(), from, until, chunkBytes);
     }
 
     /// Makes the segment inactive: writes its indexes and releases their memory.
@@ -306,15 +367,29 @@ public final class Segment {
     }
 
     /// Returns the position of the first batch that ends at or after `offset`, or the segment size
-    /// if there is no such batch.
+    /// if there is no such batch. Returns the position of any damage that hides the batch.
     public long positionOf(long offset) throws IOException {
         FileLease lease = file.lease();
         try {
             BatchPosition first = find(lease, offset, sizeBytes);
             return first == null ? sizeBytes : first.position();
+        } catch (DamagedSegmentException e) {
+            return e.position();
         } finally {
             lease.release();
         }
+    }
+
+    /// Whether this process has found damage in the segment.
+    public boolean isDamaged() {
+        return damaged;
+    }
+
+    /// @return false if the segment was marked before
+    boolean markDamaged() {
+        boolean isFirst = !damaged;
+        damaged = true;
+        return isFirst;
     }
 
     /// Makes [#leaseLog] return null from now on.

@@ -1,9 +1,14 @@
 package dev.odradek.log.segment;
 
+import dev.odradek.base.disk.Disk;
+import dev.odradek.base.disk.FileStamp;
+import dev.odradek.log.index.AbortedTransaction;
 import dev.odradek.log.index.CorruptIndexException;
 import dev.odradek.log.index.TimeIndex;
+import dev.odradek.log.index.TransactionIndex;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 
 /// Restores a [Segment] from its files at startup, in one of three ways: from the summary of a
 /// clean shutdown ([#resume]), from the ends of its indexes ([#open]), or by rebuilding the indexes
@@ -17,15 +22,22 @@ public final class SegmentRecovery {
         TimeIndex.Entry lastTime = segment.timeIndex().last();
         return new SegmentSummary(
                 segment.baseOffset(),
-                file.isCreated()
-                        ? file.disk().stamp(segment.logFile())
-                        : SegmentSummary.NOT_CREATED,
+                file.isCreated() ? expectedStamp(segment) : SegmentSummary.NOT_CREATED,
                 segment.offsetIndex().count(),
                 segment.offsetIndex().lastOffset(),
                 segment.timeIndex().count(),
                 lastTime.timestampMs(),
                 lastTime.offset(),
                 segment.transactionIndex().count());
+    }
+
+    /// A file that was shortened while in use must not match its summary.
+    private static FileStamp expectedStamp(Segment segment) throws IOException {
+        FileStamp found = segment.file().disk().stamp(segment.logFile());
+        return new FileStamp(
+                found.inode(),
+                found.modifiedNs(),
+                Math.max(found.sizeBytes(), segment.sizeBytes()));
     }
 
     /// Restores the segment from `summary`, without opening any file.
@@ -72,6 +84,37 @@ public final class SegmentRecovery {
         }
         segment.indexes().clear();
         segment.reset(0);
+    }
+
+    /// Continues a rebuild at `position`. The damaged bytes before it stay part of the segment, so
+    /// that reads fail there.
+    public static void skipDamage(Segment segment, int position) {
+        segment.extendTo(position);
+    }
+
+    /// Keeps the old transaction index in a staged rebuild if it is valid, because damage may hide
+    /// markers or the first records of transactions.
+    ///
+    /// @param endOffset the base offset of the next segment
+    public static void keepAbortedTransactions(Segment segment, long endOffset) throws IOException {
+        Disk disk = segment.file().disk();
+        Path file =
+                SegmentFiles.path(
+                        segment.file().paths().directory(),
+                        segment.baseOffset(),
+                        SegmentFiles.Kind.TRANSACTION_INDEX);
+        List<AbortedTransaction> old =
+                disk.exists(file)
+                        ? TransactionIndex.parse(
+                                disk.read(file), segment.baseOffset(), endOffset - 1)
+                        : null;
+        TransactionIndex rebuilt = segment.transactionIndex();
+        if (old != null && old.size() >= rebuilt.count()) {
+            rebuilt.clear();
+            for (AbortedTransaction aborted : old) {
+                rebuilt.append(aborted);
+            }
+        }
     }
 
     /// Ends a staged rebuild: the new indexes, once durable, replace the old ones.

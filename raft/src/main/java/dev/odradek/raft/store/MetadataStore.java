@@ -8,6 +8,7 @@ import dev.odradek.raft.record.OffsetAndEpoch;
 import dev.odradek.raft.record.UnsupportedRecordException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,6 +49,7 @@ public final class MetadataStore implements LogView, AutoCloseable {
     }
 
     private void recoverSnapshots() throws IOException {
+        var obsolete = new ArrayList<Path>();
         for (String name : disk.list(directory)) {
             SnapshotName snapshot = SnapshotName.parse(name);
             if (snapshot == null) {
@@ -57,10 +59,7 @@ public final class MetadataStore implements LogView, AutoCloseable {
                     && snapshot.id().offset() >= records.startOffset()) {
                 snapshots.add(snapshot.id());
             } else {
-                log.info(
-                        "Deleting incomplete or obsolete snapshot file {}",
-                        directory.resolve(name));
-                disk.delete(directory.resolve(name));
+                obsolete.add(directory.resolve(name));
             }
         }
         OffsetAndEpoch latest = latestSnapshot();
@@ -71,6 +70,11 @@ public final class MetadataStore implements LogView, AutoCloseable {
                             + records.startOffset()
                             + ", but no snapshot covers the earlier records",
                     "restore the latest *.checkpoint file, or reformat this directory");
+        }
+        // Only now: if the first segment is lost, an older snapshot is needed with its copy.
+        for (Path file : obsolete) {
+            log.info("Deleting incomplete or obsolete snapshot file {}", file);
+            disk.delete(file);
         }
     }
 

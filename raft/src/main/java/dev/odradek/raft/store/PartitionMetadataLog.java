@@ -1,6 +1,8 @@
 package dev.odradek.raft.store;
 
 import dev.odradek.base.check.Invariant;
+import dev.odradek.base.disk.DiskFailureKind;
+import dev.odradek.base.disk.HandleCache;
 import dev.odradek.log.AppendOutcome;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.LogEnvironment;
@@ -12,8 +14,10 @@ import dev.odradek.log.ReadBound;
 import dev.odradek.log.StandaloneLog;
 import dev.odradek.log.epoch.EpochEndOffset;
 import dev.odradek.log.producer.AppendOrigin;
+import dev.odradek.log.recover.DamagedFiles;
 import dev.odradek.log.retain.RetentionConfig;
 import dev.odradek.log.segment.SegmentConfig;
+import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.raft.record.OffsetAndEpoch;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.InternalTopics;
@@ -24,6 +28,8 @@ import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The metadata log, stored in segment files like any other partition. Records are never deleted by
 /// age or size, only when a snapshot covers them. Source: Kafka class KafkaRaftLog.
@@ -31,18 +37,29 @@ public final class PartitionMetadataLog implements MetadataLog {
     /// The name of the directory below `metadata.log.dir`.
     public static final String DIRECTORY_NAME = InternalTopics.CLUSTER_METADATA + "-0";
 
-    private final PartitionLog log;
+    private static final Logger logger = LoggerFactory.getLogger(PartitionMetadataLog.class);
 
-    private PartitionMetadataLog(PartitionLog log) {
+    private final PartitionLog log;
+    private final HandleCache handles;
+    private FlushMark flushed = FlushMark.NONE;
+
+    private PartitionMetadataLog(PartitionLog log, HandleCache handles) {
         this.log = log;
+        this.handles = handles;
     }
 
     /// Opens or creates the log in `<metadataLogDir>/__cluster_metadata-0`.
     ///
     /// @param segmentBytes `metadata.log.segment.bytes`
     /// @param segmentMs `metadata.log.segment.ms`
+    /// @param isController whether the node may vote
+    /// @throws MetadataFileException if the log of a controller is damaged
     public static PartitionMetadataLog open(
-            LogEnvironment environment, Path metadataLogDir, int segmentBytes, long segmentMs)
+            LogEnvironment environment,
+            Path metadataLogDir,
+            int segmentBytes,
+            long segmentMs,
+            boolean isController)
             throws IOException {
         LogConfig config =
                 LogConfig.defaults()
@@ -51,13 +68,74 @@ public final class PartitionMetadataLog implements MetadataLog {
                                         .withSegmentBytes(segmentBytes)
                                         .withSegmentMs(segmentMs))
                         .with(RetentionConfig.FOREVER);
-        return new PartitionMetadataLog(
-                StandaloneLog.open(
+        Path directory = metadataLogDir.resolve(DIRECTORY_NAME);
+        var opened =
+                new PartitionMetadataLog(
+                        recover(environment, directory, config, isController),
+                        environment.handles());
+        boolean hadMark = environment.disk().exists(directory.resolve(FlushMark.FILE_NAME));
+        opened.markFlushed(opened.endOffset(), true);
+        if (!hadMark) {
+            environment.disk().syncDirectory(directory);
+        }
+        return opened;
+    }
+
+    private static PartitionLog recover(
+            LogEnvironment environment, Path directory, LogConfig config, boolean isController)
+            throws IOException {
+        var check = new MetadataLogCheck(environment.disk(), directory, isController);
+        while (true) {
+            try {
+                return StandaloneLog.open(
                         environment,
-                        metadataLogDir.resolve(DIRECTORY_NAME),
+                        directory,
                         InternalTopics.CLUSTER_METADATA_PARTITION,
                         Uuid.METADATA_TOPIC,
-                        config));
+                        config,
+                        check);
+            } catch (MetadataLogCheck.ObsoleteDamageException e) {
+                logger.warn(
+                        "{}. A snapshot has these records, so the log now starts at offset {}",
+                        e.getMessage(),
+                        e.intactFrom);
+                setAsideBefore(e.intactFrom, environment, directory);
+            }
+        }
+    }
+
+    private static void setAsideBefore(long offset, LogEnvironment environment, Path directory)
+            throws IOException {
+        var damaged = new DamagedFiles(environment.disk(), directory, environment.clock().wallMs());
+        for (String fileName : environment.disk().list(directory)) {
+            environment.handles().invalidate(directory.resolve(fileName));
+            SegmentFiles.Name name = SegmentFiles.parse(fileName);
+            if (name != null && name.kind() == SegmentFiles.Kind.LOG && name.offset() < offset) {
+                damaged.move(directory.resolve(fileName));
+            }
+        }
+        environment.disk().syncDirectory(directory);
+    }
+
+    /// Updates the [FlushMark]. It is synced if the previous one would no longer be true.
+    private void markFlushed(long offset, boolean isOpen) throws IOException {
+        var mark = new FlushMark(offset, log.epochs().epochForOffset(offset - 1), isOpen);
+        if (mark.equals(flushed)) {
+            return;
+        }
+        boolean isLower = offset < flushed.offset();
+        try {
+            mark.write(handles, log.directory(), isLower || !flushed.isOpen());
+            flushed = mark;
+        } catch (IOException e) {
+            if (isLower || !DiskFailureKind.of(e).isTransient()) {
+                throw e;
+            }
+            logger.debug(
+                    "Failed to write {}, retrying after the next flush: {}",
+                    FlushMark.FILE_NAME,
+                    e.toString());
+        }
     }
 
     /// Returns the underlying partition log, for inspection only.
@@ -109,6 +187,7 @@ public final class PartitionMetadataLog implements MetadataLog {
     @Override
     public void flush() throws IOException {
         run(log.maintenance()::flush);
+        markFlushed(log.recoveryPoint(), true);
     }
 
     @Override
@@ -152,11 +231,13 @@ public final class PartitionMetadataLog implements MetadataLog {
 
     @Override
     public void truncateTo(long endOffset) throws IOException {
+        markFlushed(Math.min(log.recoveryPoint(), endOffset), true);
         run(() -> log.truncateTo(endOffset));
     }
 
     @Override
     public void truncateFullyAndStartAt(long offset) throws IOException {
+        markFlushed(0, true);
         run(() -> log.truncateFullyAndStartAt(offset));
     }
 
@@ -181,6 +262,10 @@ public final class PartitionMetadataLog implements MetadataLog {
     @Override
     public void close() throws IOException {
         run(() -> StandaloneLog.close(log));
+        if (log.failure() == null) {
+            markFlushed(log.recoveryPoint(), false);
+        }
+        handles.invalidate(log.directory().resolve(FlushMark.FILE_NAME));
     }
 
     private static void run(Runnable action) throws IOException {

@@ -309,9 +309,12 @@ class MetadataQuorumTest {
         var kept = TestQuorum.config("kept", "1");
         node.quorum.append(1, List.of(kept));
         node.tasks.runDue();
+        Path mark = node.directory().resolve(".odradek-flushed");
+        byte[] beforeLastFlush = Files.readAllBytes(mark);
         node.quorum.append(1, List.of(TestQuorum.config("torn", "2")));
         node.tasks.runDue();
         node.stop();
+        Files.write(mark, beforeLastFlush);
         Path log = node.directory().resolve("00000000000000000000.log");
         byte[] bytes = Files.readAllBytes(log);
         Files.write(log, java.util.Arrays.copyOf(bytes, bytes.length - 1));

@@ -79,6 +79,12 @@ final class TestQuorum {
     /// thread, and delayed tasks are dropped.
     static MetadataStore openStore(Disk disk, Clock clock, Path logDir, int segmentBytes)
             throws IOException {
+        return openStore(disk, clock, logDir, segmentBytes, true);
+    }
+
+    static MetadataStore openStore(
+            Disk disk, Clock clock, Path logDir, int segmentBytes, boolean isController)
+            throws IOException {
         var scheduler =
                 new LogScheduler() {
                     @Override
@@ -99,7 +105,8 @@ final class TestQuorum {
         return MetadataStore.open(
                 disk,
                 logDir.resolve(PartitionMetadataLog.DIRECTORY_NAME),
-                PartitionMetadataLog.open(environment, logDir, segmentBytes, Long.MAX_VALUE / 2));
+                PartitionMetadataLog.open(
+                        environment, logDir, segmentBytes, Long.MAX_VALUE / 2, isController));
     }
 
     /// Opens the files, registers the cleared listener and starts the quorum.

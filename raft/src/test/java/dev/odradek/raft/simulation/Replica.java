@@ -153,7 +153,7 @@ final class Replica {
                 disk,
                 LOG_DIR.resolve(PartitionMetadataLog.DIRECTORY_NAME),
                 PartitionMetadataLog.open(
-                        environment, LOG_DIR, world.segmentBytes, Long.MAX_VALUE / 2));
+                        environment, LOG_DIR, world.segmentBytes, Long.MAX_VALUE / 2, true));
     }
 
     private void failed(Throwable cause) {

@@ -101,7 +101,8 @@ public final class QuorumSetup {
                         _ -> false),
                 config.metadataLogDir(),
                 segmentBytes(config),
-                config.get(QuorumSettings.METADATA_LOG_SEGMENT_MS));
+                config.get(QuorumSettings.METADATA_LOG_SEGMENT_MS),
+                config.isController());
     }
 
     static MetadataStore openStore(

@@ -67,6 +67,12 @@ final class ShardLoader {
         scanner.over(buffer);
         while (scanner.next()) {
             RecordBatchView batch = scanner.batch();
+            if (!batch.isCrcValid() || batch.lastOffset() < nextOffset) {
+                throw new IOException(
+                        "corrupt record batch at offset "
+                                + nextOffset
+                                + "; move the leadership to another replica, and replace this one");
+            }
             if (batch.magic() < BatchLayout.MAGIC) {
                 ByteBuf converted = Unpooled.buffer(batch.sizeBytes());
                 LegacyBatches.upConvert(batch, MAX_DECOMPRESSED_BYTES, converted);

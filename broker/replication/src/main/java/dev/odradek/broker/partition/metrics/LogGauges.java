@@ -36,6 +36,9 @@ public final class LogGauges {
                 metrics, "odradek.log:type=WriteBack,name=WindowMs", logs, logs::flushWindowMs);
         metrics.gauge(MANAGER + "OfflineLogDirectoryCount", logs::offlineCount);
         metrics.gauge(
+                OWN_MANAGER + "DamagedLogCount",
+                () -> (int) logs.all().stream().filter(PartitionLog::isDamaged).count());
+        metrics.gauge(
                 MANAGER + "CordonedLogDirectoryCount",
                 () -> (int) logs.paths().stream().filter(logs::isCordoned).count());
         CleanerGauges.perDirectory(

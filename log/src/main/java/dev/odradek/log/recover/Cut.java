@@ -1,0 +1,17 @@
+package dev.odradek.log.recover;
+
+import java.nio.file.Path;
+
+/// The place at which recovery is about to end a log, although more bytes or segments follow.
+///
+/// @param position the position in `file` after the last valid batch
+/// @param offset the offset after that batch
+/// @param nextBaseOffset the base offset of the next segment, or `Long.MAX_VALUE`
+/// @param hasLaterRecords whether a valid batch or a segment with content follows
+public record Cut(
+        Path file,
+        int position,
+        long offset,
+        String reason,
+        long nextBaseOffset,
+        boolean hasLaterRecords) {}

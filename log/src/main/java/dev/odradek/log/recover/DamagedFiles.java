@@ -1,0 +1,72 @@
+package dev.odradek.log.recover;
+
+import dev.odradek.base.disk.Disk;
+import dev.odradek.base.disk.DiskFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Keeps the bytes that recovery removes from a log, unless they are plainly a torn write. They go
+/// to `<segment>.log.<time>.damaged` in the partition directory, which Kafka ignores and which is
+/// deleted only with that directory.
+public final class DamagedFiles {
+    private static final Logger log = LoggerFactory.getLogger(DamagedFiles.class);
+
+    private final Disk disk;
+    private final Path directory;
+    private final long nowMs;
+
+    /// @param nowMs wall-clock time, for the file names
+    public DamagedFiles(Disk disk, Path directory, long nowMs) {
+        this.disk = disk;
+        this.directory = directory;
+        this.nowMs = nowMs;
+    }
+
+    /// Durably copies a segment's bytes from `position` on.
+    void copyTail(Path segment, long position) throws IOException {
+        Path copy = unusedName(segment);
+        try (DiskFile from = disk.open(segment, Disk.Access.READ);
+                DiskFile to = disk.open(copy, Disk.Access.CREATE)) {
+            var chunk = ByteBuffer.allocate(Disk.REWRITE_CHUNK_BYTES);
+            for (long at = position; from.read(chunk.clear(), at) > 0; at += chunk.limit()) {
+                to.write(chunk.flip(), at - position);
+            }
+            to.force(true);
+        } catch (IOException e) {
+            try {
+                disk.delete(copy);
+            } catch (IOException deleteFailure) {
+                e.addSuppressed(deleteFailure);
+            }
+            throw e;
+        }
+        disk.syncDirectory(directory);
+        log.warn(
+                "Kept segment {} from byte {} on as {}; delete that file when its records are not needed",
+                segment,
+                position,
+                copy.getFileName());
+    }
+
+    /// Renames a whole segment. The caller syncs the directory.
+    public void move(Path segment) throws IOException {
+        Path target = unusedName(segment);
+        disk.rename(segment, target);
+        log.warn(
+                "Kept segment {} as {}; delete that file when its records are not needed",
+                segment,
+                target.getFileName());
+    }
+
+    private Path unusedName(Path segment) {
+        for (long ms = nowMs; ; ms++) {
+            Path name = directory.resolve(segment.getFileName() + "." + ms + ".damaged");
+            if (!disk.exists(name)) {
+                return name;
+            }
+        }
+    }
+}

@@ -1,0 +1,166 @@
+package dev.odradek.log.recover;
+
+import dev.odradek.base.disk.Disk;
+import dev.odradek.base.disk.DiskFile;
+import dev.odradek.log.index.CorruptIndexException;
+import dev.odradek.log.recover.RecoveryRequest.Trust;
+import dev.odradek.log.segment.BatchFileScan;
+import dev.odradek.log.segment.Segment;
+import dev.odradek.log.segment.SegmentFiles;
+import dev.odradek.log.segment.SegmentFiles.Kind;
+import dev.odradek.log.segment.SegmentSummary;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Finds closed segments that have disappeared or were shortened.
+///
+/// A gap in the offsets proves nothing, because any replica may once have been compacted. The
+/// evidence is the manifest of a clean shutdown, or an index that has outlived its batches.
+///
+/// Recovery replaces both, so the loss is recorded in the segment itself: it gets one more byte,
+/// and thus ends within a batch. Reads then fail there instead of skipping the gap, and a lost
+/// first segment does not advance the log start offset, which the other replicas would adopt. Kafka
+/// ignores an incomplete last batch.
+final class LostRecords {
+    private static final Logger log = LoggerFactory.getLogger(LostRecords.class);
+
+    private final RecoveryRequest request;
+    private final Disk disk;
+    private final Map<Long, SegmentSummary> summaries = new HashMap<>();
+
+    /// @param summary the log at the last clean shutdown, or null
+    LostRecords(RecoveryRequest request, @Nullable LogSummary summary) {
+        this.request = request;
+        this.disk = request.handles().disk();
+        if (summary != null) {
+            summary.segments().forEach(each -> summaries.put(each.baseOffset(), each));
+        }
+    }
+
+    /// Creates a placeholder for each lost segment.
+    ///
+    /// @param segments the base offsets of the segments; receives those of the placeholders
+    /// @param orphans the base offsets of indexes whose segment was not visibly being deleted
+    void markMissing(TreeSet<Long> segments, Set<Long> orphans, Trust trust) throws IOException {
+        var candidates = new TreeSet<>(orphans);
+        candidates.addAll(summaries.keySet());
+        candidates.removeAll(segments);
+        for (long baseOffset : candidates.reversed()) {
+            Long previous = segments.lower(baseOffset);
+            Long next = segments.higher(baseOffset);
+            if (next == null || next <= request.logStartOffset() || !hadRecords(baseOffset)) {
+                continue;
+            }
+            // A power failure may keep any part of an unsynced creation or deletion.
+            boolean mayBeUnsynced =
+                    trust == Trust.FLUSHED && (previous == null || next > request.recoveryPoint());
+            boolean mayBeElsewhere =
+                    previous == null
+                            ? request.startRule() == StartRule.CHECKPOINT
+                            : content(previous).endOffset() > baseOffset;
+            if (!mayBeUnsynced && !mayBeElsewhere) {
+                mark(baseOffset, baseOffset, next);
+                // Retention falls back on this time.
+                disk.lastModifiedMs(file(baseOffset), disk.lastModifiedMs(file(next)));
+                segments.add(baseOffset);
+            }
+        }
+    }
+
+    private boolean hadRecords(long baseOffset) throws IOException {
+        if (!summaries.isEmpty()) {
+            return expectedBytes(baseOffset) > 0;
+        }
+        Path times = SegmentFiles.path(request.directory(), baseOffset, Kind.TIME_INDEX);
+        if (!disk.exists(times)) {
+            return false;
+        }
+        try (DiskFile index = disk.open(times, Disk.Access.READ)) {
+            var timestamp = ByteBuffer.allocate(Long.BYTES);
+            index.read(timestamp, 0);
+            return timestamp.getLong(0) > 0;
+        }
+    }
+
+    /// Compares an opened segment with its summary.
+    ///
+    /// @throws CorruptIndexException if its indexes must be rebuilt
+    void checkIndexes(Segment segment) throws CorruptIndexException {
+        SegmentSummary summary = summaries.get(segment.baseOffset());
+        if (summary != null
+                && (isShortened(segment)
+                        || segment.transactionIndex().count() < summary.abortedTransactions()
+                        || segment.timeIndex().count() < summary.timeEntries())) {
+            throw new CorruptIndexException(
+                    segment.logFile(), "or an index of it is shorter than at the last shutdown");
+        }
+    }
+
+    /// Records the loss of a closed segment's last batches, before its indexes are rebuilt.
+    void markIfShortened(Segment segment, long nextBaseOffset) throws IOException {
+        if (!isShortened(segment) && !segment.hasIndexed(segment.baseOffset(), nextBaseOffset)) {
+            return;
+        }
+        Content content = content(segment.baseOffset());
+        long end = content.endOffset();
+        if (content.isComplete()
+                && end < nextBaseOffset
+                && (isShortened(segment) || segment.hasIndexed(end, nextBaseOffset))) {
+            mark(segment.baseOffset(), end, nextBaseOffset);
+        }
+    }
+
+    private boolean isShortened(Segment segment) {
+        return segment.sizeBytes() < expectedBytes(segment.baseOffset());
+    }
+
+    private long expectedBytes(long baseOffset) {
+        SegmentSummary summary = summaries.get(baseOffset);
+        return summary == null ? 0 : summary.log().sizeBytes();
+    }
+
+    private void mark(long baseOffset, long fromOffset, long untilOffset) throws IOException {
+        log.error(
+                "Segment {} is missing or was shortened. Reads of offsets {} to {} fail until the file is restored, the replica is replaced, or the records are deleted",
+                file(baseOffset),
+                fromOffset,
+                untilOffset - 1);
+        request.beforeRepair().onRepair();
+        try (DiskFile file = disk.open(file(baseOffset), Disk.Access.WRITE)) {
+            file.write(ByteBuffer.allocate(1), file.sizeBytes());
+            file.force(true);
+        }
+        disk.syncDirectory(request.directory());
+    }
+
+    /// @param isComplete whether the file ends with a whole batch
+    private record Content(long endOffset, boolean isComplete) {}
+
+    private Content content(long baseOffset) throws IOException {
+        try (DiskFile file = disk.open(file(baseOffset), Disk.Access.READ);
+                var scan =
+                        new BatchFileScan(
+                                file,
+                                0,
+                                Math.clamp(file.sizeBytes(), 0, Integer.MAX_VALUE),
+                                BatchFileScan.SCAN_CHUNK_BYTES)) {
+            long endOffset = baseOffset;
+            while (scan.next()) {
+                endOffset = scan.batch().nextOffset();
+            }
+            return new Content(endOffset, !scan.hasEndedEarly());
+        }
+    }
+
+    private Path file(long baseOffset) {
+        return SegmentFiles.path(request.directory(), baseOffset, Kind.LOG);
+    }
+}

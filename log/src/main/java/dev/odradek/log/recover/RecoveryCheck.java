@@ -1,0 +1,23 @@
+package dev.odradek.log.recover;
+
+import dev.odradek.wire.record.RecordBatchView;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/// Rules that the owner of a log adds to its recovery. An exception ends the recovery before any
+/// record is removed.
+public interface RecoveryCheck {
+    RecoveryCheck NONE = new RecoveryCheck() {};
+
+    /// Returns why a scanned batch is invalid despite its CRC, or null if it is valid.
+    ///
+    /// @param expectedOffset the offset after the previous batch
+    default @Nullable String problem(RecordBatchView batch, long expectedOffset) {
+        return null;
+    }
+
+    default void beforeCut(Cut cut) throws IOException {}
+
+    /// @param endOffset the offset after the last valid batch, or -1 if the log has no segment
+    default void atEnd(long endOffset) throws IOException {}
+}

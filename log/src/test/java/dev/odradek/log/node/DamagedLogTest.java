@@ -1,0 +1,301 @@
+package dev.odradek.log.node;
+
+import static dev.odradek.log.Batches.batch;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.odradek.log.Batches;
+import dev.odradek.log.LogFailureException;
+import dev.odradek.log.LogSlice;
+import dev.odradek.log.PartitionLog;
+import dev.odradek.log.ReadBound;
+import dev.odradek.log.producer.AppendOrigin;
+import dev.odradek.log.segment.SegmentFiles;
+import dev.odradek.log.segment.SegmentFiles.Kind;
+import dev.odradek.wire.record.BatchScanner;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Damages the files of a log with offsets 0 to 39, in segments of ten batches.
+@SuppressWarnings("NullAway.Init") // JUnit sets the fields
+final class DamagedLogTest {
+    private static final int BATCH_BYTES = batch().ofSize(1, 100).readableBytes();
+    private static final long NOW_MS = 1_800_000_000_000L;
+
+    @TempDir Path path;
+    private TestNode node;
+    private PartitionLog log;
+
+    private enum Damage {
+        ZEROED_START,
+        ZEROED_MIDDLE,
+        LENGTH_BIT,
+        MAGIC_BIT,
+        HIGHER_OFFSET,
+        LOWER_OFFSET,
+        HIGHER_FIRST_OFFSET,
+        HIGHER_LAST_OFFSET,
+        CUT_WITHIN_BATCH,
+        CUT_BETWEEN_BATCHES,
+        LAST_BATCH_LOST,
+        EMPTIED;
+
+        void apply(Path file) throws IOException {
+            byte[] bytes = Files.readAllBytes(file);
+            int middle = 4 * BATCH_BYTES;
+            switch (this) {
+                case ZEROED_START -> Arrays.fill(bytes, 0, 400, (byte) 0);
+                case ZEROED_MIDDLE -> Arrays.fill(bytes, middle, middle + 400, (byte) 0);
+                case LENGTH_BIT -> bytes[middle + 9] ^= 1;
+                case MAGIC_BIT -> bytes[middle + 16] ^= 1;
+                case HIGHER_OFFSET -> bytes[middle + 7] ^= 1;
+                case LOWER_OFFSET -> bytes[middle + 7] ^= 2;
+                case HIGHER_FIRST_OFFSET -> bytes[7] ^= 1;
+                case HIGHER_LAST_OFFSET -> bytes[9 * BATCH_BYTES + 7] ^= 8;
+                case CUT_WITHIN_BATCH -> bytes = Arrays.copyOf(bytes, middle + 80);
+                case CUT_BETWEEN_BATCHES -> bytes = Arrays.copyOf(bytes, middle);
+                case LAST_BATCH_LOST -> bytes = Arrays.copyOf(bytes, 9 * BATCH_BYTES);
+                case EMPTIED -> bytes = new byte[0];
+            }
+            Files.write(file, bytes);
+        }
+    }
+
+    @BeforeEach
+    void fill() {
+        node = new TestNode(path);
+        node.wallMs.set(NOW_MS);
+        node.trustsPageCache = true;
+        node.config =
+                node.config.with(
+                        node.config
+                                .segments()
+                                .withSegmentBytes(10 * BATCH_BYTES)
+                                .withIndexIntervalBytes(200));
+        log = node.start();
+        for (int i = 0; i < 40; i++) {
+            log.appendAsLeader(batch().at(NOW_MS + i).ofSize(1, 100), 0, AppendOrigin.CLIENT);
+        }
+        log.maintenance().flush();
+        node.directories.checkpoints().writeRecoveryPoints();
+    }
+
+    @AfterEach
+    void close() {
+        node.close();
+    }
+
+    private Path file(long baseOffset, Kind kind) {
+        return SegmentFiles.path(node.partitionPath(), baseOffset, kind);
+    }
+
+    private void stop(boolean cleanly) {
+        if (cleanly) {
+            node.stop();
+        } else {
+            node.kill();
+        }
+    }
+
+    /// Reads as a consumer does, and fails on a gap.
+    private void consume(int maxBytes) throws IOException {
+        log.highWatermark(log.logEndOffset());
+        for (long offset = 0; offset < 40; ) {
+            var slice = (LogSlice) log.read(offset, maxBytes, ReadBound.HIGH_WATERMARK, true);
+            ByteBuf bytes = Unpooled.buffer();
+            slice.readInto(bytes);
+            slice.release();
+            var scanner = new BatchScanner().over(bytes);
+            assertThat(scanner.next()).as("a batch at offset %d", offset).isTrue();
+            do {
+                assertThat(scanner.batch().baseOffset()).isEqualTo(offset++);
+            } while (scanner.next());
+        }
+    }
+
+    private void assertOnlyDamagedRangeFails() throws IOException {
+        assertThatThrownBy(() -> consume(1)).isInstanceOf(LogFailureException.class);
+        assertThatThrownBy(() -> consume(1 << 20)).isInstanceOf(LogFailureException.class);
+        assertThat(log.isDamaged()).isTrue();
+        assertThat(log.failure()).isNull();
+        assertThat(countFrom(20)).isEqualTo(20);
+    }
+
+    private int countFrom(long offset) throws IOException {
+        return Batches.values(TestNode.readAll(log, offset, ReadBound.LOG_END)).size();
+    }
+
+    private List<Path> keptFiles() throws IOException {
+        try (var files = Files.list(node.partitionPath())) {
+            return files.filter(file -> file.toString().endsWith(".damaged")).sorted().toList();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void failsReadsOfSegmentDamagedInUse(Damage damage) throws IOException {
+        damage.apply(file(10, Kind.LOG));
+        assertOnlyDamagedRangeFails();
+        log = node.restart();
+        assertOnlyDamagedRangeFails();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void failsReadsOfSegmentDamagedAfterKill(Damage damage) throws IOException {
+        node.kill();
+        damage.apply(file(10, Kind.LOG));
+        log = node.start();
+        assertOnlyDamagedRangeFails();
+        log = node.restart();
+        assertOnlyDamagedRangeFails();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void rebuiltIndexDoesNotHideDamage(Damage damage) throws IOException {
+        node.stop();
+        damage.apply(file(10, Kind.LOG));
+        Files.delete(file(10, Kind.OFFSET_INDEX));
+        log = node.start();
+        assertOnlyDamagedRangeFails();
+        assertThatThrownBy(
+                        () -> {
+                            for (int i = 10; i < 20; i++) {
+                                log.offsetForTimestamp(NOW_MS + i);
+                            }
+                        })
+                .isInstanceOf(LogFailureException.class);
+    }
+
+    @Test
+    void rebuiltIndexReachesBatchesAfterDamage() throws IOException {
+        node.stop();
+        Damage.ZEROED_START.apply(file(10, Kind.LOG));
+        Files.delete(file(10, Kind.OFFSET_INDEX));
+        log = node.start();
+        assertThat(countFrom(13)).isEqualTo(27);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0,true", "0,false", "10,true", "10,false"})
+    void failsReadsOfMissingSegmentUntilItIsRestored(long baseOffset, boolean cleanly)
+            throws IOException {
+        stop(cleanly);
+        byte[] content = Files.readAllBytes(file(baseOffset, Kind.LOG));
+        Files.delete(file(baseOffset, Kind.LOG));
+        node.start();
+        log = node.restart();
+        assertThat(log.logStartOffset()).isZero();
+        assertOnlyDamagedRangeFails();
+
+        node.stop();
+        Files.write(file(baseOffset, Kind.LOG), content);
+        log = node.start();
+        consume(1);
+    }
+
+    @Test
+    void interruptedDeletionIsNoDamage() throws IOException {
+        node.kill();
+        Files.move(file(0, Kind.LOG), Path.of(file(0, Kind.LOG) + ".deleted"));
+        assertThat(node.start().logStartOffset()).isEqualTo(10);
+    }
+
+    @Test
+    void gapsCopiedFromCompactedLeaderAreNoDamage() throws IOException {
+        for (int offset = 45; offset < 120; offset += 3) {
+            log.appendAsFollower(batch().offset(offset).epoch(0).ofSize(1, 100));
+        }
+        node.stop();
+        Files.delete(file(30, Kind.TIME_INDEX));
+        log = node.start();
+        for (int offset = 43; offset < 118; offset++) {
+            assertThat(countFrom(offset)).isEqualTo((120 - offset) / 3);
+        }
+        assertThat(log.isDamaged()).isFalse();
+    }
+
+    @ParameterizedTest
+    @EnumSource(
+            names = {"ZEROED_MIDDLE", "LENGTH_BIT", "MAGIC_BIT", "HIGHER_OFFSET", "LOWER_OFFSET"})
+    void keepsBytesCutFromActiveSegment(Damage damage) throws IOException {
+        node.kill();
+        damage.apply(file(30, Kind.LOG));
+        byte[] before = Files.readAllBytes(file(30, Kind.LOG));
+        assertThat(node.start().logEndOffset()).isEqualTo(34);
+        assertThat(keptFiles().getFirst())
+                .hasBinaryContent(Arrays.copyOfRange(before, 4 * BATCH_BYTES, before.length));
+    }
+
+    @Test
+    void keepsLaterSegmentsWithoutRecoveryPoint() throws IOException {
+        node.kill();
+        node.trustsPageCache = false;
+        Files.delete(path.resolve("recovery-point-offset-checkpoint"));
+        Damage.MAGIC_BIT.apply(file(10, Kind.LOG));
+        assertThat(node.start().logEndOffset()).isEqualTo(14);
+        assertThat(keptFiles()).hasSize(3);
+    }
+
+    @Test
+    void keepsNothingOfTornWrite() throws IOException {
+        log.appendAsLeader(batch().ofSize(1, 100), 0, AppendOrigin.CLIENT);
+        node.kill();
+        Files.write(file(40, Kind.LOG), Arrays.copyOf(Files.readAllBytes(file(40, Kind.LOG)), 90));
+        assertThat(node.start().logEndOffset()).isEqualTo(40);
+        assertThat(keptFiles()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void ignoresImpossibleLogStartCheckpoint(boolean cleanly) throws IOException {
+        stop(cleanly);
+        Files.writeString(path.resolve("log-start-offset-checkpoint"), "0\n1\norders 0 95\n");
+        log = node.start();
+        consume(1);
+    }
+
+    @Test
+    void zeroedTimeIndexDoesNotExpireSegment() throws IOException {
+        node.kill();
+        Files.write(file(0, Kind.TIME_INDEX), new byte[12]);
+        log = node.start();
+        log.highWatermark(40);
+        assertThat(log.maintenance().applyRetention()).isZero();
+    }
+
+    @Test
+    void rebuildsLostTransactionIndex() throws IOException {
+        log.appendAsLeader(
+                batch().producer(9, 0, 0).transactional().of("a"), 0, AppendOrigin.CLIENT);
+        log.appendAsLeader(
+                batch().producer(9, 0, -1).marker(false, 1), 0, AppendOrigin.COORDINATOR);
+        log.roll();
+        node.stop();
+        Path index = file(40, Kind.TRANSACTION_INDEX);
+        byte[] entries = Files.readAllBytes(index);
+        Files.delete(index);
+        node.start();
+        assertThat(index).hasBinaryContent(entries);
+
+        // The entry also outlives its marker.
+        node.stop();
+        Files.delete(file(40, Kind.LOG));
+        node.start();
+        assertThat(index).hasBinaryContent(entries);
+    }
+}

@@ -1,0 +1,157 @@
+package dev.odradek.raft.driver;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.odradek.base.disk.Disk;
+import dev.odradek.base.disk.DiskFile;
+import dev.odradek.log.checkpoint.EpochCheckpoint;
+import dev.odradek.log.epoch.EpochEntry;
+import dev.odradek.log.segment.SegmentFiles;
+import dev.odradek.raft.record.OffsetAndEpoch;
+import dev.odradek.raft.store.BatchCodec;
+import dev.odradek.raft.store.MetadataFileException;
+import dev.odradek.raft.store.MetadataStore;
+import dev.odradek.raft.store.PartitionMetadataLog;
+import dev.odradek.raft.store.QuorumRecord;
+import dev.odradek.sim.MetadataOrder;
+import dev.odradek.sim.SimClock;
+import dev.odradek.sim.SimDisk;
+import dev.odradek.wire.record.BatchLayout;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Damages a metadata log with the flushed offsets 0 to 11, in segments of four batches.
+@SuppressWarnings("NullAway.Init") // fill() opens the store
+final class DamagedMetadataLogTest {
+    private static final Path LOG_DIR = Path.of("/metadata");
+    private static final Path DIRECTORY = LOG_DIR.resolve(PartitionMetadataLog.DIRECTORY_NAME);
+    private static final int BATCH_BYTES = batch(0).readableBytes();
+
+    private final SimClock clock = new SimClock();
+    private final SimDisk disk =
+            new SimDisk(new SplittableRandom(1), clock, MetadataOrder.JOURNALLED);
+    private MetadataStore store;
+
+    private static ByteBuf batch(long offset) {
+        ByteBuf bytes = Unpooled.buffer();
+        BatchCodec.writeControl(
+                bytes, offset, 3, 1_000, List.of(new QuorumRecord.KraftVersion((short) 1)));
+        return bytes;
+    }
+
+    private static Path segment(long baseOffset) {
+        return SegmentFiles.path(DIRECTORY, baseOffset, SegmentFiles.Kind.LOG);
+    }
+
+    /// @return the log end offset
+    private long open(boolean isController) throws IOException {
+        disk.kill();
+        store = TestQuorum.openStore(disk.mount(), clock, LOG_DIR, 4 * BATCH_BYTES, isController);
+        return store.log().endOffset();
+    }
+
+    private void append(int batches) throws IOException {
+        for (int i = 0; i < batches; i++) {
+            store.log().append(batch(store.log().endOffset()));
+        }
+    }
+
+    private void shorten(long baseOffset, int batches) throws IOException {
+        try (DiskFile file = disk.mount().open(segment(baseOffset), Disk.Access.UPDATE)) {
+            file.truncate((long) batches * BATCH_BYTES);
+        }
+    }
+
+    private void assertControllerRefusesToStart() {
+        assertThatThrownBy(() -> open(true)).isInstanceOf(MetadataFileException.class);
+    }
+
+    @BeforeEach
+    void fill() throws IOException {
+        open(true);
+        append(12);
+        store.log().flush();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void controllerRefusesAnyFlippedByteAndRemovesNothing(boolean cleanly) throws IOException {
+        if (cleanly) {
+            store.close();
+        }
+        for (Path file : List.of(segment(4), segment(8))) {
+            for (long at = 2L * BATCH_BYTES; at < 4L * BATCH_BYTES; at++) {
+                disk.flipBit(file, 8 * at + at % 8);
+                assertControllerRefusesToStart();
+                disk.flipBit(file, 8 * at + at % 8);
+            }
+        }
+        assertThat(open(true)).isEqualTo(12);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 4, 8})
+    void controllerRefusesShortenedOrMissingSegment(long baseOffset) throws IOException {
+        shorten(baseOffset, 3);
+        assertControllerRefusesToStart();
+        disk.mount().delete(segment(baseOffset));
+        assertControllerRefusesToStart();
+    }
+
+    @Test
+    void controllerRefusesDamageInDirectoryOfOtherRelease() throws IOException {
+        disk.mount().delete(DIRECTORY.resolve(".odradek-flushed"));
+        disk.flipBit(segment(8), 8 * 9);
+        assertControllerRefusesToStart();
+    }
+
+    @Test
+    void brokerTruncatesAndKeepsTheBytes() throws IOException {
+        disk.flipBit(segment(4), 8 * 30);
+        assertThat(open(false)).isEqualTo(4);
+        assertThat(disk.peekNames(DIRECTORY))
+                .filteredOn(name -> name.endsWith(".damaged"))
+                .hasSize(2);
+    }
+
+    @Test
+    void recoversFromWriteTornOutOfOrderAfterTruncation() throws IOException {
+        store.log().truncateTo(9);
+        append(3);
+        disk.flipBit(segment(8), 8L * (BATCH_BYTES + 30));
+        assertThat(open(true)).isEqualTo(9);
+    }
+
+    @Test
+    void acceptsTruncationByOtherRelease() throws IOException {
+        store.close();
+        shorten(8, 1);
+        try (DiskFile file = disk.mount().open(segment(8), Disk.Access.UPDATE)) {
+            file.write(batch(9).setInt(BatchLayout.LEADER_EPOCH_AT, 4).nioBuffer(), BATCH_BYTES);
+        }
+        EpochCheckpoint.write(
+                disk.mount(), DIRECTORY, List.of(new EpochEntry(3, 0), new EpochEntry(4, 9)));
+        assertThat(open(true)).isEqualTo(10);
+    }
+
+    @Test
+    void startsWithoutDamagedSegmentThatSnapshotCovers() throws IOException {
+        try (var snapshot =
+                store.snapshotFiles()
+                        .create(new OffsetAndEpoch(9, 3), 0, 0, "test", (short) 0, null)) {
+            snapshot.finish();
+        }
+        disk.flipBit(segment(4), 8 * 30);
+        assertThat(open(true)).isEqualTo(12);
+        assertThat(store.startOffset()).isEqualTo(8);
+    }
+}
