@@ -3,6 +3,7 @@ package dev.odradek.broker.restore;
 import dev.odradek.broker.plugin.ClusterClient;
 import dev.odradek.broker.plugin.RestoreClient;
 import dev.odradek.broker.tier.restore.TopicPlan;
+import dev.odradek.broker.tier.store.Ownership;
 import dev.odradek.broker.tier.topic.CatalogRecord;
 import dev.odradek.broker.tier.topic.CatalogRecords;
 import dev.odradek.log.remote.PartitionId;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// The segments of the topics to restore that `__remote_log_metadata` already has, so that a
@@ -34,19 +36,12 @@ final class RecordedSegments {
         this.topicIds = topicIds;
     }
 
-    static RecordedSegments read(
-            RestoreClient client, int metadataPartitions, List<TopicPlan> plans) {
-        var recorded =
-                new RecordedSegments(
-                        metadataPartitions,
-                        plans.stream().map(TopicPlan::id).collect(Collectors.toSet()));
-        Set<Integer> relevant =
-                plans.stream()
-                        .flatMap(plan -> plan.partitions().values().stream())
-                        .map(plan ->
-                                CatalogRecords.partitionOf(plan.partition(), metadataPartitions))
-                        .collect(Collectors.toSet());
-        client.read(InternalTopics.REMOTE_LOG_METADATA, relevant, recorded::apply);
+    static RecordedSegments read(RestoreClient client, int metadataPartitions, Set<Uuid> topicIds) {
+        var recorded = new RecordedSegments(metadataPartitions, topicIds);
+        client.read(
+                InternalTopics.REMOTE_LOG_METADATA,
+                IntStream.range(0, metadataPartitions).boxed().collect(Collectors.toSet()),
+                recorded::apply);
         return recorded;
     }
 
@@ -79,20 +74,36 @@ final class RecordedSegments {
     }
 
     /// Returns the records that bring all segments of a plan to the state COPY_FINISHED.
-    Stream<RestoreClient.Value> missing(TopicPlan plan) {
+    Stream<RestoreClient.Value> missing(TopicPlan plan, Ownership ownership) {
         return plan.segments()
+                .map(ownership::applyTo)
                 .flatMap(segment -> {
                     RemoteSegment known = of(segment.partition()).get(segment.id());
-                    int partition =
-                            CatalogRecords.partitionOf(segment.partition(), metadataPartitions);
+
                     return Stream.of(SegmentState.COPY_STARTED, SegmentState.COPY_FINISHED)
                             .filter(state -> known == null || known.state().compareTo(state) < 0)
                             .map(state ->
                                     segment.withState(
                                             state, segment.brokerId(), segment.eventTimestampMs()))
-                            .map(change ->
-                                    new RestoreClient.Value(
-                                            partition, CatalogRecords.encode(change)));
+                            .map(this::recordOf);
                 });
+    }
+
+    /// Returns the records that transfer the borrowed segments to the cluster. They repeat a state,
+    /// so they have no effect on a segment whose deletion starts meanwhile.
+    List<RestoreClient.Value> transfers() {
+        return partitions.values().stream()
+                .flatMap(segments -> segments.all().stream())
+                .filter(segment -> segment.state() == SegmentState.COPY_FINISHED)
+                .filter(segment -> Ownership.of(segment) == Ownership.BORROWED)
+                .map(Ownership.OWNED::applyTo)
+                .map(this::recordOf)
+                .toList();
+    }
+
+    private RestoreClient.Value recordOf(RemoteSegment change) {
+        return new RestoreClient.Value(
+                CatalogRecords.partitionOf(change.partition(), metadataPartitions),
+                CatalogRecords.encode(change));
     }
 }

@@ -2,17 +2,21 @@ package dev.odradek.broker.restore;
 
 import dev.odradek.broker.plugin.ClusterClient.RequestFailedException;
 import dev.odradek.broker.tier.restore.BucketSurvey;
+import dev.odradek.broker.tier.restore.PartitionPlan;
 import dev.odradek.broker.tier.restore.TopicPlan;
+import dev.odradek.broker.tier.store.Ownership;
 import dev.odradek.broker.tier.store.StoreException;
 import dev.odradek.wire.codec.Uuid;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// One run of the tool: chooses an incarnation of each selected topic, and restores it. A topic
@@ -53,7 +57,22 @@ final class Restore {
         if (cluster != null && !plans.isEmpty()) {
             restore(cluster, plans, existing.keySet());
         }
-        return report.finish(options.isDryRun(), survey.topics().size());
+        if (cluster != null && options.ownership() == Ownership.OWNED) {
+            takeOwnership(cluster, existing);
+        }
+        return report.finish(options.isDryRun(), survey.topics().size(), options.ownership());
+    }
+
+    private void takeOwnership(TargetCluster target, Map<String, Uuid> existing) {
+        var restoredEarlier = new HashSet<Uuid>();
+        existing.forEach((topic, id) -> {
+            if (candidates(topic).contains(id)) {
+                restoredEarlier.add(id);
+            }
+        });
+        if (!restoredEarlier.isEmpty()) {
+            report.transferred(target.takeOwnership(restoredEarlier));
+        }
     }
 
     /// A mistyped selection must not restore something else, or pass for a success.
@@ -77,14 +96,20 @@ final class Restore {
         return missing.isEmpty();
     }
 
+    /// Returns the incarnations of a topic that the options permit.
+    private Set<Uuid> candidates(String topic) {
+        var candidates = new TreeSet<>(survey.incarnations(topic));
+        if (!Collections.disjoint(candidates, options.topicIds())) {
+            candidates.retainAll(options.topicIds());
+        }
+        return candidates;
+    }
+
     /// Returns the plan of a topic, or null if there is nothing to do for it.
     private @Nullable TopicPlan plan(String topic, @Nullable Uuid existingId)
             throws StoreException {
         Set<Uuid> all = survey.incarnations(topic);
-        var candidates = new TreeSet<>(all);
-        if (!Collections.disjoint(all, options.topicIds())) {
-            candidates.retainAll(options.topicIds());
-        }
+        Set<Uuid> candidates = candidates(topic);
         if (cluster != null && existingId != null) {
             if (!candidates.contains(existingId)) {
                 report.failed(
@@ -116,6 +141,13 @@ final class Restore {
             report.failed(topic, "it has no complete, readable segment");
             return null;
         }
+        if (options.maxLeaderEpoch() == null
+                && plan.partitions().values().stream().anyMatch(PartitionPlan::isForked)) {
+            report.failed(
+                    topic,
+                    "superseded segments were copied after those that replace them, so two clusters have written to this prefix. Choose a history with --max-leader-epoch");
+            return null;
+        }
         if (unreadable > 0 && !options.skipsUnreadable()) {
             report.failed(
                     topic,
@@ -128,7 +160,9 @@ final class Restore {
 
     /// Starts all topics before it waits for any, so that their replicas load in parallel.
     private void restore(TargetCluster target, List<TopicPlan> plans, Set<String> existing) {
-        RecordedSegments recorded = target.recordedSegments(plans);
+        RecordedSegments recorded =
+                target.recordedSegments(
+                        plans.stream().map(TopicPlan::id).collect(Collectors.toSet()));
         var started = new ArrayList<TopicPlan>();
         for (TopicPlan plan : plans) {
             if (attempt(plan, () -> target.start(plan, existing.contains(plan.name()), recorded))

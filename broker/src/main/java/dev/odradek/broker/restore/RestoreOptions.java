@@ -4,6 +4,8 @@ import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.TopicConfig;
 import dev.odradek.broker.config.setting.Setting;
 import dev.odradek.broker.config.table.TopicSettings;
+import dev.odradek.broker.tier.restore.BucketSurvey;
+import dev.odradek.broker.tier.store.Ownership;
 import dev.odradek.wire.codec.Uuid;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 /// @param topics selects topics by their whole name; all if it is empty
 /// @param topicIds the incarnations to prefer
 /// @param replicationFactor -1 for the cluster's default
+/// @param keyPrefixes the prefixes to search in addition to the configured one
+/// @param maxLeaderEpoch copies with records of a later epoch are ignored; null for no limit
 record RestoreOptions(
         Path file,
         List<String> overrides,
@@ -38,6 +42,9 @@ record RestoreOptions(
         Set<Uuid> topicIds,
         short replicationFactor,
         Map<String, String> topicConfigs,
+        List<String> keyPrefixes,
+        @Nullable Integer maxLeaderEpoch,
+        Ownership ownership,
         boolean skipsUnreadable,
         boolean isDryRun,
         long timeoutMs) {
@@ -79,6 +86,21 @@ record RestoreOptions(
                 .action(Arguments.append())
                 .metavar("NAME=VALUE")
                 .help("a topic config; retention is unlimited unless it is set here");
+        parser.addArgument("--key-prefix")
+                .action(Arguments.append())
+                .metavar("PREFIX")
+                .help(
+                        "also restores the segments under this prefix, such as an earlier rsm.config.key.prefix");
+        parser.addArgument("--max-leader-epoch")
+                .type(Integer.class)
+                .choices(Arguments.range(0, Integer.MAX_VALUE))
+                .metavar("N")
+                .help(
+                        "ignores segments of later leader epochs, such as those that a rehearsal wrote");
+        parser.addArgument("--take-ownership")
+                .action(Arguments.storeTrue())
+                .help(
+                        "lets the cluster delete the restored objects; only if the old cluster will never run again");
         parser.addArgument("--skip-unreadable")
                 .action(Arguments.storeTrue())
                 .help("restores a topic even if some segments are damaged or cannot be decrypted");
@@ -117,6 +139,9 @@ record RestoreOptions(
                             .collect(Collectors.toCollection(TreeSet::new)),
                     replicationFactor == null ? -1 : replicationFactor.shortValue(),
                     topicConfigs(list(values, "config")),
+                    list(values, "key_prefix"),
+                    values.getInt("max_leader_epoch"),
+                    values.getBoolean("take_ownership") ? Ownership.OWNED : Ownership.BORROWED,
                     values.getBoolean("skip_unreadable"),
                     values.getBoolean("dry_run"),
                     values.getLong("timeout_ms"));
@@ -164,7 +189,14 @@ record RestoreOptions(
         return configs;
     }
 
-    boolean selects(String topic) {
+    BucketSurvey.Scope scope() {
+        return new BucketSurvey.Scope(
+                this::selects,
+                keyPrefixes,
+                Objects.requireNonNullElse(maxLeaderEpoch, Integer.MAX_VALUE));
+    }
+
+    private boolean selects(String topic) {
         return topics.isEmpty()
                 || topics.stream().anyMatch(pattern -> pattern.matcher(topic).matches());
     }

@@ -3,6 +3,7 @@ package dev.odradek.broker.restore;
 import dev.odradek.broker.tier.restore.Lineage;
 import dev.odradek.broker.tier.restore.PartitionPlan;
 import dev.odradek.broker.tier.restore.TopicPlan;
+import dev.odradek.broker.tier.store.Ownership;
 import dev.odradek.wire.codec.Uuid;
 import java.io.PrintStream;
 import java.time.Instant;
@@ -76,12 +77,26 @@ final class RestoreReport {
                                     lineage.endOffset() - 1,
                                     count(plan.segments().size(), "segment"),
                                     Instant.ofEpochMilli(plan.lastCopiedMs())));
+            if (lineage.logStartOffset() < lineage.startOffset()) {
+                out.println(
+                        "    Missing: offsets %d to %d. Unless they were deleted after the last copy, name their prefix with --key-prefix"
+                                .formatted(lineage.logStartOffset(), lineage.startOffset() - 1));
+            }
             examples(
                     lineage.gaps(),
                     gap ->
                             "Missing: offsets %d to %d"
                                     .formatted(gap.firstOffset(), gap.lastOffset()));
         }
+        examples(
+                plan.superseded(),
+                copy ->
+                        "Superseded by leader epoch %d: records up to offset %d of epoch %d, copied at %s"
+                                .formatted(
+                                        Lineage.lastEpoch(plan.segments().getLast()),
+                                        copy.endOffset(),
+                                        Lineage.lastEpoch(copy),
+                                        Instant.ofEpochMilli(copy.eventTimestampMs())));
         examples(plan.unreadable(), problem -> "Unreadable: " + problem);
         examples(
                 plan.openTransactions(),
@@ -117,13 +132,17 @@ final class RestoreReport {
         out.println("Restored topic " + plan.name());
     }
 
+    void transferred(int segments) {
+        out.println("Taking ownership of " + count(segments, "segment") + " restored earlier");
+    }
+
     void failed(String topic, String reason) {
         failures++;
         out.println("Cannot restore topic " + topic + ": " + reason);
     }
 
     /// Prints the summary, and returns whether no topic failed.
-    boolean finish(boolean isDryRun, int topics) {
+    boolean finish(boolean isDryRun, int topics, Ownership ownership) {
         out.println();
         out.println(
                 (isDryRun
@@ -135,11 +154,24 @@ final class RestoreReport {
                 Not in the bucket, and therefore not restored:
                   - records after the last offsets above, which had not been copied yet
                   - topics without any copied segment, and such partitions after the last one above
+                  - segments under other key prefixes than rsm.config.key.prefix and --key-prefix
                   - topic configs, group offsets, transactional IDs, ACLs, users and quotas
                 Restart any producer that connected to the cluster before the restore.
-                Warning: the cluster deletes these segments when they expire or their topic is deleted.
-                Two clusters must never share a bucket prefix, so do not start the old cluster again.
                 """);
+        out.print(
+                switch (ownership) {
+                    case OWNED ->
+                            """
+                            Warning: the cluster deletes these segments when they expire or their topic is deleted.
+                            Two clusters must never share a bucket prefix, so do not start the old cluster again.
+                            """;
+                    case BORROWED ->
+                            """
+                            The objects that this run restores stay in the bucket when they expire or their topic is deleted.
+                            Once the old cluster is stopped for good, run this command again with --take-ownership.
+                            Two clusters must never share a bucket prefix for new segments: give a rehearsal its own.
+                            """;
+                });
         return failures == 0;
     }
 

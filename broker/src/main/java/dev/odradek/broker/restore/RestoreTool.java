@@ -112,7 +112,7 @@ public final class RestoreTool {
             }
             var survey =
                     new BucketSurvey(
-                            store, tasks.pool("download", DOWNLOAD_THREADS), options::selects);
+                            store, tasks.pool("download", DOWNLOAD_THREADS), options.scope());
             return new Restore(options, survey, cluster, new RestoreReport(out)).run();
         }
     }

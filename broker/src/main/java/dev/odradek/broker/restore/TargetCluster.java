@@ -96,13 +96,22 @@ final class TargetCluster {
                         .get(TopicSettings.RESTORE.name()));
     }
 
-    RecordedSegments recordedSegments(List<TopicPlan> plans) {
+    RecordedSegments recordedSegments(Set<Uuid> topicIds) {
         Set<String> topic = Set.of(InternalTopics.REMOTE_LOG_METADATA);
         await(() ->
                 client.partitions(topic).isEmpty()
                         ? "the brokers have not created " + InternalTopics.REMOTE_LOG_METADATA
                         : null);
-        return RecordedSegments.read(client, client.partitions(topic).size(), plans);
+        return RecordedSegments.read(client, client.partitions(topic).size(), topicIds);
+    }
+
+    /// Transfers the segments that earlier runs have borrowed, and returns their number.
+    int takeOwnership(Set<Uuid> topicIds) {
+        List<RestoreClient.Value> transfers = recordedSegments(topicIds).transfers();
+        if (!options.isDryRun()) {
+            client.write(InternalTopics.REMOTE_LOG_METADATA, transfers.stream());
+        }
+        return transfers.size();
     }
 
     /// Creates the topic and records its segments, or only validates the creation in a dry run.
@@ -118,7 +127,8 @@ final class TargetCluster {
             throw new RequestFailedException(
                     "the bucket has newer segments than when its restore began. Stop the cluster that writes them");
         }
-        client.write(InternalTopics.REMOTE_LOG_METADATA, recorded.missing(plan));
+        client.write(
+                InternalTopics.REMOTE_LOG_METADATA, recorded.missing(plan, options.ownership()));
         client.setTopicConfig(
                 plan.name(), TopicSettings.RESTORE.name(), restore.recorded().toString());
     }

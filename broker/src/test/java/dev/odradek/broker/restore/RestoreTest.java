@@ -21,6 +21,7 @@ import dev.odradek.broker.tier.restore.BucketSurvey;
 import dev.odradek.broker.tier.store.StoreException;
 import dev.odradek.log.checkpoint.EpochCheckpoint;
 import dev.odradek.log.epoch.EpochEntry;
+import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.producer.ProducerSnapshot;
 import dev.odradek.log.remote.IndexType;
 import dev.odradek.log.remote.PartitionId;
@@ -61,6 +62,7 @@ class RestoreTest {
     private Path bucket;
     private BucketStore store;
     private long copies;
+    private LeaderEpochs epochs = LeaderEpochs.of(List.of(new EpochEntry(0, 0)));
 
     @BeforeEach
     void open() throws IOException {
@@ -91,7 +93,7 @@ class RestoreTest {
                         startOffset + 9,
                         0,
                         4,
-                        List.of(new EpochEntry(0, startOffset)),
+                        epochs.truncateFromStart(startOffset).entries(),
                         true,
                         null,
                         SegmentState.COPY_STARTED,
@@ -99,19 +101,20 @@ class RestoreTest {
                         copies);
         Path path = Files.write(directory.resolve("segment"), new byte[4]);
         try (DiskFile records = disk.open(path, Disk.Access.READ)) {
-            store.copy(segment, new Source(records, path));
+            store.copy(segment, new Source(records, path, epochs));
         }
         return "%s/%s-%s/%d/%020d-%s"
                 .formatted(bucket, topic, topicId, partition, startOffset, segment.id());
     }
 
-    private record Source(DiskFile records, Path recordsPath) implements SegmentSource {
+    private record Source(DiskFile records, Path recordsPath, LeaderEpochs epochs)
+            implements SegmentSource {
         @Override
         public byte @Nullable [] index(IndexType type) {
             return switch (type) {
                 case OFFSET, TIMESTAMP -> new byte[0];
                 case PRODUCER_SNAPSHOT -> ProducerSnapshot.encode(List.of());
-                case LEADER_EPOCH -> EpochCheckpoint.encode(List.of(new EpochEntry(0, 0)));
+                case LEADER_EPOCH -> EpochCheckpoint.encode(epochs.entries());
                 case TRANSACTION -> null;
             };
         }
@@ -135,7 +138,7 @@ class RestoreTest {
         try (WorkerPool downloads = tasks.pool("download", 2)) {
             return new Restore(
                             options,
-                            new BucketSurvey(store, downloads, options::selects),
+                            new BucketSurvey(store, downloads, options.scope()),
                             null,
                             new RestoreReport(new PrintStream(out, true, StandardCharsets.UTF_8)))
                     .run();
@@ -167,6 +170,39 @@ class RestoreTest {
     }
 
     @Test
+    void namesTheOldestOffsetsIfTheyAreMissingAndFindsThemUnderAnotherPrefix() throws Exception {
+        copy("orders", OLD, 0, 0);
+        Files.move(
+                bucket.resolve("orders-" + OLD),
+                Files.createDirectory(bucket.resolve("earlier")).resolve("orders-" + OLD));
+        copy("orders", OLD, 0, 10);
+
+        assertThat(dryRun()).isTrue();
+        assertThat(report()).contains("Missing: offsets 0 to 9");
+
+        assertThat(dryRun("--key-prefix", "earlier/")).isTrue();
+        assertThat(report()).contains("offsets 0 to 19 in 2 segments").doesNotContain("Missing");
+    }
+
+    @Test
+    void doesNotPreferTheSegmentsOfARehearsalToLaterOnesOfTheOwner() throws Exception {
+        LeaderEpochs ofOwner = epochs;
+        copy("orders", OLD, 0, 0);
+        epochs = LeaderEpochs.of(List.of(new EpochEntry(0, 0), new EpochEntry(1000, 10)));
+        copy("orders", OLD, 0, 10);
+        epochs = ofOwner;
+        copy("orders", OLD, 0, 10);
+        copy("orders", OLD, 0, 20);
+
+        assertThat(dryRun()).isFalse();
+        assertThat(report())
+                .contains("Superseded by leader epoch 1000: records up to offset 29 of epoch 0");
+
+        assertThat(dryRun("--max-leader-epoch", "999")).isTrue();
+        assertThat(report()).contains("offsets 0 to 29 in 3 segments");
+    }
+
+    @Test
     void restoresATopicWithUnreadableSegmentsOnlyOnRequest() throws Exception {
         copy("orders", OLD, 0, 0);
         Files.writeString(Path.of(copy("orders", OLD, 0, 10) + ".rsm-manifest"), "{");
@@ -188,7 +224,7 @@ class RestoreTest {
     void doesNotTakeLostAccessToTheStoreForUnreadableSegments() throws Exception {
         copy("orders", OLD, 0, 0);
         try (WorkerPool downloads = tasks.pool("download", 2)) {
-            var survey = new BucketSurvey(store, downloads, _ -> true);
+            var survey = new BucketSurvey(store, downloads, options().scope());
             Files.move(bucket, directory.resolve("unmounted"));
 
             assertThatThrownBy(() -> survey.plan("orders", OLD))

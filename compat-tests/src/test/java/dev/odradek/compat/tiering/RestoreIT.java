@@ -109,6 +109,22 @@ class RestoreIT {
                         .extracting(Entry::key)
                         .containsExactly("committed");
             }
+
+            assertThat(
+                            succeeded(
+                                    LostCluster.restore(
+                                            cluster.member(1).node(),
+                                            bootstrap,
+                                            "--topic",
+                                            ORDERS,
+                                            "--take-ownership")))
+                    .contains("Taking ownership of 9 segments");
+            topics.delete(ORDERS);
+            var _ =
+                    Await.until(
+                            "the deletion of the owned objects",
+                            () -> objects.keySet().stream().filter(Files::exists).count(),
+                            left -> left <= objects.size() - 3 * 9);
         }
     }
 

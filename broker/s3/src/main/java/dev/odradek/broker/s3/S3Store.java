@@ -4,10 +4,13 @@ import dev.odradek.broker.config.NodeEnvironment;
 import dev.odradek.broker.tier.bucket.ObjectStore;
 import dev.odradek.broker.tier.bucket.S3Settings;
 import dev.odradek.broker.tier.store.StoreException;
+import dev.odradek.broker.tier.store.StoreException.Kind;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import software.amazon.awssdk.services.s3.model.ChecksumMode;
 import software.amazon.awssdk.services.s3.model.GetObjectRequest;
@@ -160,6 +163,31 @@ public final class S3Store implements ObjectStore {
                     }
                     return keys;
                 });
+    }
+
+    /// Follows continuation tokens, because some servers and S3's directory buckets do not sort
+    /// their listings. Continuing after the last key of a page would then skip keys.
+    @Override
+    public void forEachKey(String prefix, Consumer<String> action) throws StoreException {
+        var request = ListObjectsV2Request.builder().bucket(settings.bucket()).prefix(prefix);
+        var tokens = new HashSet<String>();
+        while (true) {
+            ListObjectsV2Response page =
+                    calls.run("Listing", prefix, s3 -> s3.listObjectsV2(request.build()));
+            page.contents().forEach(object -> action.accept(object.key()));
+            String token = Objects.requireNonNullElse(page.nextContinuationToken(), "");
+            if (token.isEmpty() && !Objects.requireNonNullElse(page.isTruncated(), false)) {
+                return;
+            }
+            if (token.isEmpty() || !tokens.add(token)) {
+                throw new StoreException(
+                        Kind.MISCONFIGURED,
+                        "Listing bucket "
+                                + settings.bucket()
+                                + " failed: the server truncated the listing without a new continuation token. It must support ListObjectsV2");
+            }
+            request.continuationToken(token);
+        }
     }
 
     /// Fails all calls in flight.

@@ -182,6 +182,35 @@ class S3FaultsTest {
     }
 
     @Test
+    void findsAllKeysOfAnUnsortedListing() throws Exception {
+        server.script(exchange ->
+                exchange.respond(
+                        200,
+                        exchange.head().contains("continuation-token=next")
+                                ? "<ListBucketResult><Contents><Key>a</Key></Contents></ListBucketResult>"
+                                : "<ListBucketResult><Contents><Key>b</Key></Contents><NextContinuationToken>next</NextContinuationToken></ListBucketResult>"));
+        var keys = new ArrayList<String>();
+
+        store().forEachKey("", keys::add);
+
+        assertThat(keys).containsExactly("b", "a");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "<IsTruncated>true</IsTruncated>",
+                "<NextContinuationToken>same</NextContinuationToken>"
+            })
+    void listingThatCannotBeContinuedIsAnError(String page) {
+        server.script(exchange ->
+                exchange.respond(200, "<ListBucketResult>" + page + "</ListBucketResult>"));
+
+        assertThat(failure(Kind.MISCONFIGURED, () -> store().forEachKey("", _ -> {})))
+                .contains("ListObjectsV2");
+    }
+
+    @Test
     void listContinuesAfterAnEmptyPage() throws Exception {
         server.script(exchange ->
                 exchange.respond(

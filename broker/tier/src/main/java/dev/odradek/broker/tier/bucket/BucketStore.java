@@ -1,6 +1,7 @@
 package dev.odradek.broker.tier.bucket;
 
 import dev.odradek.broker.config.NodeEnvironment;
+import dev.odradek.broker.tier.bucket.BucketSettings.CustomField;
 import dev.odradek.broker.tier.store.SegmentStore;
 import dev.odradek.broker.tier.store.StoreException;
 import dev.odradek.broker.tier.store.StoreException.Kind;
@@ -11,15 +12,16 @@ import dev.odradek.log.remote.SegmentSource;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Stores each segment as three objects: its records, its indexes and a manifest. The layout is
 /// described in `docs/reference/remote-store.md`. [BucketStores] creates instances.
 public final class BucketStore implements SegmentStore {
-    private static final int KEYS_PER_PAGE = 1000;
 
     private final ObjectStore objects;
     private final BucketSettings settings;
@@ -136,7 +138,7 @@ public final class BucketStore implements SegmentStore {
     /// Also reads one byte of a segment if there is one, because that is a separate permission.
     @Override
     public void probe() throws StoreException {
-        for (String key : list("", 1)) {
+        for (String key : firstKey()) {
             if (ListedSegment.parse(key.substring(settings.keyPrefix().length())) != null) {
                 readFirstByte(key);
             }
@@ -145,7 +147,7 @@ public final class BucketStore implements SegmentStore {
 
     /// Fails if the bucket cannot be listed. Unlike [#probe], it depends on no particular object.
     public void probeListing() throws StoreException {
-        var _ = list("", 1);
+        var _ = firstKey();
     }
 
     private void readFirstByte(String key) throws StoreException {
@@ -163,45 +165,49 @@ public final class BucketStore implements SegmentStore {
         }
     }
 
-    /// Lists the segments under the configured prefix: those of each partition together, ordered by
-    /// start offset. Ignores objects that are not in the layout.
-    public void forEachSegment(Consumer<ListedSegment> action) throws StoreException {
-        ListedSegment current = null;
-        List<String> page = list("", KEYS_PER_PAGE);
-        while (!page.isEmpty()) {
-            for (String key : page) {
-                ListedSegment next =
-                        ListedSegment.parse(key.substring(settings.keyPrefix().length()));
-                if (next == null) {
-                    continue;
-                }
-                if (current != null
-                        && current.is(next.partition(), next.startOffset(), next.id())) {
-                    next = next.with(current);
-                } else if (current != null) {
-                    action.accept(current);
-                }
-                current = next;
-            }
-            page = list(page.getLast(), KEYS_PER_PAGE);
+    /// Returns the prefix under which new segments are stored.
+    public String keyPrefix() {
+        return settings.keyPrefix();
+    }
+
+    /// Lists the segments under a prefix, in any order. Ignores objects that are not in the layout.
+    public void forEachSegment(String prefix, Consumer<ListedSegment> action)
+            throws StoreException {
+        var incomplete = new LinkedHashMap<String, ListedSegment>();
+        try {
+            objects.forEachKey(
+                    prefix,
+                    key -> {
+                        ListedSegment object = ListedSegment.parse(key.substring(prefix.length()));
+                        if (object == null) {
+                            return;
+                        }
+                        String stem = key.substring(0, key.lastIndexOf('.'));
+                        ListedSegment segment = incomplete.merge(stem, object, ListedSegment::with);
+                        if (segment.isComplete()) {
+                            incomplete.remove(stem);
+                            action.accept(segment);
+                        }
+                    });
+        } catch (StoreException e) {
+            throw masked(e, prefix);
         }
-        if (current != null) {
-            action.accept(current);
-        }
+        incomplete.values().forEach(action);
     }
 
     /// Reads the metadata of a listed segment from its manifest.
     ///
-    /// @return the segment in state [SegmentState#COPY_FINISHED], without custom metadata
+    /// @return the segment in state [SegmentState#COPY_FINISHED]. Its custom metadata has the
+    ///   prefix if that is not the configured one, or if new copies record theirs
     /// @throws StoreException of kind `MISCONFIGURED` if its key pair is not configured, among
     ///   others
-    public RemoteSegment describe(ListedSegment listed) throws StoreException {
-        var keys =
-                SegmentKeys.of(
-                        settings.keyPrefix(),
-                        listed.partition(),
-                        listed.startOffset(),
-                        listed.id());
+    public RemoteSegment describe(String prefix, ListedSegment listed) throws StoreException {
+        var keys = SegmentKeys.of(prefix, listed.partition(), listed.startOffset(), listed.id());
+        CustomMetadata location =
+                !prefix.equals(keyPrefix())
+                                || settings.customFields().contains(CustomField.OBJECT_PREFIX)
+                        ? keys.customMetadata(Set.of(CustomField.OBJECT_PREFIX), 0)
+                        : null;
         try {
             return reader.manifest(
                     keys.manifest(),
@@ -210,16 +216,16 @@ public final class BucketStore implements SegmentStore {
                         if (!listed.is(segment.partition(), segment.startOffset(), segment.id())) {
                             throw new IllegalArgumentException("it describes " + segment);
                         }
-                        return segment;
+                        return segment.withCustomMetadata(location);
                     });
         } catch (StoreException e) {
             throw masked(e, keys.prefix());
         }
     }
 
-    private List<String> list(String after, int limit) throws StoreException {
+    private List<String> firstKey() throws StoreException {
         try {
-            return objects.list(settings.keyPrefix(), after, limit);
+            return objects.list(settings.keyPrefix(), "", 1);
         } catch (StoreException e) {
             throw masked(e, settings.keyPrefix());
         }

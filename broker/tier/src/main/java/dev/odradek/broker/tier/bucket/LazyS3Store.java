@@ -153,6 +153,14 @@ final class LazyS3Store implements ObjectStore {
         return call(store -> store.list(prefix, after, limit));
     }
 
+    @Override
+    public void forEachKey(String prefix, Consumer<String> action) throws StoreException {
+        this.<@Nullable Void, StoreException>call(store -> {
+            store.forEachKey(prefix, action);
+            return null;
+        });
+    }
+
     /// The class loader stays open, because abandoned calls may still load classes.
     @Override
     public void close() {

@@ -5,6 +5,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.function.Consumer;
 
 /// A bucket of immutable objects, such as S3 or a directory.
 ///
@@ -59,6 +60,17 @@ public interface ObjectStore extends AutoCloseable {
 
     /// Returns up to `limit` keys that start with `prefix` and follow `after`, in ascending order.
     List<String> list(String prefix, String after, int limit) throws StoreException;
+
+    /// Passes all keys that start with `prefix` to `action`, in any order. A store that cannot
+    /// guarantee the order of [#list] must override this.
+    default void forEachKey(String prefix, Consumer<String> action) throws StoreException {
+        int keysPerPage = 1000;
+        List<String> page = list(prefix, "", keysPerPage);
+        while (!page.isEmpty()) {
+            page.forEach(action);
+            page = list(prefix, page.getLast(), keysPerPage);
+        }
+    }
 
     @Override
     void close();

@@ -3,6 +3,7 @@ package dev.odradek.broker.tier.copy;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.retry.ExponentialBackoff;
 import dev.odradek.broker.partition.Traffic;
+import dev.odradek.broker.tier.store.Ownership;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.RemoteSegments;
 import dev.odradek.log.remote.SegmentState;
@@ -175,6 +176,14 @@ final class Deletions {
     }
 
     private void deleteObjects(Deletion deletion) {
+        if (Ownership.of(deletion.segment) == Ownership.BORROWED) {
+            log.info(
+                    "Leaving the objects of {} in remote storage, because it was restored without --take-ownership",
+                    deletion.segment);
+            deletion.isSettled = true;
+            finish(deletion);
+            return;
+        }
         RemoteSegment segment = context.changed(deletion.segment, SegmentState.DELETE_STARTED);
         context.metrics().mark(segment, Traffic.REMOTE_DELETES, 1);
         context.deletes()

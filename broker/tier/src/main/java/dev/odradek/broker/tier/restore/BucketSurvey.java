@@ -10,6 +10,8 @@ import dev.odradek.log.remote.PartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.wire.codec.Uuid;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -25,8 +27,19 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds the topics in a bucket, and reads their manifests. Never modifies the bucket. Blocks.
 public final class BucketSurvey {
+    /// The part of a bucket to restore.
+    ///
+    /// @param topics selects topics by name
+    /// @param otherPrefixes the key prefixes to search after the configured one
+    /// @param maxLeaderEpoch copies with records of a later epoch are ignored
+    public record Scope(Predicate<String> topics, List<String> otherPrefixes, int maxLeaderEpoch) {}
+
     private final BucketStore store;
     private final WorkerPool downloads;
+    private final Scope scope;
+
+    /// The first prefix under which each segment is complete, by segment ID.
+    private final Map<Uuid, String> prefixes = new HashMap<>();
 
     /// The listed segments by topic name, topic ID and partition.
     private final SortedMap<String, Map<Uuid, SortedMap<Integer, List<ListedSegment>>>> listed =
@@ -35,20 +48,30 @@ public final class BucketSurvey {
     /// Lists the bucket.
     ///
     /// @param downloads reads manifests in parallel
-    /// @param isWanted selects topics by name
-    public BucketSurvey(BucketStore store, WorkerPool downloads, Predicate<String> isWanted)
+    public BucketSurvey(BucketStore store, WorkerPool downloads, Scope scope)
             throws StoreException {
         this.store = store;
         this.downloads = downloads;
-        store.forEachSegment(segment -> {
-            PartitionId partition = segment.partition();
-            if (isWanted.test(partition.topic())) {
-                listed.computeIfAbsent(partition.topic(), _ -> new TreeMap<>())
-                        .computeIfAbsent(partition.topicId(), _ -> new TreeMap<>())
-                        .computeIfAbsent(partition.partition(), _ -> new ArrayList<>())
-                        .add(segment);
-            }
-        });
+        this.scope = scope;
+        var searched = new LinkedHashSet<>(scope.otherPrefixes());
+        searched.addFirst(store.keyPrefix());
+        for (String prefix : searched) {
+            store.forEachSegment(prefix, segment -> add(prefix, segment));
+        }
+    }
+
+    private void add(String prefix, ListedSegment segment) {
+        PartitionId partition = segment.partition();
+        if (!scope.topics().test(partition.topic()) || prefixes.containsKey(segment.id())) {
+            return;
+        }
+        if (segment.isComplete()) {
+            prefixes.put(segment.id(), prefix);
+        }
+        listed.computeIfAbsent(partition.topic(), _ -> new TreeMap<>())
+                .computeIfAbsent(partition.topicId(), _ -> new TreeMap<>())
+                .computeIfAbsent(partition.partition(), _ -> new ArrayList<>())
+                .add(segment);
     }
 
     /// Returns the names of the topics, sorted.
@@ -115,6 +138,7 @@ public final class BucketSurvey {
                                             read.stream()
                                                     .flatMap(each ->
                                                             Stream.ofNullable(each.segment()))
+                                                    .filter(this::isInScope)
                                                     .toList(),
                                             segments.size() - read.size(),
                                             read.stream()
@@ -126,9 +150,16 @@ public final class BucketSurvey {
                                 firstFailure));
     }
 
+    private boolean isInScope(RemoteSegment copy) {
+        return Lineage.lastEpoch(copy) <= scope.maxLeaderEpoch();
+    }
+
     private Manifest manifest(ListedSegment listedSegment) throws StoreException {
         try {
-            RemoteSegment segment = store.describe(listedSegment);
+            RemoteSegment segment =
+                    store.describe(
+                            Objects.requireNonNull(prefixes.get(listedSegment.id())),
+                            listedSegment);
             return CatalogRecords.isEncodable(segment)
                     ? new Manifest(segment, null)
                     : new Manifest(

@@ -13,12 +13,14 @@ import java.util.List;
 ///
 /// @param segments in offset order; never empty
 /// @param startOffset the first offset of the log, which may lie within the first segment
-public record Lineage(List<CountedSegment> segments, long startOffset) {
+/// @param logStartOffset the log start offset at the time of the last copy. The offsets from there
+///   to `startOffset` were deleted later, or their segments were not found
+public record Lineage(List<CountedSegment> segments, long startOffset, long logStartOffset) {
     /// Orders segments by the state of the log at their end. The greatest is the *head*, whose
     /// epochs define the lineage. A later epoch wins over a higher offset, because its leader
     /// truncated the records that it lacked.
     static final Comparator<RemoteSegment> RECENCY =
-            Comparator.<RemoteSegment>comparingInt(segment -> segment.epochs().getLast().epoch())
+            Comparator.comparingInt(Lineage::lastEpoch)
                     .thenComparingLong(RemoteSegment::endOffset)
                     .thenComparing(RemoteSegment::id);
 
@@ -31,7 +33,13 @@ public record Lineage(List<CountedSegment> segments, long startOffset) {
         long logStartOffset = epochs.entries().getFirst().startOffset();
         var chain = new ArrayList<CountedSegment>();
         copies.from(logStartOffset, epochs).forEach(chain::add);
-        return new Lineage(chain, Math.max(logStartOffset, chain.getFirst().startOffset()));
+        return new Lineage(
+                chain, Math.max(logStartOffset, chain.getFirst().startOffset()), logStartOffset);
+    }
+
+    /// Returns the leader epoch of a segment's last record.
+    public static int lastEpoch(RemoteSegment segment) {
+        return segment.epochs().getLast().epoch();
     }
 
     /// Returns the offset after the last record.

@@ -2,12 +2,15 @@ package dev.odradek.broker.tier.restore;
 
 import dev.odradek.broker.partition.RemoteLookups.LogState;
 import dev.odradek.broker.tier.store.StoreException;
+import dev.odradek.log.epoch.EpochEntry;
+import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.producer.ProducerEntry;
 import dev.odradek.log.producer.ProducerSnapshot;
 import dev.odradek.log.remote.PartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.RemoteSegments;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -17,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param lineage null if no segment is usable
 /// @param segments the segments to record: the lineage and its head
+/// @param superseded the copies that end with records of another history, most recent first
 /// @param producers the producer state at the end of the lineage
 /// @param incomplete the number of segments that lack one of their objects
 /// @param unused the number of readable copies that are not in `segments`
@@ -26,6 +30,7 @@ public record PartitionPlan(
         PartitionId partition,
         @Nullable Lineage lineage,
         List<RemoteSegment> segments,
+        List<RemoteSegment> superseded,
         List<ProducerEntry> producers,
         int incomplete,
         int unused,
@@ -65,6 +70,9 @@ public record PartitionPlan(
                         partition,
                         lineage,
                         List.copyOf(chosen),
+                        candidates.reversed().stream()
+                                .filter(copy -> diverges(copy, state.epochs()))
+                                .toList(),
                         Objects.requireNonNull(ProducerSnapshot.decode(state.producerSnapshot())),
                         incomplete,
                         candidates.size() - chosen.size(),
@@ -76,7 +84,34 @@ public record PartitionPlan(
             }
         }
         return new PartitionPlan(
-                partition, null, List.of(), List.of(), incomplete, 0, problems, lastCopiedMs);
+                partition,
+                null,
+                List.of(),
+                List.of(),
+                List.of(),
+                incomplete,
+                0,
+                problems,
+                lastCopiedMs);
+    }
+
+    private static boolean diverges(RemoteSegment copy, LeaderEpochs epochs) {
+        List<EpochEntry> untilEnd = epochs.truncateFromEnd(copy.endOffset() + 1).entries();
+        return !untilEnd.isEmpty() && untilEnd.getLast().epoch() != Lineage.lastEpoch(copy);
+    }
+
+    /// Whether a superseded history was continued after a later leader had begun to copy. That
+    /// indicates a second cluster, so the higher epoch need not be the history that counts.
+    public boolean isForked() {
+        return superseded.stream()
+                .max(Comparator.comparingLong(RemoteSegment::eventTimestampMs))
+                .filter(last ->
+                        segments.stream()
+                                .anyMatch(chosen ->
+                                        Lineage.lastEpoch(chosen) > Lineage.lastEpoch(last)
+                                                && chosen.eventTimestampMs()
+                                                        < last.eventTimestampMs()))
+                .isPresent();
     }
 
     /// Returns the message of a failure that concerns only one segment, and rethrows any other.

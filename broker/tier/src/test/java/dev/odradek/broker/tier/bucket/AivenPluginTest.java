@@ -4,6 +4,7 @@ import static dev.odradek.broker.tier.bucket.BucketFixtures.readAll;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.odradek.broker.tier.store.Ownership;
 import dev.odradek.log.epoch.EpochEntry;
 import dev.odradek.log.remote.CustomMetadata;
 import dev.odradek.log.remote.IndexType;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Shares a directory with Aiven's plug-in: each reads and deletes what the other wrote.
 class AivenPluginTest {
@@ -141,11 +143,37 @@ class AivenPluginTest {
             local.assertStored(store, stored);
             local.assertRange(store, stored, sizeBytes / 2 - 5, 10, Unpooled.buffer());
             var listed = new ArrayList<ListedSegment>();
-            store.forEachSegment(listed::add);
+            store.forEachSegment(store.keyPrefix(), listed::add);
             assertThat(listed).hasSize(1);
-            assertThat(store.describe(listed.getFirst())).isEqualTo(local.segment());
+            assertThat(
+                            store.describe(store.keyPrefix(), listed.getFirst())
+                                    .withCustomMetadata(null))
+                    .isEqualTo(local.segment());
             store.delete(stored);
             assertThat(root).isEmptyDirectory();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"cluster/a-", "rehearsal/"})
+    void bothReadABorrowedSegment(String ownPrefix) throws Exception {
+        Map<String, String> config = config(Encoding.PLAIN, "key.prefix=" + ownPrefix);
+        try (var local = segment(0, 100);
+                BucketStore owner = builtIn(config(Encoding.PLAIN));
+                BucketStore store = builtIn(config);
+                RemoteStorageManager plugin = plugin(config)) {
+            owner.copy(local.segment(), local);
+            var listed = new ArrayList<ListedSegment>();
+            store.forEachSegment(owner.keyPrefix(), listed::add);
+            RemoteSegment found = store.describe(owner.keyPrefix(), listed.getFirst());
+
+            RemoteSegment borrowed = Ownership.BORROWED.applyTo(found);
+
+            local.assertStored(store, borrowed);
+            assertThat(readAll(plugin.fetchLogSegment(toKafka(borrowed), 0)))
+                    .isEqualTo(local.bytes());
+            assertThat(Ownership.of(borrowed)).isEqualTo(Ownership.BORROWED);
+            assertThat(Ownership.OWNED.applyTo(borrowed)).isEqualTo(found);
         }
     }
 

@@ -351,12 +351,13 @@ class BucketStoreTest {
         objects.objects.put("a/other-cluster/" + objects.objects.lastKey(), new byte[0]);
 
         var listed = new ArrayList<ListedSegment>();
-        store.forEachSegment(listed::add);
+        store.forEachSegment("a/", listed::add);
 
-        assertThat(listed).extracting(ListedSegment::startOffset).containsExactly(9L, 20L, 100L);
-        assertThat(listed).extracting(ListedSegment::isComplete).containsExactly(true, false, true);
-        assertThat(store.describe(listed.getFirst())).isEqualTo(LocalSegment.metadata(9, 500));
-        assertThat(store.describe(listed.getLast())).isEqualTo(LocalSegment.metadata(100, 500));
+        assertThat(listed).extracting(ListedSegment::startOffset).containsExactly(9L, 100L, 20L);
+        assertThat(listed).extracting(ListedSegment::isComplete).containsExactly(true, true, false);
+        assertThat(store.describe("a/", listed.getFirst()))
+                .isEqualTo(LocalSegment.metadata(9, 500));
+        assertThat(store.describe("a/", listed.get(1))).isEqualTo(LocalSegment.metadata(100, 500));
     }
 
     @Test

@@ -196,7 +196,7 @@ class DamagedObjectsTest {
             BucketStore store = objects.store(List.of());
             try {
                 store.read(SEGMENT, 0, SIZE_BYTES, Unpooled.buffer());
-                store.describe(listed);
+                store.describe("", listed);
             } catch (StoreException e) {
                 assertThat(e.kind()).isEqualTo(Kind.DAMAGED);
             }
