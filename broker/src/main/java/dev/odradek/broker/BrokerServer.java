@@ -21,6 +21,7 @@ import dev.odradek.broker.node.NodeParts;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.RemoteTier;
 import dev.odradek.broker.plugin.Plugins;
+import dev.odradek.broker.replica.HandoverPart;
 import dev.odradek.broker.replica.PartitionIoPart;
 import dev.odradek.broker.replica.ReplicationPart;
 import dev.odradek.broker.replica.local.LogsPart;
@@ -69,6 +70,7 @@ final class BrokerServer {
     private final LogsPart logs;
     private final MembershipPart membership;
     private final ReplicationPart replication;
+    private final HandoverPart handovers;
     private final CoordinatorsPart coordinators;
     private final TelemetryPart telemetry;
     private final NodeParts parts;
@@ -112,6 +114,7 @@ final class BrokerServer {
         this.replication =
                 new ReplicationPart(
                         node, logs, membership, tier == null ? RemoteTier.NONE : tier.remote());
+        this.handovers = new HandoverPart(node, membership, replication);
         this.coordinators = new CoordinatorsPart(node, membership, replication, policies);
         var io =
                 new PartitionIoPart(
@@ -130,6 +133,7 @@ final class BrokerServer {
                         shares, // Writes to the share coordinator, so it closes first.
                         coordinators, // Load the partitions that replication has applied.
                         membership,
+                        handovers,
                         io,
                         new SlownessPart(node, membership, replication),
                         tier == null
@@ -257,7 +261,7 @@ final class BrokerServer {
             return CompletableFuture.completedFuture(null);
         }
         return deadlines.orContinue(
-                membership.lifecycle().shutDown(),
+                handovers.prepareShutdown().thenCompose(_ -> membership.lifecycle().shutDown()),
                 CONTROLLED_SHUTDOWN_TIMEOUT_MS,
                 () ->
                         log.warn(

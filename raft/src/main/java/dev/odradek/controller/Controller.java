@@ -10,6 +10,7 @@ import dev.odradek.controller.broker.BrokerSessions;
 import dev.odradek.controller.decision.ClusterHistory;
 import dev.odradek.controller.decision.ClusterView;
 import dev.odradek.controller.decision.Decision;
+import dev.odradek.controller.partition.HandoverControl;
 import dev.odradek.controller.recovery.UncleanRecovery;
 import dev.odradek.controller.spi.ConfigRules;
 import dev.odradek.controller.spi.ControllerContext;
@@ -87,6 +88,7 @@ public final class Controller implements QuorumListener {
     private final List<VersionedRecord> bootstrap;
     private final BrokerSessions sessions;
     private final Balancer balancer;
+    private final HandoverControl handovers;
     private final UncleanRecovery recovery;
     private final Controls controls;
     private final SnapshotTrigger snapshots;
@@ -130,12 +132,16 @@ public final class Controller implements QuorumListener {
         Consumer<Decision<?>> append = decision -> run(_ -> decision, _ -> {}, _ -> {});
         balancer = new Balancer(queue, planner, clock, quorum, settings, this::view, append);
         recovery = new UncleanRecovery(queue, clock, this::view, append);
+        handovers =
+                new HandoverControl(
+                        queue, clock, this::view, decision -> run(_ -> decision, _ -> {}, _ -> {}));
         controls =
                 new Controls(
                         settings,
                         quorum,
                         sessions,
                         balancer,
+                        handovers,
                         recovery,
                         mutations,
                         random,
@@ -241,7 +247,12 @@ public final class Controller implements QuorumListener {
                         failed ->
                                 queue.execute(() ->
                                         failed.ifPresentOrElse(
-                                                respond, () -> run(decide, respond, reject))));
+                                                respond,
+                                                () ->
+                                                        run(
+                                                                prerequisite.next(decide),
+                                                                respond,
+                                                                reject))));
                 return;
             }
             append(decision);
@@ -447,6 +458,7 @@ public final class Controller implements QuorumListener {
         recovery.reset(epoch);
         sessions.reset(newest(), clock.monotonicMs());
         balancer.earlyFences.activate(sessions);
+        handovers.activate();
         try {
             appendBatch(
                     Activation.records(
@@ -542,6 +554,9 @@ public final class Controller implements QuorumListener {
     }
 
     private ClusterView view() {
-        return new ClusterView(history.newest(), configs).with(balancer.slowBrokers).with(recovery);
+        return new ClusterView(history.newest(), configs)
+                .with(balancer.slowBrokers)
+                .with(handovers)
+                .with(recovery);
     }
 }

@@ -40,10 +40,7 @@ public final class ControllerApis {
                 Apis.INCREMENTAL_ALTER_CONFIGS,
                 CLIENTS,
                 (c, view, from, q) -> c.configs.alter(view, from, q));
-        register(
-                Apis.ELECT_LEADERS,
-                CLIENTS,
-                (c, view, _, q) -> c.slowBrokers.onOperatorElections(c.partitions.elect(view, q)));
+        register(Apis.ELECT_LEADERS, CLIENTS, (c, view, _, q) -> c.elections.elect(view, q));
         register(
                 Apis.ALTER_PARTITION_REASSIGNMENTS,
                 CLIENTS,

@@ -1,6 +1,5 @@
 package dev.odradek.controller;
 
-import dev.odradek.controller.balance.slow.SlowBrokers;
 import dev.odradek.controller.broker.BrokerControl;
 import dev.odradek.controller.broker.BrokerSessions;
 import dev.odradek.controller.broker.ProducerIdControl;
@@ -8,8 +7,10 @@ import dev.odradek.controller.broker.RegistrationControl;
 import dev.odradek.controller.config.ConfigControl;
 import dev.odradek.controller.config.FeatureControl;
 import dev.odradek.controller.config.QuotaControl;
+import dev.odradek.controller.partition.HandoverControl;
 import dev.odradek.controller.partition.PartitionControl;
 import dev.odradek.controller.partition.ReassignmentControl;
+import dev.odradek.controller.partition.RequestedElections;
 import dev.odradek.controller.recovery.UncleanRecovery;
 import dev.odradek.controller.security.AclControl;
 import dev.odradek.controller.security.ScramControl;
@@ -30,9 +31,9 @@ final class Controls {
     final ConfigControl configs;
     final TopicControl topics;
     final TopicDeletion deletion;
-    final PartitionControl partitions = new PartitionControl();
+    final PartitionControl partitions;
+    final RequestedElections elections;
     final ReassignmentControl reassignments = new ReassignmentControl();
-    final SlowBrokers slowBrokers;
     final FeatureControl features;
     final QuotaControl quotas;
     final ScramControl scram = new ScramControl();
@@ -50,6 +51,7 @@ final class Controls {
             Quorum quorum,
             BrokerSessions sessions,
             Balancer balancer,
+            HandoverControl handovers,
             UncleanRecovery recovery,
             MutationQuotas mutations,
             RandomGenerator random,
@@ -59,9 +61,11 @@ final class Controls {
         this.nowMs = nowMs;
         this.wallMs = wallMs;
         registrations = new RegistrationControl(settings, sessions, recovery::onUncleanRestart);
-        slowBrokers = balancer.slowBrokers;
+        partitions = new PartitionControl(handovers);
+        elections = new RequestedElections(partitions, handovers, balancer.slowBrokers);
         brokers = new BrokerControl(sessions);
         balancer.extendHeartbeats(brokers);
+        brokers.extendHeartbeats(PrivateTag.HANDOVER, handovers);
         brokers.extendHeartbeats(PrivateTag.LOG_ENDS, recovery);
         configs = new ConfigControl(settings.configPolicy());
         topics =

@@ -76,6 +76,16 @@ public record PartitionRegistration(
                 && !isr.contains(brokerId);
     }
 
+    /// Whether `newIsr` may complete a reassignment that removes the leader. Controllers have
+    /// further conditions, which depend on their release.
+    public boolean mayRemoveLeader(List<Integer> newIsr) {
+        return !removingReplicas.isEmpty()
+                && removingReplicas.contains(leader)
+                && !removingReplicas.containsAll(newIsr)
+                && addingReplicas.stream()
+                        .allMatch(id -> newIsr.contains(id) || removingReplicas.contains(id));
+    }
+
     /// Returns the replicas that remain when the ongoing reassignment, if any, has completed.
     public List<Integer> targetReplicas() {
         return removingReplicas.isEmpty()

@@ -34,6 +34,7 @@ import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.Principal;
 import dev.odradek.wire.codec.Message;
+import dev.odradek.wire.codec.RawTaggedField;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.AlterPartitionReassignmentsRequest;
 import dev.odradek.wire.message.AlterPartitionRequest;
@@ -240,7 +241,7 @@ public final class TestCluster {
         return controller.committedImage();
     }
 
-    <Q extends Message, R extends Message> AtomicReference<@Nullable R> submit(
+    public <Q extends Message, R extends Message> AtomicReference<@Nullable R> submit(
             Api<Q, R> api, int version, Q request) {
         var response = new AtomicReference<@Nullable R>();
         controller.submit(
@@ -460,9 +461,14 @@ public final class TestCluster {
     }
 
     public AlterPartitionResponse expandIsr(
-            Uuid topicId, int id, PartitionRegistration partition, List<Integer> isr) {
+            Uuid topicId,
+            int id,
+            PartitionRegistration partition,
+            List<Integer> isr,
+            RawTaggedField... tags) {
         var requested =
                 new AlterPartitionRequest.PartitionData()
+                        .unknownTaggedFields(List.of(tags))
                         .partitionIndex(id)
                         .leaderEpoch(partition.leaderEpoch())
                         .partitionEpoch(partition.partitionEpoch());
@@ -644,6 +650,11 @@ public final class TestCluster {
                             Long.parseLong(set.getOrDefault("bytes.per.second", "52428800")),
                             Long.parseLong(set.getOrDefault("frozen.ms", "1500"))),
                     List.of());
+        }
+
+        @Override
+        public long replicaLagMsMax() {
+            return 30_000;
         }
 
         @Override

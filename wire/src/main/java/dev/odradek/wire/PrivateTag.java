@@ -25,7 +25,9 @@ public enum PrivateTag {
     /// BrokerHeartbeat: present if the broker's own settings do not make it pace reassignments.
     UNPACED(0x4F4A),
     /// BrokerHeartbeat: the ends of the logs of partitions without a leader.
-    LOG_ENDS(0x4F4B);
+    LOG_ENDS(0x4F4B),
+    /// BrokerHeartbeat and AlterPartition: the steps of a planned leader change.
+    HANDOVER(0x4F50);
 
     private final int number;
 

@@ -57,6 +57,7 @@ final class MoveStarter {
         }
         ledger.countDropped(moves.size() - started.size());
         started.forEach(move -> ledger.onStarted(move, nowMs));
+        electSome();
         return started;
     }
 
@@ -81,11 +82,21 @@ final class MoveStarter {
                         ReassignmentControl.redirect(view, topic, index, partition, replicas.to());
                 replicas.directories().forEach(change::directory);
                 boolean copies = !partition.isr().containsAll(replicas.receivers());
-                if (!copies
-                        && mayLead(view, move.partition(), partition, replicas.to().getFirst())) {
+                boolean elects =
+                        !copies
+                                && mayLead(
+                                        view,
+                                        move.partition(),
+                                        partition,
+                                        replicas.to().getFirst());
+                boolean electsLater =
+                        elects && view.handovers().mustWait(move.partition(), partition.leader());
+                if (electsLater) {
+                    elections.add(move.partition());
+                } else if (elects) {
                     change.election(PartitionChange.Election.PREFERRED);
                 }
-                yield change.record().map(records::add).orElse(false);
+                yield change.record().map(records::add).orElse(electsLater);
             }
         };
     }
@@ -128,14 +139,16 @@ final class MoveStarter {
     private Optional<VersionedRecord> election(ClusterView view, PartitionId id) {
         TopicImage topic = view.image().topics().topic(id.topicId());
         PartitionRegistration partition = topic == null ? null : topic.partition(id.index());
-        if (topic == null
-                || partition == null
-                || !mayLead(view, id, partition, partition.preferredLeader())) {
+        if (topic == null || partition == null) {
             return Optional.empty();
         }
-        return view.change(topic, id.index(), partition)
-                .election(PartitionChange.Election.PREFERRED)
-                .record();
+        return view.electPreferred(
+                topic,
+                id.index(),
+                partition,
+                (now, state) ->
+                        now.balancer().mode().acts()
+                                && mayLead(now, id, state, state.preferredLeader()));
     }
 
     /// Whether the leadership may be handed to a broker. Such an election is always clean.

@@ -12,7 +12,8 @@ import java.util.List;
 ///
 /// @param finished the partitions whose reassignment reached its target
 /// @param altered the partitions whose target was changed
-/// @param canceled those of `altered` whose reassignment ended with the change
+/// @param canceled those of `altered` whose reassignment ended with the change, or only has to
+///   remove the replicas that it added
 record ReassignmentEvents(
         List<PartitionId> finished, List<PartitionId> altered, List<PartitionId> canceled) {
 
@@ -40,7 +41,9 @@ record ReassignmentEvents(
         boolean hasEnded = was.isReassigning() && !now.isReassigning();
         if (!was.targetReplicas().equals(now.targetReplicas())) {
             altered.add(id);
-            if (hasEnded) {
+            boolean isReverted =
+                    was.isReassigning() && now.addingReplicas().equals(now.removingReplicas());
+            if (isReverted) {
                 canceled.add(id);
             }
         } else if (hasEnded) {

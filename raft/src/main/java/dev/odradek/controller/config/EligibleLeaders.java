@@ -44,6 +44,7 @@ final class EligibleLeaders {
                         view.index(),
                         view.configs(),
                         view.ratings(),
+                        view.handovers(),
                         view.logs());
         boolean all = false;
         var topics = new ArrayList<TopicImage>();

@@ -3,6 +3,7 @@ package dev.odradek.controller.decision;
 import static dev.odradek.metadata.PartitionRegistration.NO_LEADER;
 
 import dev.odradek.balance.BalancerSettings;
+import dev.odradek.balance.PartitionId;
 import dev.odradek.controller.spi.ApiError;
 import dev.odradek.controller.spi.ConfigRules;
 import dev.odradek.metadata.BrokerRegistration;
@@ -26,12 +27,14 @@ import java.util.function.Predicate;
 /// @param image the newest image, which may be uncommitted
 /// @param index the index of the image's partitions
 /// @param ratings decides among the replicas that an election may choose
+/// @param handovers delays planned leader changes
 /// @param logs decides if none of them is known to be complete
 public record ClusterView(
         ClusterImage image,
         PartitionIndex index,
         ConfigRules configs,
         LeaderFitness.Ratings ratings,
+        Handovers handovers,
         ReplicaLogs logs) {
     private static final String MIN_ISR = "min.insync.replicas";
     private static final String UNCLEAN = "unclean.leader.election.enable";
@@ -42,15 +45,20 @@ public record ClusterView(
                 state.partitions(),
                 configs,
                 LeaderFitness.Ratings.ALL_HEALTHY,
+                Handovers.IMMEDIATE,
                 ReplicaLogs.UNKNOWN);
     }
 
     public ClusterView with(LeaderFitness.Ratings other) {
-        return new ClusterView(image, index, configs, other, logs);
+        return new ClusterView(image, index, configs, other, handovers, logs);
+    }
+
+    public ClusterView with(Handovers other) {
+        return new ClusterView(image, index, configs, ratings, other, logs);
     }
 
     public ClusterView with(ReplicaLogs other) {
-        return new ClusterView(image, index, configs, ratings, other);
+        return new ClusterView(image, index, configs, ratings, handovers, other);
     }
 
     public MetadataVersion version() {
@@ -111,9 +119,14 @@ public record ClusterView(
 
     /// Returns the effective `min.insync.replicas`, capped at the replication factor.
     public int minIsr(TopicImage topic) {
-        String value = configs.topicValue(image.configs(), topic.name(), MIN_ISR);
         PartitionRegistration first = topic.partition(0);
-        int factor = first == null ? Integer.MAX_VALUE : first.replicas().size();
+        return minIsr(topic, first == null ? Integer.MAX_VALUE : first.replicas().size());
+    }
+
+    /// Returns `min.insync.replicas` as the leader of a partition with `factor` replicas applies
+    /// it.
+    public int minIsr(TopicImage topic, int factor) {
+        String value = configs.topicValue(image.configs(), topic.name(), MIN_ISR);
         return Math.min(value == null ? 1 : Integer.parseInt(value), factor);
     }
 
@@ -135,6 +148,22 @@ public record ClusterView(
         }
         var rules = new TopicRules(minIsr(topic), isUncleanElectionEnabled(topic));
         return change(rules, topic, partitionId, partition, this::isActive).record();
+    }
+
+    /// Elects the preferred replica if `condition` holds. Returns empty if nothing changes now,
+    /// which includes an election that [Handovers] has deferred.
+    public Optional<VersionedRecord> electPreferred(
+            TopicImage topic,
+            int partitionId,
+            PartitionRegistration partition,
+            Handovers.Condition condition) {
+        var id = new PartitionId(topic.id(), partitionId);
+        if (!condition.test(this, partition) || handovers.deferElection(id, partition, condition)) {
+            return Optional.empty();
+        }
+        return change(topic, partitionId, partition)
+                .election(PartitionChange.Election.PREFERRED)
+                .record();
     }
 
     /// The relevant configs of a topic, looked up once for all its partitions.
@@ -169,6 +198,7 @@ public record ClusterView(
                                         acceptableLeader,
                                         this::defaultDirectory))
                         .ratings(ratings)
+                        .handovers(handovers)
                         .logs(logs);
         return rules.isUncleanElectionEnabled()
                 ? change.election(PartitionChange.Election.UNCLEAN)

@@ -4,6 +4,7 @@ import dev.odradek.raft.record.VersionedRecord;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The result of handling a controller request.
@@ -25,6 +26,11 @@ public record Decision<R>(
         /// @param done called once, on any thread: with the error response if the action failed, or
         ///   empty if the request should be decided again
         void run(int epoch, Consumer<Optional<R>> done);
+
+        /// Returns how the request is decided afterwards, given how it was decided `before`.
+        default Function<ClusterView, Decision<R>> next(Function<ClusterView, Decision<R>> before) {
+            return before;
+        }
     }
 
     public Decision {

@@ -3,6 +3,7 @@ package dev.odradek.controller.decision;
 import static dev.odradek.metadata.PartitionRegistration.NO_LEADER;
 import static dev.odradek.metadata.PartitionRegistration.NO_LEADER_CHANGE;
 
+import dev.odradek.balance.PartitionId;
 import dev.odradek.controller.decision.ReplicaLogs.Awaited;
 import dev.odradek.controller.decision.ReplicaLogs.Ballot;
 import dev.odradek.metadata.LeaderRecoveryState;
@@ -70,6 +71,7 @@ public final class PartitionChange {
     private Election election = Election.ONLINE;
     private int uncleanShutdownBroker = NO_LEADER;
     private LeaderFitness.Ratings ratings = LeaderFitness.Ratings.ALL_HEALTHY;
+    private Handovers handovers = Handovers.IMMEDIATE;
     private ReplicaLogs logs = ReplicaLogs.UNKNOWN;
 
     PartitionChange(Uuid topicId, int partitionId, PartitionRegistration current, Rules rules) {
@@ -118,6 +120,11 @@ public final class PartitionChange {
 
     PartitionChange logs(ReplicaLogs known) {
         logs = known;
+        return this;
+    }
+
+    public PartitionChange handovers(Handovers target) {
+        handovers = target;
         return this;
     }
 
@@ -183,7 +190,7 @@ public final class PartitionChange {
     /// replication factor also waits for all remaining replicas, so that it never removes in-sync
     /// replicas early.
     private void completeReassignment() {
-        if (removing.isEmpty() && adding.isEmpty()) {
+        if ((removing.isEmpty() && adding.isEmpty()) || awaitsHandover()) {
             return;
         }
         var keptIsr = without(isr, removing);
@@ -200,6 +207,14 @@ public final class PartitionChange {
             removing = List.of();
             adding = List.of();
         }
+    }
+
+    /// Whether the reassignment removes a healthy leader that is not ready to be replaced.
+    private boolean awaitsHandover() {
+        int leader = current.leader();
+        return removing.contains(leader)
+                && mayLead(leader)
+                && handovers.mustWait(new PartitionId(topicId, partitionId), leader);
     }
 
     /// Updates the ELR. A replica that leaves the ISR while the ISR is below its minimum has all

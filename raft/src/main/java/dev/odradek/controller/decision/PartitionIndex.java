@@ -26,6 +26,7 @@ public record PartitionIndex(
     // Special keys. They cannot collide with broker IDs, which are not negative.
     private static final int LEADERLESS = -1;
     private static final int NOT_PREFERRED = -2;
+    private static final int LEADER_LEAVING = -3;
 
     /// Returns the topics with a partition whose ISR or ELR contains the broker.
     public Set<Uuid> topicsOf(int brokerId) {
@@ -40,6 +41,11 @@ public record PartitionIndex(
     /// Returns the topics with a partition that is not led by its preferred replica.
     public Set<Uuid> notPreferred() {
         return topics(NOT_PREFERRED);
+    }
+
+    /// Returns the topics with a reassignment that has finished copying, and removes the leader.
+    public Set<Uuid> leaderLeaving() {
+        return topics(LEADER_LEAVING);
     }
 
     /// Whether the broker leads any partition.
@@ -89,6 +95,9 @@ public record PartitionIndex(
             }
             if (partition.leader() != partition.preferredLeader()) {
                 ofTopic.merge(NOT_PREFERRED, by, Integer::sum);
+            }
+            if (partition.mayRemoveLeader(partition.isr())) {
+                ofTopic.merge(LEADER_LEAVING, by, Integer::sum);
             }
         }
 

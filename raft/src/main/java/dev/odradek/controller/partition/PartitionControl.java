@@ -1,5 +1,6 @@
 package dev.odradek.controller.partition;
 
+import dev.odradek.balance.PartitionId;
 import dev.odradek.controller.decision.ClusterView;
 import dev.odradek.controller.decision.Decision;
 import dev.odradek.controller.decision.LeaderFitness;
@@ -13,6 +14,7 @@ import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.PrivateTag;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.AlterPartitionRequest;
 import dev.odradek.wire.message.AlterPartitionResponse;
@@ -38,6 +40,12 @@ public final class PartitionControl {
     private static final byte PREFERRED = 0;
     private static final byte UNCLEAN = 1;
 
+    private final HandoverControl handovers;
+
+    public PartitionControl(HandoverControl handovers) {
+        this.handovers = handovers;
+    }
+
     /// Handles AlterPartition, with which a leader proposes a new ISR.
     public Decision<AlterPartitionResponse> alter(
             ClusterView view, ControllerContext context, AlterPartitionRequest request) {
@@ -60,7 +68,7 @@ public final class PartitionControl {
         return Decision.of(records, response);
     }
 
-    private static AlterPartitionResponse.PartitionData alter(
+    private AlterPartitionResponse.PartitionData alter(
             ClusterView view,
             ControllerContext context,
             int brokerId,
@@ -98,6 +106,11 @@ public final class PartitionControl {
         if (view.isUncleanElectionEnabled(topic)) {
             change.election(PartitionChange.Election.UNCLEAN);
         }
+        if (PrivateTag.HANDOVER.find(requested.unknownTaggedFields()) != null) {
+            handovers.onReady(view, new PartitionId(topic.id(), id), partition, change);
+        } else if (!partition.isr().containsAll(wanted)) {
+            handovers.onIsrExpansion(view, topic, id, partition);
+        }
         Optional<VersionedRecord> record = change.record();
         if (record.isPresent()) {
             records.add(record.get());
@@ -105,7 +118,7 @@ public final class PartitionControl {
             partition = ImageDelta.changed(partition, changed);
             int leader = changed.leader();
             if (leader != brokerId && leader != PartitionRegistration.NO_LEADER_CHANGE) {
-                // The change completed a reassignment that also moved the leadership.
+                // The change completed a reassignment or a handover that moved the leadership.
                 return result.errorCode(ErrorCode.NEW_LEADER_ELECTED.code());
             }
         }
@@ -161,8 +174,11 @@ public final class PartitionControl {
         return ErrorCode.NONE;
     }
 
-    /// Handles ElectLeaders, an administrative request for preferred or unclean elections.
-    public Decision<ElectLeadersResponse> elect(ClusterView view, ElectLeadersRequest request) {
+    /// Runs the preferred or unclean elections of an ElectLeaders request at once.
+    ///
+    /// @param handedOver the partitions whose leader may already have changed for this request
+    Decision<ElectLeadersResponse> elect(
+            ClusterView view, ElectLeadersRequest request, Set<PartitionId> handedOver) {
         var response = new ElectLeadersResponse();
         byte type = request.electionType();
         if (type != PREFERRED && type != UNCLEAN) {
@@ -175,7 +191,7 @@ public final class PartitionControl {
                 var result = new ElectLeadersResponse.ReplicaElectionResult().topic(topic.name());
                 response.replicaElectionResults().add(result);
                 for (int id : topic.partitions().keySet()) {
-                    ApiError error = elect(view, topic.name(), id, type, records);
+                    ApiError error = elect(view, topic.name(), id, type, handedOver, records);
                     if (error.code() != ErrorCode.ELECTION_NOT_NEEDED) {
                         result.partitionResult().add(result(id, error));
                     }
@@ -187,7 +203,16 @@ public final class PartitionControl {
                 response.replicaElectionResults().add(result);
                 for (int id : topic.partitions()) {
                     result.partitionResult()
-                            .add(result(id, elect(view, topic.topic(), id, type, records)));
+                            .add(
+                                    result(
+                                            id,
+                                            elect(
+                                                    view,
+                                                    topic.topic(),
+                                                    id,
+                                                    type,
+                                                    handedOver,
+                                                    records)));
                 }
             }
         }
@@ -206,6 +231,7 @@ public final class PartitionControl {
             String topicName,
             int partitionId,
             byte type,
+            Set<PartitionId> handedOver,
             List<VersionedRecord> records) {
         TopicImage topic = view.image().topics().topic(topicName);
         if (topic == null) {
@@ -221,7 +247,9 @@ public final class PartitionControl {
         if (type == PREFERRED
                 ? partition.leader() == partition.preferredLeader()
                 : partition.hasLeader()) {
-            return ApiError.of(ErrorCode.ELECTION_NOT_NEEDED);
+            return handedOver.contains(new PartitionId(topic.id(), partitionId))
+                    ? ApiError.NONE
+                    : ApiError.of(ErrorCode.ELECTION_NOT_NEEDED);
         }
         var record =
                 view.change(topic, partitionId, partition)
@@ -246,18 +274,18 @@ public final class PartitionControl {
         return visit(
                 view,
                 view.index().notPreferred(),
-                (topic, id, partition) -> {
-                    int preferred = partition.preferredLeader();
-                    if (partition.leader() == preferred
-                            || view.isDraining(preferred)
-                            || view.ratings().of(preferred, topic.id(), id, partition)
-                                    != LeaderFitness.HEALTHY) {
-                        return Optional.empty();
-                    }
-                    return view.change(topic, id, partition)
-                            .election(PartitionChange.Election.PREFERRED)
-                            .record();
-                });
+                (topic, id, partition) ->
+                        view.electPreferred(
+                                topic,
+                                id,
+                                partition,
+                                (now, state) -> {
+                                    int preferred = state.preferredLeader();
+                                    return state.leader() != preferred
+                                            && !now.isDraining(preferred)
+                                            && now.ratings().of(preferred, topic.id(), id, state)
+                                                    == LeaderFitness.HEALTHY;
+                                }));
     }
 
     /// Elects leaders for leaderless partitions, from outside the ISR if the topic allows unclean

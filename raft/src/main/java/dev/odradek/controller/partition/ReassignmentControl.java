@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Manages and lists partition reassignments. Source: Kafka 4.3.1 ReplicationControlManager,
@@ -148,6 +149,10 @@ public final class ReassignmentControl {
         return all.stream().filter(b -> !some.contains(b)).distinct().sorted().toList();
     }
 
+    private static List<Integer> plus(List<Integer> first, List<Integer> second) {
+        return Stream.concat(first.stream(), second.stream()).toList();
+    }
+
     private static ApiError cancel(
             ClusterView view,
             TopicImage topic,
@@ -176,6 +181,20 @@ public final class ReassignmentControl {
                                 + id
                                 + " because it would require an unclean leader election.");
             }
+        }
+        if (adding.contains(partition.leader())) {
+            // Only the leader has every record, so it is removed as by any other reassignment: once
+            // an original replica is in sync, and has taken over.
+            var leader = List.of(partition.leader());
+            view.change(topic, id, partition)
+                    .isr(plus(isr, leader))
+                    .replicas(plus(replicas, leader), leader, leader)
+                    .record()
+                    .ifPresent(records::add);
+            return ApiError.NONE;
+        }
+        // An original replica in the ELR has all committed records, which the first one may lack.
+        if (isr.isEmpty() && partition.elr().stream().noneMatch(replicas::contains)) {
             isr = List.of(replicas.getFirst());
         }
         var change =

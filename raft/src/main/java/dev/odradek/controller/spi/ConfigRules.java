@@ -47,4 +47,7 @@ public interface ConfigRules {
 
     /// Returns the `min.insync.replicas` of this node's static configuration, or the default.
     int staticMinInsyncReplicas();
+
+    /// Returns this node's `replica.lag.time.max.ms`.
+    long replicaLagMsMax();
 }

@@ -17,6 +17,8 @@ import java.util.List;
 final class DelayedOperations {
     private final OffsetWaiters commitWaiters = new OffsetWaiters();
     private final OffsetWaiters flushWaiters = new OffsetWaiters();
+    // Produce requests with acks=1 that a handover delays.
+    private final OffsetWaiters handoverWaiters = new OffsetWaiters();
     // DeleteRecords requests, each waiting until no live replica has records below its offset.
     private final OffsetWaiters deletionWaiters = new OffsetWaiters();
     private final PartitionListeners listeners = new PartitionListeners();
@@ -50,6 +52,19 @@ final class DelayedOperations {
         flushWaiters.add(endOffset, waiter);
     }
 
+    void awaitHandover(long endOffset, CommitWaiter waiter) {
+        handoverWaiters.add(endOffset, waiter);
+    }
+
+    boolean awaitsHandover() {
+        return !handoverWaiters.isEmpty();
+    }
+
+    /// Removes and returns the waiters that a handover has delayed, up to `offset`.
+    List<CommitWaiter> onRelease(long offset) {
+        return handoverWaiters.removeReached(offset);
+    }
+
     void awaitDeletion(long offset, CommitWaiter waiter) {
         deletionWaiters.add(offset, waiter);
     }
@@ -61,6 +76,7 @@ final class DelayedOperations {
     void removeWaiter(CommitWaiter waiter) {
         commitWaiters.remove(waiter);
         flushWaiters.remove(waiter);
+        handoverWaiters.remove(waiter);
         deletionWaiters.remove(waiter);
     }
 
@@ -101,9 +117,11 @@ final class DelayedOperations {
         return deletionWaiters.removeReached(lowWatermark);
     }
 
-    /// Fails the operations that wait for a commit or flush.
+    /// Fails the operations that wait for a commit, a flush or a handover.
     Completed failAppends(ErrorCode error) {
-        return new Completed(commitWaiters.removeAll(), error, 0).with(flushWaiters.removeAll());
+        return new Completed(commitWaiters.removeAll(), error, 0)
+                .with(flushWaiters.removeAll())
+                .with(handoverWaiters.removeAll());
     }
 
     /// Fails all waiting operations.

@@ -16,8 +16,15 @@ public interface IsrProposals {
     /// A proposed ISR.
     ///
     /// @param partitionEpoch the partition epoch on which the change is based
+    /// @param handsOver whether every member has all records that this leader has acknowledged, or
+    ///   will acknowledge while the proposal is pending
     record Proposal(
-            Uuid topicId, int partition, int leaderEpoch, int partitionEpoch, List<Member> isr) {
+            Uuid topicId,
+            int partition,
+            int leaderEpoch,
+            int partitionEpoch,
+            List<Member> isr,
+            boolean handsOver) {
         public Proposal {
             isr = List.copyOf(isr);
         }

@@ -26,6 +26,7 @@ import dev.odradek.wire.codec.Uuid;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -455,7 +456,11 @@ public final class Partition {
     private Completed commitUpTo(long leaderEnd, Leadership.Leading leading) {
         long before = log.highWatermark();
         leader.commit(leading, log, leaderEnd);
-        return delayed.onCommit(before, log.offsets(), PartitionLeader.commitResult(leading, log));
+        Completed committed =
+                delayed.onCommit(before, log.offsets(), PartitionLeader.commitResult(leading, log));
+        return delayed.awaitsHandover()
+                ? committed.with(delayed.onRelease(leader.handover().release(log)))
+                : committed;
     }
 
     /// Notifies `waiter` when the high watermark reaches `endOffset`, or immediately if it already
@@ -510,6 +515,31 @@ public final class Partition {
             lock.unlock();
         }
         waiter.onComplete(result);
+        return true;
+    }
+
+    /// Notifies `waiter` when the records below `endOffset` may be acknowledged with `acks=1`.
+    /// Except during a [Handover], this is the same as [#whenFlushed].
+    ///
+    /// @param leaderEpoch the partition's leader epoch, read before the append
+    /// @return false if there is nothing to wait for, in which case `waiter` is not notified
+    public boolean whenAccepted(long endOffset, int leaderEpoch, CommitWaiter waiter) {
+        if (!leader.handover().isHolding()) {
+            return whenFlushed(endOffset, waiter);
+        }
+        lock.lock();
+        try {
+            if (isLeader() && leaderEpoch >= leaderSinceEpoch) {
+                boolean waits = leader.handover().release(log) < endOffset;
+                if (waits) {
+                    delayed.awaitHandover(endOffset, waiter);
+                }
+                return waits;
+            }
+        } finally {
+            lock.unlock();
+        }
+        waiter.onComplete(ErrorCode.NOT_LEADER_OR_FOLLOWER);
         return true;
     }
 
@@ -603,6 +633,9 @@ public final class Partition {
         }
         delayed.notifyCompleted(completed);
         delayed.wakeAll();
+        if (leader.handover().isHolding() || registration.mayRemoveLeader(registration.isr())) {
+            checkFollowers();
+        }
         return begins;
     }
 
@@ -733,6 +766,38 @@ public final class Partition {
         propose(change);
     }
 
+    /// Starts a [Handover] for an election that the controller plans.
+    public void requestHandover() {
+        startHandover(Handover::request);
+    }
+
+    /// Starts a [Handover] that lasts until the broker stops.
+    public void prepareShutdown() {
+        startHandover(Handover::shutDown);
+    }
+
+    private void startHandover(Consumer<Handover> start) {
+        lock.lock();
+        try {
+            start.accept(leader.handover());
+        } finally {
+            lock.unlock();
+        }
+        checkFollowers();
+    }
+
+    /// Whether a clean election would lose no record that this broker has acknowledged.
+    public boolean isReadyForHandover() {
+        lock.lock();
+        try {
+            return !(leadership instanceof Leadership.Leading leading)
+                    || leading.maximalIsr().size() == 1
+                    || leader.handover().isReady(log);
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /// Removes and returns the DeleteRecords waiters whose offset all live replicas have reached.
     /// The caller holds the lock.
     private List<CommitWaiter> completedDeletions() {
@@ -756,7 +821,9 @@ public final class Partition {
                     .propose(
                             proposal,
                             result -> {
-                                context.meters().onIsrResponse(change.leading(), result);
+                                if (change.altersIsr()) {
+                                    context.meters().onIsrResponse(change.leading(), result);
+                                }
                                 onIsrResult(proposal, result);
                             });
         }

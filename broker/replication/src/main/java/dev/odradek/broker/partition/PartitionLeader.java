@@ -33,6 +33,7 @@ final class PartitionLeader {
 
     private final ReplicaContext context;
     private final Followers followers;
+    private final Handover handover;
     private @Nullable Proposal pending;
     // Whether the controller's response left the outcome of the pending proposal undetermined.
     private boolean outcomeUnknown;
@@ -46,11 +47,20 @@ final class PartitionLeader {
     /// An ISR change to propose.
     ///
     /// @param leading the leadership state until the response arrives
-    record Change(Proposal proposal, Leading leading) {}
+    record Change(Proposal proposal, Leading leading) {
+        boolean altersIsr() {
+            return proposal.isr().size() != leading.isr().size();
+        }
+    }
 
     PartitionLeader(ReplicaContext context) {
         this.context = context;
         this.followers = new Followers(context);
+        this.handover = new Handover(followers);
+    }
+
+    Handover handover() {
+        return handover;
     }
 
     /// Begins a leader epoch.
@@ -69,6 +79,7 @@ final class PartitionLeader {
                         registration.isr(),
                         startOffset);
         followers.begin(leading, registration);
+        handover.begin(registration);
         return leading;
     }
 
@@ -92,6 +103,7 @@ final class PartitionLeader {
                         pending == null ? registration.isr() : before.maximalIsr(),
                         before.startOffset());
         followers.updateReplicas(leading, registration);
+        handover.update(registration);
         if (!registration.isr().containsAll(before.isr())) {
             followers.onRemovedFromIsr(
                     before.isr().stream()
@@ -164,17 +176,26 @@ final class PartitionLeader {
         return followers.inSyncWithOffset(leading, offset, leaderEnd);
     }
 
-    /// Returns an ISR expansion for the followers that have caught up.
+    /// Returns an ISR expansion for the followers that have caught up, or the unchanged ISR if that
+    /// reports a finished [Handover].
     ///
-    /// @return null if there are none, or a proposal is pending
+    /// @return null if there is nothing to propose yet, or a proposal is pending
     @Nullable Change expand(Leading leading, PartitionLog records) {
-        if (pending != null || leading.isr().size() == leading.replicas().size()) {
+        if (pending != null) {
             return null;
         }
         List<Integer> expanded =
-                followers.expandedIsr(leading, records.highWatermark(), records.logEndOffset());
-        if (expanded == null) {
+                leading.isr().size() == leading.replicas().size()
+                        ? null
+                        : followers.expandedIsr(
+                                leading, records.highWatermark(), records.logEndOffset());
+        List<Integer> isr = expanded == null ? leading.isr() : expanded;
+        if (!handover.prepare(leading, isr, records)) {
             return null;
+        }
+        boolean handsOver = handover.isDue(leading, isr);
+        if (expanded == null) {
+            return handsOver ? change(leading, isr, true, records) : null;
         }
         log.debug(
                 "Expanding ISR from {} to {} for partition {}",
@@ -182,7 +203,10 @@ final class PartitionLeader {
                 expanded,
                 records.topicPartition());
         return change(
-                leading.with(leading.partitionEpoch(), leading.isr(), expanded), expanded, records);
+                leading.with(leading.partitionEpoch(), leading.isr(), expanded),
+                expanded,
+                handsOver,
+                records);
     }
 
     /// Returns an ISR shrink for the followers that have lagged for too long, or a retry of a
@@ -208,10 +232,11 @@ final class PartitionLeader {
                 leaderEnd,
                 records.highWatermark(),
                 followers);
-        return change(leading, shrunk, records);
+        return change(leading, shrunk, false, records);
     }
 
-    private Change change(Leading leading, List<Integer> isr, PartitionLog records) {
+    private Change change(
+            Leading leading, List<Integer> isr, boolean handsOver, PartitionLog records) {
         List<Member> members = followers.members(isr);
         var proposal =
                 new Proposal(
@@ -219,7 +244,8 @@ final class PartitionLeader {
                         records.topicPartition().partition(),
                         leading.epoch(),
                         leading.partitionEpoch(),
-                        members);
+                        members,
+                        handsOver);
         pending = proposal;
         outcomeUnknown = false;
         return new Change(proposal, leading);
@@ -243,8 +269,12 @@ final class PartitionLeader {
                     return null;
                 }
                 pending = null;
-                if (!result.isr().containsAll(leading.isr())
-                        || isUnderMinInsync(leading, records)) {
+                if (proposal.handsOver()) {
+                    handover.onDeclined(result.partitionEpoch());
+                }
+                if (result.partitionEpoch() > leading.partitionEpoch()
+                        && (!result.isr().containsAll(leading.isr())
+                                || isUnderMinInsync(leading, records))) {
                     awaitedPartitionEpoch = result.partitionEpoch();
                 }
                 return leading.with(result.partitionEpoch(), result.isr(), result.isr());
@@ -253,6 +283,7 @@ final class PartitionLeader {
             // applied the change or ever will.
             case INELIGIBLE_REPLICA, OPERATION_NOT_ATTEMPTED -> {
                 pending = null;
+                handover.prepare(leading, leading.isr(), records);
                 return leading.with(leading.partitionEpoch(), leading.isr(), leading.isr());
             }
             // The controller has a different partition state, or this broker is no longer the

@@ -5,6 +5,8 @@ import dev.odradek.base.retry.ExponentialBackoff;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.partition.IsrProposals;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.PrivateTag;
+import dev.odradek.wire.codec.RawTaggedField;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.AlterPartitionRequest;
 import dev.odradek.wire.message.AlterPartitionResponse;
@@ -97,10 +99,15 @@ public final class AlterPartitionSender implements IsrProposals {
                                     .partitionIndex(key.partition())
                                     .leaderEpoch(proposal.leaderEpoch())
                                     .partitionEpoch(proposal.partitionEpoch())
-                                    .newIsrWithEpochs(members(proposal)));
+                                    .newIsrWithEpochs(members(proposal))
+                                    .unknownTaggedFields(tags(proposal)));
         });
         request.topics().addAll(topics.values());
         return request;
+    }
+
+    private static List<RawTaggedField> tags(Proposal proposal) {
+        return proposal.handsOver() ? List.of(PrivateTag.HANDOVER.field(new byte[0])) : List.of();
     }
 
     private static List<AlterPartitionRequest.BrokerState> members(Proposal proposal) {

@@ -438,4 +438,108 @@ class FollowersTest {
         assertThat(results).containsExactly(ErrorCode.NONE);
         assertThat(partition.lowWatermark()).isEqualTo(1);
     }
+
+    /// Returns a reassignment that replaces this broker by broker 2.
+    private static PartitionRegistration leaving(List<Integer> isr, List<Integer> adding) {
+        return new PartitionRegistration(
+                List.of(2, BROKER),
+                List.of(),
+                isr,
+                List.of(BROKER),
+                adding,
+                BROKER,
+                LeaderRecoveryState.RECOVERED,
+                0,
+                0,
+                List.of(),
+                List.of());
+    }
+
+    /// Appends a record with `acks=1`, and returns the list that receives the response.
+    private List<ErrorCode> produce() {
+        append();
+        var response = new ArrayList<ErrorCode>();
+        if (!partition.whenAccepted(partition.log().logEndOffset(), 0, response::add)) {
+            response.add(ErrorCode.NONE);
+        }
+        return response;
+    }
+
+    @Test
+    void admitsSuccessorOnlyWithAllAcknowledgedRecords() {
+        partition.apply(leaving(List.of(BROKER), List.of(2)));
+        produce();
+        fetch(2, 0);
+        produce();
+        fetch(2, 1);
+        produce();
+        fetch(2, 2);
+        assertThat(produce()).containsExactly(ErrorCode.NONE);
+        fetch(2, 3);
+        var replicated = produce();
+        var unreplicated = produce();
+        assertThat(proposals).isEmpty();
+        assertThat(replicated).isEmpty();
+
+        fetch(2, 5);
+        assertThat(proposals).singleElement().matches(Proposal::handsOver);
+        assertThat(replicated).containsExactly(ErrorCode.NONE);
+
+        callbacks.removeFirst().accept(Result.failed(ErrorCode.NEW_LEADER_ELECTED));
+        assertThat(produce()).isEmpty();
+        partition.close(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+        assertThat(unreplicated).containsExactly(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    }
+
+    @Test
+    void offersHandoverOnceAndResumesIfControllerDeclines() {
+        partition.apply(leaving(List.of(BROKER, 2), List.of()));
+        var held = produce();
+        assertThat(held).isEmpty();
+
+        acceptProposal(0, BROKER, 2);
+        assertThat(held).containsExactly(ErrorCode.NONE);
+        fetch(2, 1);
+        assertThat(proposals).singleElement().matches(Proposal::handsOver);
+    }
+
+    @Test
+    void resumesAcknowledgingIfSuccessorIsFenced() {
+        partition.apply(leaving(List.of(BROKER), List.of(2)));
+        fetch(2, 0);
+        var held = produce();
+        assertThat(held).isEmpty();
+
+        fenced.add(2);
+        callbacks.removeFirst().accept(Result.failed(ErrorCode.INELIGIBLE_REPLICA));
+        assertThat(held).containsExactly(ErrorCode.NONE);
+    }
+
+    @Test
+    void stalledFollowerDelaysHandoverButNoProducer() {
+        partition.apply(state(0, ALL));
+        produce();
+        partition.requestHandover();
+        fetch(2, 1);
+        assertThat(produce()).containsExactly(ErrorCode.NONE);
+        fetch(2, 2);
+        assertThat(proposals).isEmpty();
+
+        fetch(3, 2);
+        assertThat(proposals).singleElement().matches(Proposal::handsOver);
+    }
+
+    @Test
+    void isReadyForShutdownWhenIsrHasAllAcknowledgedRecords() {
+        partition.apply(state(0, ALL));
+        produce();
+        partition.prepareShutdown();
+        fetch(2, 1);
+        assertThat(partition.isReadyForHandover()).isFalse();
+
+        fetch(3, 1);
+        assertThat(produce()).isEmpty();
+        assertThat(partition.isReadyForHandover()).isTrue();
+        assertThat(proposals).isEmpty();
+    }
 }

@@ -119,6 +119,13 @@ public final class LeaderHandover {
                 || returnable++ % stepsLeft != 0) {
             return Optional.empty();
         }
-        return view.change(topic, index, partition).election(Election.PREFERRED).record();
+        return view.electPreferred(
+                topic,
+                index,
+                partition,
+                (now, _) ->
+                        now.balancer().mode().acts()
+                                && !now.isDraining(brokerId)
+                                && !health.hasSymptoms());
     }
 }

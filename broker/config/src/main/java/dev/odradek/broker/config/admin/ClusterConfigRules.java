@@ -10,6 +10,7 @@ import dev.odradek.broker.config.setting.Synonym;
 import dev.odradek.broker.config.table.GroupOverrideSettings;
 import dev.odradek.broker.config.table.LogSettings;
 import dev.odradek.broker.config.table.OwnBalancerSettings;
+import dev.odradek.broker.config.table.ReplicationSettings;
 import dev.odradek.broker.config.table.Settings;
 import dev.odradek.broker.config.table.StreamsGroupSettings;
 import dev.odradek.controller.spi.ApiError;
@@ -261,5 +262,10 @@ public final class ClusterConfigRules implements ConfigRules {
         Setting<Integer> setting = LogSettings.MIN_INSYNC_REPLICAS;
         String text = node.get().fileValues().get(setting.name());
         return text == null ? setting.defaultValue() : setting.parse(text);
+    }
+
+    @Override
+    public long replicaLagMsMax() {
+        return node.get().get(ReplicationSettings.REPLICA_LAG_TIME_MAX_MS);
     }
 }

@@ -146,7 +146,7 @@ final class DelayedProduce {
         waiting.add(waiter);
         if (acks == ACKS_ALL) {
             partition.whenCommitted(endOffset, leaderEpoch, waiter);
-        } else if (!partition.whenFlushed(endOffset, waiter)) {
+        } else if (!partition.whenAccepted(endOffset, leaderEpoch, waiter)) {
             waiting.remove(waiter);
         }
     }

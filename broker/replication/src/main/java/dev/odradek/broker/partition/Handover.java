@@ -1,0 +1,134 @@
+package dev.odradek.broker.partition;
+
+import dev.odradek.base.check.OwnedBy;
+import dev.odradek.log.PartitionLog;
+import dev.odradek.metadata.PartitionRegistration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Prepares a leader for a planned leader change, so that its successor has every acknowledged
+/// record, even with `acks=1`.
+///
+/// ```
+///        a change is due              the successors reach           they have all that
+///                                     the log end of that time       was acknowledged
+///   idle --------------> catching up -----------------------> holding -------------> ready
+/// ```
+///
+/// From `holding` on, appends continue, but are acknowledged only when all possible successors have
+/// them. The partition thus stays writable if the controller is unavailable. The step before keeps
+/// a follower that has already stalled from delaying any producer.
+@OwnedBy("the partition's lock")
+final class Handover {
+    private static final int NONE = -1;
+
+    private final Followers followers;
+    private @Nullable PartitionRegistration registration;
+    private boolean isRequested;
+    private boolean isShuttingDown;
+    // The partition epoch in which the controller has left this leader in place, or NONE.
+    private int declinedEpoch = NONE;
+    private List<Integer> successors = List.of();
+    // The offset that the successors must reach next, or NONE while idle. While holding, no record
+    // from this offset on has been acknowledged.
+    private long targetOffset = NONE;
+    private volatile boolean isHolding;
+
+    Handover(Followers followers) {
+        this.followers = followers;
+    }
+
+    /// Begins a leader epoch.
+    void begin(PartitionRegistration first) {
+        registration = first;
+        isRequested = false;
+        cancel();
+    }
+
+    void update(PartitionRegistration newer) {
+        registration = newer;
+    }
+
+    /// Notes that the controller plans an election.
+    void request() {
+        isRequested = true;
+    }
+
+    /// Notes that the broker is about to request a controlled shutdown.
+    void shutDown() {
+        isShuttingDown = true;
+    }
+
+    /// Notes that the controller has accepted a proposal without replacing this leader.
+    void onDeclined(int partitionEpoch) {
+        isRequested = false;
+        declinedEpoch = partitionEpoch;
+    }
+
+    /// Whether the controller may replace this leader in response to a proposal of `isr`.
+    boolean isDue(Leadership.Leading leading, List<Integer> isr) {
+        return isRequested
+                || (registration != null
+                        && registration.mayRemoveLeader(isr)
+                        && (leading.partitionEpoch() != declinedEpoch
+                                || !isr.equals(leading.isr())));
+    }
+
+    /// Advances the preparation, or cancels it if no leader change is planned any longer.
+    ///
+    /// @return whether `isr` may be proposed now
+    boolean prepare(Leadership.Leading leading, List<Integer> isr, PartitionLog records) {
+        if (!isShuttingDown && !isDue(leading, isr)) {
+            cancel();
+            return true;
+        }
+        successors = isr;
+        if (targetOffset == NONE) {
+            targetOffset = records.logEndOffset();
+        }
+        if (!isHolding && replicatedOffset(records) >= targetOffset) {
+            // In this order, an append that does not see the flag is below the target.
+            isHolding = true;
+            targetOffset = records.logEndOffset();
+        }
+        return isReady(records);
+    }
+
+    private void cancel() {
+        if (targetOffset != NONE) {
+            targetOffset = NONE;
+            isHolding = false;
+        }
+    }
+
+    boolean isReady(PartitionLog records) {
+        return isHolding && replicatedOffset(records) >= targetOffset;
+    }
+
+    /// Whether acknowledgements must wait for [#release]. May be called without the lock. It stays
+    /// true after the leader change, for the appends that overlapped it.
+    boolean isHolding() {
+        return isHolding;
+    }
+
+    /// Returns the offset below which records may now be acknowledged with `acks=1`.
+    long release(PartitionLog records) {
+        if (!isHolding) {
+            return records.committableOffset();
+        }
+        targetOffset = Math.max(targetOffset, replicatedOffset(records));
+        return Math.min(targetOffset, records.committableOffset());
+    }
+
+    private long replicatedOffset(PartitionLog records) {
+        long common = records.logEndOffset();
+        for (int successor : successors) {
+            FollowerProgress follower = followers.get(successor);
+            if (follower != null) {
+                common = Math.min(common, follower.endOffset());
+            }
+        }
+        // A member of the ISR has the committed records even before its first fetch.
+        return Math.max(common, records.highWatermark());
+    }
+}

@@ -1,0 +1,229 @@
+package dev.odradek.controller.partition;
+
+import dev.odradek.balance.PartitionId;
+import dev.odradek.base.check.OwnedBy;
+import dev.odradek.base.task.TaskQueue;
+import dev.odradek.base.time.Clock;
+import dev.odradek.controller.broker.HeartbeatHandler;
+import dev.odradek.controller.decision.ClusterView;
+import dev.odradek.controller.decision.Decision;
+import dev.odradek.controller.decision.Handovers;
+import dev.odradek.controller.decision.PartitionChange;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.metadata.TopicImage;
+import dev.odradek.raft.record.VersionedRecord;
+import dev.odradek.wire.message.BrokerHeartbeatRequest;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The controller's side of planned leader changes.
+///
+/// ```
+///  controller                                   leader
+///  heartbeat response, or a reassignment  --->  delays acks=1 responses until the ISR has the records
+///  elects, or completes the reassignment  <---  AlterPartition with the tag HANDOVER
+/// ```
+///
+/// A Kafka leader does not cooperate, so it is replaced at once, with one exception. Below
+/// `min.insync.replicas` its high watermark stalls, and it admits a follower to the ISR at that
+/// offset, however many `acks=1` records follow. The partition then *settles* for
+/// `replica.lag.time.max.ms`, in which the leader removes the follower again unless it catches up.
+///
+/// Nothing is stored. A new controller finds waiting reassignments in the metadata, and leaves
+/// deferred elections to the next leader rebalance.
+@OwnedBy("the controller's queue")
+public final class HandoverControl implements Handovers, HeartbeatHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(HandoverControl.class);
+    private static final long REVIEW_INTERVAL_MS = 1_000;
+    private static final long POLL_MS = 20;
+    private static final int PARTITIONS_PER_HEARTBEAT = 10_000;
+
+    private record Election(int leader, int successor, Condition condition) {
+        boolean isWanted(ClusterView view, PartitionRegistration partition) {
+            return partition.leader() == leader
+                    && partition.preferredLeader() == successor
+                    && partition.isr().contains(successor)
+                    && condition.test(view, partition);
+        }
+    }
+
+    private final TaskQueue queue;
+    private final Clock clock;
+    private final Supplier<ClusterView> newest;
+    private final Consumer<Decision<?>> append;
+    // By broker ID. A broker has no entry until its first heartbeat to this controller.
+    private final Map<Integer, Boolean> cooperates = new HashMap<>();
+    private final Map<PartitionId, Long> settlingUntilMs = new HashMap<>();
+    private final Map<PartitionId, Election> elections = new TreeMap<>();
+    private long nextReviewMs = Long.MIN_VALUE;
+
+    /// @param newest supplies the state that includes all appended records
+    /// @param append appends the records of a decision, unless leadership is lost
+    public HandoverControl(
+            TaskQueue queue,
+            Clock clock,
+            Supplier<ClusterView> newest,
+            Consumer<Decision<?>> append) {
+        this.queue = queue;
+        this.clock = clock;
+        this.newest = newest;
+        this.append = append;
+    }
+
+    /// Starts afresh, because this controller has become active.
+    public void activate() {
+        cooperates.clear();
+        elections.clear();
+        settlingUntilMs.clear();
+        ClusterView view = newest.get();
+        waitingReassignments(view).forEach(id -> settle(view, id));
+    }
+
+    @Override
+    public boolean mustWait(PartitionId id, int leader) {
+        return cooperates.getOrDefault(leader, true) || settlingUntilMs.containsKey(id);
+    }
+
+    /// Whether the broker is known to prepare for leader changes.
+    boolean cooperates(int brokerId) {
+        return cooperates.getOrDefault(brokerId, false);
+    }
+
+    @Override
+    public boolean deferElection(
+            PartitionId id, PartitionRegistration partition, Condition condition) {
+        int successor = partition.preferredLeader();
+        boolean defers =
+                partition.hasLeader()
+                        && partition.leader() != successor
+                        && partition.isr().contains(successor)
+                        && mustWait(id, partition.leader());
+        if (defers) {
+            elections.put(id, new Election(partition.leader(), successor, condition));
+        }
+        return defers;
+    }
+
+    /// Runs `task` once none of these partitions has a deferred election, or after `timeoutMs`.
+    void whenElected(Set<PartitionId> partitions, long timeoutMs, Runnable task) {
+        if (timeoutMs <= 0 || partitions.stream().noneMatch(elections::containsKey)) {
+            task.run();
+        } else {
+            queue.schedule(POLL_MS, () -> whenElected(partitions, timeoutMs - POLL_MS, task));
+        }
+    }
+
+    /// Adds the leader change, if any is planned, to the ISR change of a leader that is ready.
+    void onReady(
+            ClusterView view,
+            PartitionId id,
+            PartitionRegistration partition,
+            PartitionChange change) {
+        change.handovers(IMMEDIATE);
+        Election election = elections.remove(id);
+        if (election != null && election.isWanted(view, partition)) {
+            change.election(PartitionChange.Election.PREFERRED);
+        }
+    }
+
+    /// Called before the leader's proposal to add replicas to the ISR is applied.
+    void onIsrExpansion(
+            ClusterView view, TopicImage topic, int index, PartitionRegistration partition) {
+        if (cooperates(partition.leader())
+                || partition.isr().size() >= view.minIsr(topic, partition.replicas().size())) {
+            return;
+        }
+        settle(view, new PartitionId(topic.id(), index));
+        if (partition.removingReplicas().contains(partition.leader())) {
+            LOG.info(
+                    "The reassignment of {}-{} waits {} ms before it removes the leader: broker {} expanded an ISR below min.insync.replicas, so the new replica may still lack records written with acks=1",
+                    topic.name(),
+                    index,
+                    view.configs().replicaLagMsMax(),
+                    partition.leader());
+        }
+    }
+
+    private void settle(ClusterView view, PartitionId id) {
+        long nowMs = clock.monotonicMs();
+        settlingUntilMs.put(
+                id, nowMs + Math.min(view.configs().replicaLagMsMax(), Integer.MAX_VALUE));
+    }
+
+    @Override
+    public byte @Nullable [] onHeartbeat(
+            ClusterImage image,
+            BrokerHeartbeatRequest request,
+            byte @Nullable [] field,
+            long nowMs) {
+        boolean isFirst = cooperates.put(request.brokerId(), field != null) == null;
+        if (isFirst || nowMs >= nextReviewMs) {
+            nextReviewMs = nowMs + REVIEW_INTERVAL_MS;
+            queue.tryExecute(this::review);
+        }
+        if (field == null || elections.isEmpty()) {
+            return null;
+        }
+        return HandoverTag.write(
+                elections.entrySet().stream()
+                        .filter(each -> each.getValue().leader() == request.brokerId())
+                        .map(Map.Entry::getKey)
+                        .limit(PARTITIONS_PER_HEARTBEAT)
+                        .toList());
+    }
+
+    /// Drops obsolete elections, and makes the leader changes that no longer have to wait.
+    private void review() {
+        ClusterView view = newest.get();
+        long nowMs = clock.monotonicMs();
+        settlingUntilMs.values().removeIf(untilMs -> untilMs <= nowMs);
+        elections
+                .entrySet()
+                .removeIf(each -> {
+                    PartitionId id = each.getKey();
+                    var partition = view.image().topics().partition(id.topicId(), id.index());
+                    return partition == null || !each.getValue().isWanted(view, partition);
+                });
+        var waiting = waitingReassignments(view);
+        waiting.addAll(elections.keySet());
+        var records = new ArrayList<VersionedRecord>();
+        for (PartitionId id : waiting) {
+            TopicImage topic = Objects.requireNonNull(view.image().topics().topic(id.topicId()));
+            PartitionRegistration partition = Objects.requireNonNull(topic.partition(id.index()));
+            if (records.size() < PartitionControl.ELECTIONS_MAX
+                    && !mustWait(id, partition.leader())) {
+                PartitionChange change = view.change(topic, id.index(), partition);
+                onReady(view, id, partition, change);
+                change.record().ifPresent(records::add);
+            }
+        }
+        if (!records.isEmpty()) {
+            append.accept(Decision.of(records, true));
+        }
+    }
+
+    private static Set<PartitionId> waitingReassignments(ClusterView view) {
+        var waiting = new TreeSet<PartitionId>();
+        for (var topicId : view.index().leaderLeaving()) {
+            TopicImage topic = Objects.requireNonNull(view.image().topics().topic(topicId));
+            topic.partitions()
+                    .forEach((index, partition) -> {
+                        if (partition.mayRemoveLeader(partition.isr())) {
+                            waiting.add(new PartitionId(topicId, index));
+                        }
+                    });
+        }
+        return waiting;
+    }
+}

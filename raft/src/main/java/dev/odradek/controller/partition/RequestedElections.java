@@ -1,0 +1,69 @@
+package dev.odradek.controller.partition;
+
+import dev.odradek.balance.PartitionId;
+import dev.odradek.controller.balance.slow.SlowBrokers;
+import dev.odradek.controller.decision.ClusterView;
+import dev.odradek.controller.decision.Decision;
+import dev.odradek.wire.message.ElectLeadersRequest;
+import dev.odradek.wire.message.ElectLeadersResponse;
+import dev.odradek.wire.metadata.PartitionChangeRecord;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/// Handles ElectLeaders. The current leaders first get a short time to hand their partitions over.
+/// After that the elections take place anyway, because the operator may be replacing a leader that
+/// no longer works.
+public final class RequestedElections {
+    static final long HANDOVER_MS_MAX = 5_000;
+
+    private final PartitionControl partitions;
+    private final HandoverControl handovers;
+    private final SlowBrokers slowBrokers;
+
+    public RequestedElections(
+            PartitionControl partitions, HandoverControl handovers, SlowBrokers slowBrokers) {
+        this.partitions = partitions;
+        this.handovers = handovers;
+        this.slowBrokers = slowBrokers;
+    }
+
+    public Decision<ElectLeadersResponse> elect(ClusterView view, ElectLeadersRequest request) {
+        var immediate = slowBrokers.onOperatorElections(partitions.elect(view, request, Set.of()));
+        var deferred = new HashSet<PartitionId>();
+        for (var record : immediate.records()) {
+            if (record.message() instanceof PartitionChangeRecord change) {
+                var id = new PartitionId(change.topicId(), change.partitionId());
+                var partition = view.image().topics().partition(id.topicId(), id.index());
+                if (partition != null
+                        && handovers.cooperates(partition.leader())
+                        && handovers.deferElection(id, partition, (_, _) -> true)) {
+                    deferred.add(id);
+                }
+            }
+        }
+        return deferred.isEmpty()
+                ? immediate
+                : Decision.after(handover(request, deferred), immediate.response());
+    }
+
+    private Decision.Prerequisite<ElectLeadersResponse> handover(
+            ElectLeadersRequest request, Set<PartitionId> deferred) {
+        return new Decision.Prerequisite<>() {
+            @Override
+            public void run(int epoch, Consumer<Optional<ElectLeadersResponse>> done) {
+                long timeoutMs = Math.min(HANDOVER_MS_MAX, request.timeoutMs() / 2);
+                handovers.whenElected(deferred, timeoutMs, () -> done.accept(Optional.empty()));
+            }
+
+            @Override
+            public Function<ClusterView, Decision<ElectLeadersResponse>> next(
+                    Function<ClusterView, Decision<ElectLeadersResponse>> before) {
+                return view ->
+                        slowBrokers.onOperatorElections(partitions.elect(view, request, deferred));
+            }
+        };
+    }
+}
