@@ -4,11 +4,15 @@ import static dev.odradek.log.Batches.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.log.index.AbortedTransaction;
+import dev.odradek.log.index.TransactionIndex;
 import dev.odradek.log.node.TestNode;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.log.producer.VerificationGuard;
 import dev.odradek.wire.ErrorCode;
 import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -193,5 +197,52 @@ final class TransactionsTest {
 
         assertThat(log.deleteRecordsBefore(2)).isEqualTo(ErrorCode.NONE);
         assertThat(log.lastStableOffset()).isEqualTo(2);
+    }
+
+    /// Replicates in one append: two aborted transactions of one producer, and the start of another
+    /// producer's transaction.
+    private void replicateOverlappingTransactions() {
+        log.reconfigure(node.config.with(node.config.segments().withIndexIntervalBytes(0)));
+        log.appendAsFollower(
+                Batches.join(
+                        batch().epoch(0).producer(1, 0, 0).transactional().of("aborted"),
+                        batch().epoch(0).offset(1).producer(1, 0, -1).marker(false, 5),
+                        batch().epoch(0)
+                                .offset(2)
+                                .producer(1, 0, 1)
+                                .transactional()
+                                .of("aborted too"),
+                        batch().epoch(0).offset(3).producer(1, 0, -1).marker(false, 5),
+                        batch().epoch(0).offset(4).producer(2, 0, 0).transactional().of("open")));
+        log.highWatermark(5);
+    }
+
+    private Path transactionIndex() {
+        return node.partitionPath().resolve("00000000000000000000.txnindex");
+    }
+
+    @Test
+    void followerIndexesTheSameLastStableOffsetAsItsLeader() throws IOException {
+        replicateOverlappingTransactions();
+
+        assertThat(abortedFrom(0))
+                .containsExactly(
+                        new AbortedTransaction(1, 0, 1, 2), new AbortedTransaction(1, 2, 3, 4));
+        var index = ByteBuffer.wrap(Files.readAllBytes(transactionIndex()));
+        assertThat(index.getLong(TransactionIndex.ENTRY_BYTES - Long.BYTES)).isEqualTo(2);
+    }
+
+    /// Followers of Kafka and of earlier releases write such entries.
+    @Test
+    void lastStableOffsetBeyondItsMarkerHidesNoAbortedTransaction() throws IOException {
+        replicateOverlappingTransactions();
+        var index = ByteBuffer.wrap(Files.readAllBytes(transactionIndex()));
+        Files.write(
+                transactionIndex(),
+                index.putLong(TransactionIndex.ENTRY_BYTES - Long.BYTES, 4).array());
+
+        assertThat(abortedFrom(0))
+                .extracting(AbortedTransaction::firstOffset)
+                .containsExactly(0L, 2L);
     }
 }

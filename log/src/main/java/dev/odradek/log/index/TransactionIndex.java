@@ -180,10 +180,11 @@ public final class TransactionIndex extends IndexFile {
 
     private static AbortedTransaction entryAt(ByteBuffer bytes, int entryAt) {
         int at = entryAt + Short.BYTES;
+        long lastOffset = bytes.getLong(at + 16);
+        // Followers of Kafka and of earlier releases store last stable offsets beyond the marker.
+        // Such a value would end a search before it has found all aborted transactions.
+        long lastStableOffset = Math.min(bytes.getLong(at + 24), lastOffset + 1);
         return new AbortedTransaction(
-                bytes.getLong(at),
-                bytes.getLong(at + 8),
-                bytes.getLong(at + 16),
-                bytes.getLong(at + 24));
+                bytes.getLong(at), bytes.getLong(at + 8), lastOffset, lastStableOffset);
     }
 }

@@ -279,11 +279,12 @@ public final class ProducerStates {
         return new VerificationStart.Required(verification.guard);
     }
 
-    /// Returns the last stable offset that results from completing `completed`.
+    /// Returns the last stable offset right after the marker of `completed`. A follower appends
+    /// many batches at once, so transactions that begin after the marker may already be open.
     public long lastStableOffset(CompletedTransaction completed) {
-        for (Map.Entry<Long, Long> open : openTransactions.entrySet()) {
-            if (open.getValue() != completed.producerId()) {
-                return open.getKey();
+        for (long firstOffset : openTransactions.headMap(completed.lastOffset()).keySet()) {
+            if (firstOffset != completed.firstOffset()) {
+                return firstOffset;
             }
         }
         return completed.lastOffset() + 1;
