@@ -36,6 +36,10 @@ final class FetchSession {
     /// of meters.
     private static final long COUNT_MS = 5_000;
 
+    /// How often all partitions are read for a follower whose fetches have no broker epoch, and
+    /// therefore do not show that it has registered again.
+    private static final long REFRESH_MS = 5_000;
+
     private final int id;
     private final boolean follower;
     private final boolean byTopicId;
@@ -47,6 +51,7 @@ final class FetchSession {
     private int fetches;
     private long countedMs;
     private long lastUsedMs;
+    private long refreshedMs;
     private long brokerEpoch = -1;
     private long permissionChanges;
     private boolean closed;
@@ -83,6 +88,7 @@ final class FetchSession {
         this.createdMs = nowMs;
         this.lastUsedMs = nowMs;
         this.countedMs = nowMs;
+        this.refreshedMs = nowMs;
     }
 
     int id() {
@@ -153,7 +159,9 @@ final class FetchSession {
     /// @param permissionCount the current
     ///   [dev.odradek.broker.dispatch.FetchAuthorization#changeCount]
     synchronized void refreshIfFetcherChanged(long epoch, long permissionCount) {
-        if (epoch != brokerEpoch || permissionCount != permissionChanges) {
+        boolean isDue = follower && epoch < 0 && lastUsedMs - refreshedMs >= REFRESH_MS;
+        if (isDue || epoch != brokerEpoch || permissionCount != permissionChanges) {
+            refreshedMs = lastUsedMs;
             brokerEpoch = epoch;
             permissionChanges = permissionCount;
             partitions.values().forEach(SessionPartition::clearQuiet);

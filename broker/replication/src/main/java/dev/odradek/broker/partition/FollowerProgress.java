@@ -15,14 +15,16 @@ final class FollowerProgress {
     /// The caught-up time of a follower that has never been in sync.
     static final long NEVER_CAUGHT_UP_MS = Long.MIN_VALUE / 2;
 
-    // No fetch has reported a broker epoch yet. This differs from -1, which is the value for
-    // followers that predate KIP-903.
+    // Matches no registration, not even an unknown one.
     private static final long NO_EPOCH = Long.MIN_VALUE;
 
     private final int brokerId;
     private long endOffset = UNKNOWN;
     private long startOffset = UNKNOWN;
-    private long brokerEpoch = NO_EPOCH;
+    private long brokerEpoch = BrokerStates.UNKNOWN_EPOCH;
+    // The broker epoch of the process that the offsets describe. For a fetch without one, this is
+    // the epoch that was registered at that time.
+    private long processEpoch = NO_EPOCH;
     private long caughtUpMs;
     private long fetchMs;
     private long leaderEndAtFetch = UNKNOWN;
@@ -61,10 +63,11 @@ final class FollowerProgress {
 
     /// The broker epoch in the follower's fetches; -1 if not provided.
     long brokerEpoch() {
-        return brokerEpoch == NO_EPOCH ? BrokerStates.UNKNOWN_EPOCH : brokerEpoch;
+        return brokerEpoch;
     }
 
-    void onFetch(FollowerFetch fetch, long leaderEnd, long nowMs) {
+    /// @param registeredEpoch the epoch of the follower's current registration
+    void onFetch(FollowerFetch fetch, long registeredEpoch, long leaderEnd, long nowMs) {
         if (fetch.endOffset() >= leaderEnd) {
             caughtUpMs = Math.max(caughtUpMs, nowMs);
         } else if (leaderEndAtFetch != UNKNOWN && fetch.endOffset() >= leaderEndAtFetch) {
@@ -73,6 +76,7 @@ final class FollowerProgress {
         endOffset = fetch.endOffset();
         startOffset = fetch.startOffset();
         brokerEpoch = fetch.brokerEpoch();
+        processEpoch = brokerEpoch == BrokerStates.UNKNOWN_EPOCH ? registeredEpoch : brokerEpoch;
         leaderEndAtFetch = Math.max(leaderEndAtFetch, leaderEnd);
         fetchMs = nowMs;
     }
@@ -99,14 +103,12 @@ final class FollowerProgress {
     }
 
     /// Whether the follower may join the ISR. Its broker must be eligible, and its registered
-    /// broker epoch must match the epoch in its fetches, because a restarted broker may have lost
+    /// broker epoch must match that of its last fetch, because a restarted broker may have lost
     /// data (KIP-903). A follower whose log directory is offline or full is not eligible even at
     /// the log end offset, because it cannot replicate any further records.
     boolean isEligible(BrokerStates brokers) {
-        return brokerEpoch != NO_EPOCH
-                && brokers.isEligible(brokerId)
+        return brokers.isEligible(brokerId)
                 && (directory == null || brokers.isOnline(brokerId, directory))
-                && (brokerEpoch == BrokerStates.UNKNOWN_EPOCH
-                        || brokerEpoch == brokers.epoch(brokerId));
+                && processEpoch == brokers.epoch(brokerId);
     }
 }

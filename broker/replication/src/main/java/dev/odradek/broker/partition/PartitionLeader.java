@@ -135,14 +135,14 @@ final class PartitionLeader {
                     : ErrorCode.NOT_LEADER_OR_FOLLOWER;
         }
         // The follower's new process may have fetched before its registration is known here.
-        long latestEpoch =
-                Math.max(context.brokers().epoch(fetch.replicaId()), follower.brokerEpoch());
+        long registeredEpoch = context.brokers().epoch(fetch.replicaId());
+        long latestEpoch = Math.max(registeredEpoch, follower.brokerEpoch());
         if (fetch.brokerEpoch() >= 0 && fetch.brokerEpoch() < latestEpoch) {
             return ErrorCode.NOT_LEADER_OR_FOLLOWER;
         }
         long end = records.logEndOffset();
         if (fetch.endOffset() >= records.logStartOffset() && fetch.endOffset() <= end) {
-            follower.onFetch(fetch, end, context.clock().monotonicMs());
+            follower.onFetch(fetch, registeredEpoch, end, context.clock().monotonicMs());
         }
         return ErrorCode.NONE;
     }

@@ -399,4 +399,22 @@ class QuietPartitionsTest {
             }
         }
     }
+
+    /// The follower joins the ISR only after a read that follows its latest registration.
+    @Test
+    void readsIdlePartitionsOfFollowerWithoutBrokerEpochPeriodically() {
+        partitions.forEach(
+                each -> each.apply(registration(BROKER, 0, List.of(BROKER, 2), List.of(BROKER))));
+        fetch(0, request(positions(0, 0, 0)).replicaId(2));
+        sessionId = responses.getLast().sessionId();
+        fetch(0, request(Map.of()).replicaId(2));
+        lookedUp.clear();
+        fetch(0, request(Map.of()).replicaId(2));
+        assertThat(lookedUp).isEmpty();
+
+        tasks.runForMs(5_000);
+        fetch(0, request(Map.of()).replicaId(2));
+
+        assertThat(lookedUp).containsOnly(0, 1, 2);
+    }
 }

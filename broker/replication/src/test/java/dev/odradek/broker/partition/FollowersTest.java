@@ -30,6 +30,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests how a leader tracks follower fetches, the ISR and the high watermark.
 @SuppressWarnings("NullAway.Init") // initialized in open()
@@ -215,6 +217,25 @@ class FollowersTest {
 
         assertThat(fetch(2, 0, 21)).isEqualTo(ErrorCode.NONE);
         assertThat(fetch(2, 0, 20)).isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    }
+
+    /// Fetches have no broker epoch before Kafka 3.5.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void restartedFollowerDoesNotJoinIsrOnFetchOfItsPreviousProcess(boolean sendsEpoch) {
+        partition.apply(state(0, List.of(BROKER, 2)));
+        append();
+        fetch(2, 1, sendsEpoch ? 20 : -1);
+        partition.apply(state(1, List.of(BROKER)));
+
+        // Broker 2 returns with an empty disk.
+        epochs.put(2, 21L);
+        partition.checkFollowers();
+        fetch(2, 0, sendsEpoch ? 21 : -1);
+        assertThat(proposals).isEmpty();
+
+        fetch(2, 1, sendsEpoch ? 21 : -1);
+        assertThat(ids(proposals.getFirst())).containsExactly(BROKER, 2);
     }
 
     @Test
