@@ -54,6 +54,7 @@ import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -613,5 +614,16 @@ public final class GroupScenario {
                 shard.committed(nowMs(), log.size());
             }
         }
+    }
+
+    /// Like [#failover()], but the log is compacted when the new coordinator has loaded
+    /// `loadedCount` records.
+    public GroupScenario failoverDuringCompaction(int loadedCount) {
+        var latest = new LinkedHashMap<Message, CoordinatorRecord>();
+        log.subList(loadedCount, log.size())
+                .forEach(record -> latest.putLast(record.key(), record));
+        var loaded = new ArrayList<>(log.subList(0, loadedCount));
+        loaded.addAll(latest.values());
+        return new GroupScenario(Integer.MAX_VALUE, MigrationPolicy.BIDIRECTIONAL, loaded, topics);
     }
 }

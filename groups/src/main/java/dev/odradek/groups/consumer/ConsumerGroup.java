@@ -42,7 +42,8 @@ public final class ConsumerGroup extends HeartbeatGroup {
 
     private final UndoMap<String, Integer> membersByTopic;
 
-    /// The epoch of the member that owns each partition, whether assigned or pending revocation.
+    /// The number of members that own each partition, whether assigned or pending revocation. It
+    /// can exceed one while a shard loads, if compaction removes the record that released it.
     private final UndoMap<TopicPartitionId, Integer> owners;
 
     private final UndoValue<GroupEpochs> epochs;
@@ -95,9 +96,8 @@ public final class ConsumerGroup extends HeartbeatGroup {
         fastPath.invalidate(groupId);
         ConsumerMember before = members.put(member.memberId(), member);
         updateSubscriptionCounts(before, member);
-        release(before);
-        addOwner(member.current().assigned(), member.epoch());
-        addOwner(member.current().revoking(), member.epoch());
+        countOwned(before, -1);
+        countOwned(member, 1);
         String instanceId = member.instanceId();
         if (instanceId != null) {
             memberIdByInstance.put(instanceId, member.memberId());
@@ -109,7 +109,7 @@ public final class ConsumerGroup extends HeartbeatGroup {
         ConsumerMember removed = members.remove(memberId);
         updateSubscriptionCounts(removed, null);
         pendingRejoin.remove(memberId);
-        release(removed);
+        countOwned(removed, -1);
         String instanceId = removed == null ? null : removed.instanceId();
         if (instanceId != null && memberId.equals(memberIdByInstance.get(instanceId))) {
             memberIdByInstance.remove(instanceId);
@@ -134,9 +134,12 @@ public final class ConsumerGroup extends HeartbeatGroup {
     }
 
     private static void count(UndoMap<String, Integer> counts, @Nullable String key, int delta) {
-        if (key == null || key.isEmpty()) {
-            return;
+        if (key != null && !key.isEmpty()) {
+            add(counts, key, delta);
         }
+    }
+
+    private static <K> void add(UndoMap<K, Integer> counts, K key, int delta) {
         Integer before = counts.get(key);
         int now = (before == null ? 0 : before) + delta;
         if (now == 0) {
@@ -146,28 +149,10 @@ public final class ConsumerGroup extends HeartbeatGroup {
         }
     }
 
-    private void addOwner(Map<TopicPartitionId, Integer> partitions, int epoch) {
-        for (TopicPartitionId partition : partitions.keySet()) {
-            Integer before = owners.get(partition);
-            if (before == null || before < epoch) {
-                owners.put(partition, epoch);
-            }
-        }
-    }
-
-    private void release(@Nullable ConsumerMember member) {
+    private void countOwned(@Nullable ConsumerMember member, int delta) {
         if (member != null) {
-            release(member.current().assigned(), member.epoch());
-            release(member.current().revoking(), member.epoch());
-        }
-    }
-
-    private void release(Map<TopicPartitionId, Integer> partitions, int epoch) {
-        for (TopicPartitionId partition : partitions.keySet()) {
-            Integer owner = owners.get(partition);
-            if (owner != null && owner == epoch) {
-                owners.remove(partition);
-            }
+            member.current().assigned().keySet().forEach(each -> add(owners, each, delta));
+            member.current().revoking().keySet().forEach(each -> add(owners, each, delta));
         }
     }
 

@@ -417,4 +417,26 @@ class ConsumerGroupTest {
         message.write(writer, (short) 1);
         return ByteBufUtil.getBytes(writer.buffer());
     }
+
+    @Test
+    void compactionDuringLoadGivesNoPartitionASecondOwner() {
+        int a = send(joinRequest("a")).get().memberEpoch();
+        int b = send(joinRequest("b").instanceId("static")).get().memberEpoch();
+        // All partitions pass from a to b, which then restarts.
+        var idle = joinRequest("a").subscribedTopicNames(List.of("other"));
+        a = send(idle.memberEpoch(a)).get().memberEpoch();
+        send(idle.memberEpoch(a));
+        assertThat(partitions(send(joinRequest("b").instanceId("static").memberEpoch(b)).get()))
+                .isEqualTo(4);
+        send(joinRequest("b").instanceId("static").memberEpoch(-2));
+        send(idle.memberEpoch(-1));
+
+        for (int loaded = 0; loaded <= scenario.log().size(); loaded++) {
+            var joined =
+                    scenario.failoverDuringCompaction(loaded)
+                            .send(Apis.CONSUMER_GROUP_HEARTBEAT, 1, joinRequest("c"));
+
+            assertThat(partitions(joined.get())).as("compacted after %d records", loaded).isZero();
+        }
+    }
 }

@@ -313,4 +313,47 @@ class StreamsGroupTest {
         assertThat(response.errorMessage()).contains("subtopology 0");
         assertThat(scenario.log()).isEmpty();
     }
+
+    private static Topology stateless() {
+        return new Topology()
+                .subtopologies(
+                        List.of(
+                                new Subtopology()
+                                        .subtopologyId("0")
+                                        .sourceTopics(List.of("words"))));
+    }
+
+    @Test
+    void compactionDuringLoadGivesNoTaskASecondOwner() {
+        // The tasks pass from one thread of a client to another, and the first joins again.
+        send(joinRequest("a", stateless()).processId("p"));
+        send(heartbeat("a", -1));
+        assertThat(send(joinRequest("b", stateless()).processId("p")).activeTasks()).isNotEmpty();
+        int a = send(joinRequest("a", stateless()).processId("p")).memberEpoch();
+
+        for (int loaded = 0; loaded <= scenario.log().size(); loaded++) {
+            var response =
+                    scenario.failoverDuringCompaction(loaded)
+                            .send(Apis.STREAMS_GROUP_HEARTBEAT, 0, heartbeat("a", a))
+                            .get();
+
+            assertThat(response.errorCode()).isZero();
+            assertThat(response.activeTasks())
+                    .as("compacted after %d records", loaded)
+                    .isNullOrEmpty();
+        }
+    }
+
+    @Test
+    void loadsOffsetsThatCompactionLeftBeforeTheRecordsOfTheGroup() {
+        scenario.topics().put("t", 1);
+        scenario.commit(GroupScenario.commitRequest("", -1, 17, ""), 9);
+        send(joinRequest("a", stateless()));
+        scenario.log().removeIf(record -> record.value() == null);
+
+        GroupScenario next = scenario.failover();
+
+        assertThat(next.list(List.of(), List.of("streams"))).hasSize(1);
+        assertThat(next.committedOffset()).isEqualTo(17);
+    }
 }
