@@ -166,4 +166,15 @@ class TransactionalOffsetsTest {
 
         assertThat(scenario.list(List.of(), List.of())).isEmpty();
     }
+
+    /// Compaction keeps the later record, so any other result would change at a failover.
+    @Test
+    void markerDoesNotReplaceLaterPlainCommit() {
+        commit(request("", -1, 17));
+        scenario.commit(GroupScenario.commitRequest("", -1, 30, ""), 9);
+
+        scenario.endTransaction(PRODUCER, true);
+
+        assertThat(stableOffset()).isEqualTo(30);
+    }
 }

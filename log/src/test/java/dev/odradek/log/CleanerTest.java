@@ -389,4 +389,41 @@ final class CleanerTest {
         assertThat(pairs(held)).containsExactly("a=1", "a=2");
         assertThat(pairs(log)).containsExactly("a=2");
     }
+
+    @Test
+    void recordWithTheKeyOfAMarkerDoesNotSupersedeIt() throws IOException {
+        append(
+                log,
+                batch().producer(7, 0, 0).transactional().pairs("a=committed"),
+                batch().producer(7, 0, -1).marker(true, 1),
+                batch().producer(7, 0, 1).transactional().pairs("b=aborted"),
+                batch().producer(7, 0, -1).marker(false, 1),
+                batch().pairs(
+                                "\0\0\0\1=key of a commit marker",
+                                "\0\0\0\0=key of an abort marker"));
+        log.roll();
+
+        assertThat(clean(node)).isEqualTo(1);
+
+        assertThat(pairs(log)).hasSize(3).startsWith("a=committed");
+        assertThat(dump(node.partitionPath()))
+                .anyMatch(line -> line.endsWith(" COMMIT"))
+                .anyMatch(line -> line.endsWith(" ABORT"));
+    }
+
+    /// Otherwise a new replica would end earlier, and reuse offsets as the leader.
+    @Test
+    void copyOfLogReachesEndOffsetAfterLastRecordIsRemoved(@TempDir Path other) throws IOException {
+        append(log, batch().pairs("a=1"), batch().of("no key"));
+        log.roll();
+        clean(node);
+
+        try (var follower = new TestNode(other)) {
+            PartitionLog copy = follower.start();
+            copy.appendAsFollower(TestNode.readAll(log, 0, ReadBound.LOG_END));
+
+            assertThat(pairs(copy)).containsExactly("a=1");
+            assertThat(copy.logEndOffset()).isEqualTo(2);
+        }
+    }
 }

@@ -814,4 +814,44 @@ class TransactionCoordinatorShardTest {
         assertThat(ErrorCode.of(scenario.describe("nobody").errorCode()))
                 .isEqualTo(ErrorCode.TRANSACTIONAL_ID_NOT_FOUND);
     }
+
+    @Test
+    void newProducerIdSurvivesFailoversBeforeAndAfterCompletion() {
+        Producer last = producerAtEpoch(scenario, LAST_EPOCH);
+        scenario.add(last, P);
+        scenario.completeMarkers(false);
+        Producer next = scenario.end(last, true);
+
+        TransactionScenario after = scenario.failover().failover();
+
+        assertThat(after.end(last, true)).isEqualTo(next);
+        assertThat(after.add(next, P)).isEqualTo(ErrorCode.NONE);
+    }
+
+    @Test
+    void emptyAbortDuringCommitNeitherFencesProducerNorChangesOutcome() {
+        Producer producer = scenario.init();
+        scenario.add(producer, P);
+        scenario.completeMarkers(false);
+        Producer next = scenario.end(producer, true);
+
+        assertThat(scenario.endError(5, next, false)).isEqualTo(ErrorCode.CONCURRENT_TRANSACTIONS);
+
+        scenario.completeMarkers(true);
+        assertThat(scenario.endError(5, next, false)).isEqualTo(ErrorCode.NONE);
+        assertThat(scenario.markers()).singleElement().matches(TransactionMarkers::committed);
+    }
+
+    @Test
+    void verificationSucceedsWhileAnotherPartitionIsBeingAdded() {
+        Producer producer = old.init();
+        old.add(producer, P);
+        old.setAutoCommit(false);
+        old.sendAdd(3, producer, Q);
+
+        var verification = old.sendVerification(5, producer, P);
+        old.setAutoCommit(true);
+
+        assertThat(added(verification)).isEqualTo(ErrorCode.NONE);
+    }
 }

@@ -10,6 +10,7 @@ import dev.odradek.base.measure.Timer;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.LogFailureException;
 import dev.odradek.log.PartitionLog;
+import dev.odradek.log.checkpoint.CleanShutdownMarker;
 import dev.odradek.log.checkpoint.MetaProperties;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.sim.DiskCall;
@@ -340,5 +341,61 @@ final class DirectoryFailureTest {
         }
         assertThat(directories.cordonedIds()).containsExactly(A_ID);
         assertThat(logIn(directories, 9, A_ID).directory().getParent()).isEqualTo(A);
+    }
+
+    @Test
+    void pendingFlushOfDeletedLogFailsNoDirectory() {
+        LogDirectories directories = open();
+        PartitionLog log = logIn(directories, 0, A_ID);
+        append(log, "a");
+        log.roll();
+        assertThat(log.recoveryPoint()).isZero();
+
+        directories.delete(partition(0));
+        tasks.runForMs(120_000);
+
+        assertThat(failures).isEmpty();
+    }
+
+    @Test
+    void shutdownIsNotCleanIfAnIndexCannotBeWritten() throws IOException {
+        LogDirectories directories = open();
+        append(logIn(directories, 0, A_ID), "a");
+        disk.fail(
+                DiskCall.WRITE,
+                file -> file.toString().endsWith(".timeindex"),
+                1,
+                DiskError.INPUT_OUTPUT);
+
+        directories.close(7);
+
+        assertThat(CleanShutdownMarker.brokerEpoch(disk.mount(), A)).isEmpty();
+        assertThat(TestNode.values(opened(open(), 0))).containsExactly("a");
+    }
+
+    @Test
+    void shutdownIsNotCleanIfRecoveryDidNotFinish() throws IOException {
+        LogDirectories crashed = open();
+        append(logIn(crashed, 0, A_ID), "a");
+        crashed.abandon();
+        disk.fail(DiskCall.READ, in(A.resolve("orders-0")), 1, DiskError.INPUT_OUTPUT);
+
+        open().close(7);
+
+        assertThat(CleanShutdownMarker.brokerEpoch(disk.mount(), A)).isEmpty();
+        assertThat(TestNode.values(opened(open(), 0))).containsExactly("a");
+    }
+
+    @Test
+    void recreatedTopicGetsALogWhileTheDirectoryOfItsPredecessorIsOffline() {
+        LogDirectories directories = open();
+        PartitionLog failing = logIn(directories, 0, A_ID);
+        disk.fail(DiskCall.WRITE, in(A), 1, DiskError.INPUT_OUTPUT);
+        assertThatThrownBy(() -> append(failing, "x")).isInstanceOf(LogFailureException.class);
+        tasks.runDue();
+
+        PartitionLog recreated = directories.create(partition(0), new Uuid(8, 8), CONFIG);
+
+        assertThat(recreated.directory().getParent()).isEqualTo(B);
     }
 }

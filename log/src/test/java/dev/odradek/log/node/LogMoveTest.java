@@ -741,4 +741,39 @@ final class LogMoveTest {
             log.highWatermark(log.logEndOffset());
         }
     }
+
+    @Test
+    void cleaningResumesAfterRepeatedAndRedirectedMove() throws IOException {
+        node.config = CleanedLog.COMPACT;
+        CleanedLog.append(node.start(), batch().pairs("a=1"), batch().pairs("a=2"));
+        node.controllerResponds = false;
+        node.move(B);
+        node.tasks.runForMs(1_000);
+        node.log().assignEpoch(1, 2);
+        node.move(B);
+        node.controllerResponds = true;
+        node.move(C);
+        awaitMove();
+        node.log().roll();
+
+        var cleaner = node.directories.cleaner();
+        cleaner.start(new CleanerLimits(true, 0, 1 << 20, 0.9, 1 << 16, Double.MAX_VALUE, 15_000));
+
+        assertThat(cleaner.cleanOne()).isTrue();
+        assertThat(CleanedLog.pairs(node.log())).containsExactly("a=2");
+    }
+
+    @Test
+    void flushOfSourceThatIsPendingAtTheSwapFailsNoDirectory() throws IOException {
+        startWith(10);
+        node.beforeSwap = () -> node.log().roll();
+
+        node.move(B);
+        awaitMove();
+        node.tasks.runForMs(120_000);
+
+        assertThat(node.directories.offlineCount()).isZero();
+        assertThat(node.logDirectory()).isEqualTo(B);
+        assertThat(TestNode.values(node.log())).hasSize(10);
+    }
 }

@@ -277,4 +277,19 @@ final class ProducerStatesTest {
             assertThat(newest).doesNotExist();
         }
     }
+
+    /// Otherwise the producer's second batch could overtake the first, which would be lost.
+    @Test
+    void unknownProducerOfTransactionV2MustStartAtSequenceZero() {
+        ProducerStates states = states(true);
+
+        VerificationGuard guard = guardOf(states.startVerification(1, (short) 0, 1, true, 0));
+        assertRejected(
+                append(states, batch().producer(1, 0, 1).transactional().of("b"), guard),
+                ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
+
+        guard = guardOf(states.startVerification(1, (short) 0, 0, true, 0));
+        assertThat(append(states, batch().producer(1, 0, 0).transactional().of("a"), guard))
+                .isInstanceOf(ProducerDecision.Accepted.class);
+    }
 }

@@ -218,4 +218,16 @@ class EligibleLeadersTest {
 
         assertThat(cluster.partition("t", 0).leader()).isEqualTo(second);
     }
+
+    @Test
+    void doesNotElectLastKnownLeaderWhileItIsFenced() {
+        fenceFollowers();
+        cluster.restartFenced(second, -1);
+        fence(leader);
+
+        cluster.restartFenced(leader, -1);
+
+        assertThat(cluster.partition("t", 0).elr()).isEmpty();
+        assertThat(cluster.partition("t", 0).hasLeader()).isFalse();
+    }
 }

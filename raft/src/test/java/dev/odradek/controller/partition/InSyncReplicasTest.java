@@ -5,6 +5,8 @@ import static dev.odradek.controller.TestCluster.assignment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.controller.TestCluster;
+import dev.odradek.metadata.LeaderRecoveryState;
+import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.wire.ErrorCode;
 import java.util.List;
 import java.util.Objects;
@@ -75,5 +77,42 @@ class InSyncReplicasTest {
         assertThat(moved.isr()).containsExactlyInAnyOrder(4, 2, 3);
         assertThat(moved.leader()).isEqualTo(4);
         assertThat(moved.isReassigning()).isFalse();
+    }
+
+    /// Any other response would tell the leader that the ISR is what this deposed controller knows.
+    @Test
+    void returnsNotControllerToLeaderWithNewerPartitionState() {
+        var topic = Objects.requireNonNull(cluster.image().topics().topic("t"));
+        var known = cluster.partition("t", 0);
+        var newer =
+                new PartitionRegistration(
+                        known.replicas(),
+                        known.directories(),
+                        List.of(1),
+                        List.of(),
+                        List.of(),
+                        1,
+                        LeaderRecoveryState.RECOVERED,
+                        known.leaderEpoch(),
+                        known.partitionEpoch() + 1,
+                        List.of(),
+                        List.of());
+
+        var response = cluster.expandIsr(topic.id(), 0, newer);
+
+        assertThat(response.topics().getFirst().partitions().getFirst().errorCode())
+                .isEqualTo(ErrorCode.NOT_CONTROLLER.code());
+    }
+
+    @Test
+    void reassignmentToFewerReplicasWaitsForLaggingTarget() {
+        cluster.heartbeat(3, q -> q.wantFence(true));
+
+        cluster.reassign("t", List.of(1, 3));
+        assertThat(cluster.partition("t", 0).isr()).containsExactly(1, 2);
+
+        cluster.heartbeat(3, _ -> {});
+        assertThat(expand()).isZero();
+        assertThat(cluster.partition("t", 0).replicas()).containsExactly(1, 3);
     }
 }

@@ -335,4 +335,15 @@ class Kip595Test {
                         sizeBytes,
                         new EntryLog.Entries(List.of(new EntryLog.Entry(0, "byte")))));
     }
+
+    @Test
+    void restartedLeaderDoesNotAnnounceItsFormerLeadership() {
+        var script =
+                ScriptedCore.voter(
+                        1, 3, new EntryLog().append(5), new ElectionState(5, 1, null, Set.of()));
+
+        assertThat(script.core.roleName()).isEqualTo("resigned");
+        assertThat(script.all(Effect.ChangeLeader.class))
+                .noneMatch(change -> change.leaderId() == 1);
+    }
 }

@@ -182,4 +182,50 @@ class Kip853Test {
         assertThat(new VoterNode(Replicas.key(1), List.of(old), (short) 0, (short) 1))
                 .isNotEqualTo(advertised);
     }
+
+    private static ScriptedCore leaderThatRemovesItself() {
+        var script = ScriptedCore.leaderOfThree(new EntryLog(), 5);
+        script.fetchFrom(2, 1, 5);
+        script.log.append(5);
+        script.step(new RaftEvent.VotersRead(1, Replicas.voters(2, 3)));
+        script.step(new RaftEvent.Appended(2));
+        script.step(new RaftEvent.Flushed(2));
+        return script;
+    }
+
+    @Test
+    void removedLeaderDoesNotCountItsOwnLog() {
+        var script = leaderThatRemovesItself();
+
+        script.fetchFrom(2, 2, 5);
+        assertThat(script.core.highWatermark()).isEqualTo(1);
+
+        script.fetchFrom(3, 2, 5);
+        assertThat(script.core.highWatermark()).isEqualTo(2);
+    }
+
+    @Test
+    void removedLeaderResignsWithoutFetchesFromMajorityOfRemainingVoters() {
+        var script = leaderThatRemovesItself();
+        script.elapse(2_000);
+        script.fetchFrom(2, 2, 5);
+        assertThat(script.core.isLeader()).isTrue();
+
+        script.elapse(1_000);
+
+        assertThat(script.core.isLeader()).isFalse();
+    }
+
+    /// The leader counts its fetch offset as durable as soon as it is added to the voters.
+    @Test
+    void observingControllerFlushesBeforeItsNextFetch() {
+        var script =
+                ScriptedCore.voter(4, 3, new EntryLog(), new ElectionState(5, 2, null, Set.of()));
+
+        script.fetched(script.sendTo(2), 0, new EntryLog.Entry(5, "a"));
+
+        assertThat(script.core.isVoter()).isFalse();
+        assertThat(script.all(Effect.Flush.class)).hasSize(1);
+        assertThat(script.all(Effect.Send.class)).isEmpty();
+    }
 }

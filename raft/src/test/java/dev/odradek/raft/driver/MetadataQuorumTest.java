@@ -566,4 +566,14 @@ class MetadataQuorumTest {
                                                         new DescribeQuorumRequest
                                                                 .PartitionData()))));
     }
+
+    @Test
+    void rejectsSnapshotThatEndsWithinBatch() throws IOException {
+        var node = formatted().start();
+
+        assertThat(node.store.mayWriteSnapshot(new OffsetAndEpoch(3, 1), 3)).isTrue();
+        assertThatThrownBy(() -> node.store.mayWriteSnapshot(new OffsetAndEpoch(2, 1), 3))
+                .hasMessageContaining("does not end at a batch boundary");
+        node.stop();
+    }
 }

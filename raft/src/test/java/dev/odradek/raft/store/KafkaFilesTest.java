@@ -1,5 +1,6 @@
 package dev.odradek.raft.store;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,6 +15,7 @@ import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.metadata.ConfigRecord;
 import dev.odradek.wire.metadata.FeatureLevelRecord;
+import dev.odradek.wire.metadata.TopicRecord;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
@@ -373,5 +375,27 @@ class KafkaFilesTest {
         try (var in = KafkaFilesTest.class.getResourceAsStream("/kafka-4.3.1/" + name)) {
             return java.util.Objects.requireNonNull(in, name).readAllBytes();
         }
+    }
+
+    @Test
+    void rejectsSnapshotWithChangedRecord() throws Exception {
+        var files = new SnapshotFiles(disk, dir);
+        var id = new OffsetAndEpoch(5, 2);
+        try (var writer = files.create(id, 1, NOW_MS, "1", (short) 1, voters())) {
+            writer.append(List.of(VersionedRecord.of(new TopicRecord().name("orders"), 0)));
+            writer.finish();
+        }
+        String content = Files.readString(files.path(id), ISO_8859_1);
+        Files.writeString(files.path(id), content.replace("orders", "orderr"), ISO_8859_1);
+
+        assertThatThrownBy(
+                        () -> {
+                            try (var reader = files.open(id)) {
+                                while (reader.hasNext()) {
+                                    reader.next();
+                                }
+                            }
+                        })
+                .isInstanceOf(MetadataFileException.class);
     }
 }

@@ -10,6 +10,8 @@ import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.metadata.BeginTransactionRecord;
+import dev.odradek.wire.metadata.EndTransactionRecord;
 import dev.odradek.wire.metadata.FeatureLevelRecord;
 import dev.odradek.wire.metadata.TopicRecord;
 import java.util.ArrayList;
@@ -170,5 +172,30 @@ class MetadataPublisherTest {
                 .withThrowableThat()
                 .withCauseInstanceOf(QueueClosedException.class);
         assertThat(publisher.whenApplied(0).isCompletedExceptionally()).isTrue();
+    }
+
+    @Test
+    void writesNoSnapshotWhereATransactionBeginsWithinABatch() {
+        var publisher = publisher();
+        var written = new ArrayList<Long>();
+        publisher.snapshots(
+                new ObserverSnapshots(
+                        new SnapshotTrigger(new SimClock(), 1, 0),
+                        image -> written.add(image.provenance().offset())));
+        var version = new FeatureLevelRecord().name("metadata.version").featureLevel((short) 25);
+        var begin =
+                List.of(
+                        VersionedRecord.of(version, 0),
+                        VersionedRecord.of(new BeginTransactionRecord(), 0));
+        var end =
+                List.of(
+                        VersionedRecord.of(new EndTransactionRecord(), 0),
+                        VersionedRecord.of(version, 0));
+
+        publisher.onCommitted(new CommittedBatch(0, 1, 1, 0, begin, 100));
+        publisher.onCommitted(topic(2, "a"));
+        publisher.onCommitted(new CommittedBatch(3, 4, 1, 0, end, 100));
+
+        assertThat(written).containsExactly(4L);
     }
 }

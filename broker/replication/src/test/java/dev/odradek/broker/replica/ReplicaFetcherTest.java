@@ -251,4 +251,37 @@ class ReplicaFetcherTest {
 
         assertThat(orders(0).log().highWatermark()).isZero();
     }
+
+    /// The records may have been committed since that epoch.
+    @Test
+    void ignoresDivergenceOfEarlierEpoch() {
+        follow(orders(0));
+        respond(7, record(0, 0));
+        cluster.elect(0, 1, 1, 2, 3);
+        cluster.tasks.runDue();
+        follow(orders(0));
+        var diverged = new PartitionData().partitionIndex(0);
+        diverged.divergingEpoch().epoch(0).endOffset(0);
+
+        respond(7, diverged);
+        assertThat(orders(0).log().logEndOffset()).isEqualTo(1);
+
+        // The same response applies to a fetch of the current epoch.
+        respond(7, diverged);
+        assertThat(orders(0).log().logEndOffset()).isZero();
+    }
+
+    /// Without that epoch, the leader cannot detect a divergence.
+    @Test
+    void responseWithoutRecordsKeepsLastFetchedEpoch() {
+        var followed = new FollowedPartition(orders(0), orders(0).leadership().epoch());
+        fetcher.add(List.of(followed));
+        cluster.tasks.runDue();
+        respond(7, record(0, 0));
+
+        respond(7, new PartitionData().partitionIndex(0).highWatermark(1));
+
+        assertThat(followed.position())
+                .isEqualTo(new FollowedPartition.Position(1, followed.leaderEpoch(), 0));
+    }
 }

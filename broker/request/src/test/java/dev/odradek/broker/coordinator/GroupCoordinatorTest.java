@@ -581,4 +581,16 @@ class GroupCoordinatorTest {
                 .extracting(ConsumerGroupHeartbeatResponse::errorCode)
                 .containsExactly(ErrorCode.UNKNOWN_MEMBER_ID.code());
     }
+
+    @Test
+    void shardThatWasLoadingAtResignationNeverBecomesActive() {
+        leadAll();
+        failover("g", 1_000_000);
+
+        groups.onResignation(groups.partitionFor("g"));
+        tasks.runDue();
+
+        assertThat(commitNow(commitRequest("g", 1, 5))).isEqualTo(ErrorCode.NOT_COORDINATOR);
+        assertThat(logOf("g").logEndOffset()).isZero();
+    }
 }

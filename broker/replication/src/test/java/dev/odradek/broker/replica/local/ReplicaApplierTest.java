@@ -12,6 +12,7 @@ import dev.odradek.broker.partition.TestLogs;
 import dev.odradek.broker.partition.TestTiering;
 import dev.odradek.broker.partition.TopicMeters;
 import dev.odradek.broker.partition.Traffic;
+import dev.odradek.log.AppendOutcome;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.ReplicaConfig;
@@ -499,5 +500,16 @@ class ReplicaApplierTest {
         applier.reconfigure(delta.apply(Provenance.NONE), Set.of("a"));
 
         assertThat(deleted.config().retention().fileDeleteDelayMs()).isEqualTo(7);
+    }
+
+    @Test
+    void formerLeaderRejectsAppendsInControlledShutdown() {
+        apply(shuttingDown(EPOCH), topic("t", FIRST), partition(FIRST, 0, BROKER, 0));
+        assertThat(hosted("t", 0).isLeader()).isTrue();
+
+        apply(follower(0, List.of(2)));
+
+        assertThat(hosted("t", 0).append(TestLogs.batch("a"), AppendOrigin.CLIENT, false))
+                .isInstanceOf(AppendOutcome.Rejected.class);
     }
 }

@@ -374,4 +374,18 @@ class TransactionMarkersTest {
         assertThat(errors(write(marker(PRODUCER, 0, true, GROUPS))))
                 .containsExactly(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     }
+
+    @Test
+    void failedMarkerOfOffsetsPartitionDoesNotCompleteTheOtherMarkers() {
+        begin(8, 0);
+        led.apply(registration(BROKER, 1, List.of(BROKER, 2), List.of(BROKER, 2)));
+        groups.onResignation(0);
+
+        var reply = write(marker(PRODUCER, 0, true, GROUPS), marker(8, 0, true, partition(0)));
+        assertThat(reply.end()).isEqualTo("waits");
+
+        led.apply(registration(BROKER, 1, List.of(BROKER), List.of(BROKER)));
+        tasks.runDue();
+        assertThat(errors(reply)).containsExactly(ErrorCode.NOT_LEADER_OR_FOLLOWER, ErrorCode.NONE);
+    }
 }
