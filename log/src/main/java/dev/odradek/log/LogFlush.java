@@ -186,6 +186,10 @@ final class LogFlush {
         hasUnsyncedRemovals = exist;
     }
 
+    boolean hasUnsyncedRemovals() {
+        return hasUnsyncedRemovals;
+    }
+
     private boolean isDue() {
         return state.end.offset() - recoveryPoint >= state.config.flush().messages()
                 || isFlushIntervalElapsed()

@@ -1,18 +1,24 @@
 package dev.odradek.log;
 
+import dev.odradek.base.logging.RateLimitedLog;
+import dev.odradek.wire.ErrorCode;
 import java.io.IOException;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Makes the log start offset durable ahead of the periodic checkpoint. The first segment implies
-/// where a local log starts, but not where a tiered log does.
+/// where a local log starts, but not after DeleteRecords, and not where a tiered log does.
 final class LogStartCheckpoint {
     private static final Logger log = LoggerFactory.getLogger(LogStartCheckpoint.class);
+    private static final RateLimitedLog failures = RateLimitedLog.forFailures(log);
 
     private final PartitionLog partitionLog;
     private final LogState state;
     private final EpochFile epochFile;
     private final PartitionLog.Checkpoints checkpoints;
+    // Changed under the state lock.
+    private volatile long durableOffset;
 
     LogStartCheckpoint(
             PartitionLog partitionLog,
@@ -23,6 +29,56 @@ final class LogStartCheckpoint {
         this.state = state;
         this.epochFile = epochFile;
         this.checkpoints = checkpoints;
+        this.durableOffset = state.startOffset;
+    }
+
+    /// See [PartitionLog#durableStartOffset].
+    long durableOffset() {
+        return Math.min(durableOffset, state.startOffset);
+    }
+
+    /// Called after a truncation, which may have lowered the log start offset and its checkpoint.
+    void onTruncated() {
+        synchronized (state.producers) {
+            durableOffset = durableOffset();
+        }
+    }
+
+    /// See [PartitionLog#checkpointStartOffset].
+    void writeSoon(Consumer<ErrorCode> done) {
+        state.environment
+                .scheduler()
+                .awaitedFlush(
+                        0,
+                        () -> {
+                            ErrorCode result = ErrorCode.NONE;
+                            try {
+                                writeOffset();
+                            } catch (LogFailureException e) {
+                                // A closed log was deleted, or replaced by one whose start offset
+                                // is durable.
+                                if (!state.health.isClosed()) {
+                                    failures.warn(() ->
+                                            "Failed to checkpoint the log start offset of %s, so DeleteRecords is not acknowledged yet: %s"
+                                                    .formatted(
+                                                            state.topicPartition, e.getMessage()));
+                                    result = ErrorCode.KAFKA_STORAGE_ERROR;
+                                }
+                            }
+                            done.accept(result);
+                        });
+    }
+
+    private void writeOffset() {
+        int truncations = state.truncations;
+        long offset = state.startOffset;
+        checkpoints.writeLogStart(partitionLog);
+        checkWritten();
+        synchronized (state.producers) {
+            if (truncations == state.truncations) {
+                durableOffset = Math.max(durableOffset, offset);
+            }
+        }
     }
 
     /// Writes the checkpoint, and then the leader epochs, from which recovery takes the log start

@@ -17,6 +17,7 @@ import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -174,6 +175,27 @@ public final class PartitionLog {
 
     public long logStartOffset() {
         return state.startOffset;
+    }
+
+    /// Returns an offset below which no crash can bring records back. It follows the log start
+    /// offset through [#checkpointStartOffset].
+    public long durableStartOffset() {
+        return startCheckpoint.durableOffset();
+    }
+
+    /// Makes the current log start offset durable, without blocking. One write of the directory's
+    /// checkpoint covers all of its logs that have changed by then.
+    ///
+    /// @param done called on a worker with no lock held, with KAFKA_STORAGE_ERROR if the write
+    ///   failed
+    public void checkpointStartOffset(Consumer<ErrorCode> done) {
+        startCheckpoint.writeSoon(done);
+    }
+
+    /// Whether the segment files would yield the log start offset after a crash.
+    public boolean startsAtFirstSegment() {
+        // In this order, because a removal is announced before the first segment changes.
+        return state.startOffset <= firstSegmentBaseOffset() && !flush.hasUnsyncedRemovals();
     }
 
     /// Returns the first offset on this disk. It is above the log start offset only if the log is
@@ -523,6 +545,7 @@ public final class PartitionLog {
         } catch (IOException e) {
             throw state.health.failedPartway("truncation to offset " + offset, e);
         } finally {
+            startCheckpoint.onTruncated();
             state.truncating(false);
             state.lock.unlock();
             state.segmentsLock.unlock();
@@ -554,6 +577,7 @@ public final class PartitionLog {
         } catch (IOException e) {
             throw state.health.failedPartway("full truncation", e);
         } finally {
+            startCheckpoint.onTruncated();
             state.truncating(false);
             state.lock.unlock();
             state.segmentsLock.unlock();

@@ -69,17 +69,19 @@ final class LogCheckpoints {
     /// Like [#writeLogStarts(LogDirectory)], but costs nothing if the entry of `changed` is up to
     /// date, as when the write for another log has covered it.
     void writeLogStart(LogDirectory directory, PartitionLog changed) {
-        Long entry = isStartListed(changed) ? changed.logStartOffset() : null;
-        if (!Objects.equals(
-                entry, directory.entry(OffsetCheckpoint.LOG_START, changed.topicPartition()))) {
-            writeLogStarts(directory);
+        // Under the monitor, so that the callers that wait for one write do not each repeat it.
+        synchronized (directory) {
+            Long entry = isStartListed(changed) ? changed.logStartOffset() : null;
+            if (!Objects.equals(
+                    entry, directory.entry(OffsetCheckpoint.LOG_START, changed.topicPartition()))) {
+                writeLogStarts(directory);
+            }
         }
     }
 
     /// A tiered log is always listed, because Kafka would otherwise start it at offset 0.
     private static boolean isStartListed(PartitionLog log) {
-        return log.config().tiering().enabled()
-                || log.logStartOffset() > log.firstSegmentBaseOffset();
+        return log.config().tiering().enabled() || !log.startsAtFirstSegment();
     }
 
     void writeHighWatermarks(LogDirectory directory) {

@@ -197,6 +197,7 @@ public final class Partition {
         if (other != null) {
             // Everything that was waiting for a flush of the old log is now durable.
             onFlushCompleted();
+            onStartCheckpointed(ErrorCode.NONE);
         }
         return other != null;
     }
@@ -801,7 +802,26 @@ public final class Partition {
     /// Removes and returns the DeleteRecords waiters whose offset all live replicas have reached.
     /// The caller holds the lock.
     private List<CommitWaiter> completedDeletions() {
-        return delayed.awaitsDeletion() ? delayed.onDeletion(leader.lowWatermark(log)) : List.of();
+        return delayed.awaitsDeletion() ? delayed.onDeletion(durableLowWatermark()) : List.of();
+    }
+
+    /// Followers report only durable log start offsets.
+    private long durableLowWatermark() {
+        return Math.min(leader.lowWatermark(log), log.durableStartOffset());
+    }
+
+    private void onStartCheckpointed(ErrorCode result) {
+        List<CommitWaiter> waiters;
+        lock.lock();
+        try {
+            waiters =
+                    result == ErrorCode.NONE
+                            ? completedDeletions()
+                            : delayed.onDeletion(Long.MAX_VALUE);
+        } finally {
+            lock.unlock();
+        }
+        OffsetWaiters.notifyWaiters(waiters, result);
     }
 
     /// Like [#commit(Leadership.Leading)], after first applying the maximal ISR of `change`.
@@ -876,8 +896,8 @@ public final class Partition {
         }
     }
 
-    /// Deletes the records below `offset`, and notifies `waiter` once no live replica has them.
-    /// Waits while the log is being replaced, but not for an append.
+    /// Deletes the records below `offset`, and notifies `waiter` once no live replica has them,
+    /// even after a crash. Waits while the log is being replaced, but not for an append.
     ///
     /// @return NONE, or an error, in which case `waiter` is not notified
     public ErrorCode deleteRecordsBefore(long offset, CommitWaiter waiter) {
@@ -892,7 +912,7 @@ public final class Partition {
             if (error != ErrorCode.NONE) {
                 return error;
             }
-            if (leader.lowWatermark(log) < offset) {
+            if (durableLowWatermark() < offset) {
                 delayed.awaitDeletion(offset, waiter);
                 waits = true;
             }
@@ -900,6 +920,7 @@ public final class Partition {
             lock.unlock();
         }
         if (waits) {
+            log.checkpointStartOffset(this::onStartCheckpointed);
             // Wake parked follower fetches, so that they see the new log start offset.
             delayed.wakeFollowers();
         } else {

@@ -39,6 +39,8 @@ final class FollowedPartition {
     long sentInRequest;
     long sentOffset = -1;
     long sentStartOffset = -1;
+    // Whether the log start offset is being made durable.
+    boolean isCheckpointing;
     // Excluded from fetches, because it is backing off after a failure or its log is being changed.
     boolean paused;
     // Whether it is paused only until its log directory is no longer busy.
@@ -130,7 +132,8 @@ final class FollowedPartition {
         long start = records.logStartOffset();
         // Use the epoch of the last record; an epoch without records is irrelevant.
         int epoch = end > start ? records.epochs().epochForOffset(end - 1) : NO_EPOCH;
-        return new Position(end, epoch, start);
+        // The leader acknowledges DeleteRecords on the basis of this log start offset.
+        return new Position(end, epoch, records.durableStartOffset());
     }
 
     /// Returns the fetch size limit, capped at the segment size.
@@ -145,7 +148,7 @@ final class FollowedPartition {
 
     /// Whether the log start or end offset differs from the one last sent to the leader.
     boolean hasPositionChanged() {
-        return endOffset() != sentOffset || partition.log().logStartOffset() != sentStartOffset;
+        return endOffset() != sentOffset || partition.log().durableStartOffset() != sentStartOffset;
     }
 
     /// Appends the leader's records, and adopts its high watermark and log start offset.

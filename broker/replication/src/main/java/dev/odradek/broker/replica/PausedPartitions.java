@@ -6,6 +6,7 @@ import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.log.LogFailureException;
 import dev.odradek.log.OffsetForTime;
+import dev.odradek.log.PartitionLog;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -99,10 +100,14 @@ final class PausedPartitions {
 
         @Override
         public void complete() {
-            if (changed) {
-                resume(partition);
-            } else {
+            PartitionLog followed = partition.partition().log();
+            if (!changed) {
                 pause(partition);
+            } else if (followed.durableStartOffset() < followed.logStartOffset()) {
+                // The next fetch must report it, because a long download may follow.
+                followed.checkpointStartOffset(_ -> loop.tryExecute(() -> resume(partition)));
+            } else {
+                resume(partition);
             }
         }
 

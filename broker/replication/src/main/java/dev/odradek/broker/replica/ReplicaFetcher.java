@@ -18,6 +18,7 @@ import dev.odradek.broker.replica.FetchedAppends.Append;
 import dev.odradek.broker.replica.FollowedPartition.Key;
 import dev.odradek.log.AppendOutcome;
 import dev.odradek.log.LogFailureException;
+import dev.odradek.log.PartitionLog;
 import dev.odradek.log.epoch.EpochEndOffset;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.Apis;
@@ -52,6 +53,7 @@ final class ReplicaFetcher
     private static final BugLog bugs = new BugLog(log);
     private static final int THROTTLE_BACKOFF_MS = 1_000;
     private static final int UNREGISTERED_BACKOFF_MS = 20;
+    private static final int CHECKPOINT_BACKOFF_MS = 1_000;
     private static final int MAX_IN_FLIGHT = 2;
 
     private final int leaderId;
@@ -73,8 +75,8 @@ final class ReplicaFetcher
     // session fills its response in order.
     private final SequencedMap<Key, FollowedPartition> partitions = new LinkedHashMap<>();
     private int inFlight;
-    // Whether a partition has been added that is not in the leader's session yet.
-    private boolean hasNewPartitions;
+    // Whether the leader's session lacks a partition or its new log start offset.
+    private boolean hasUrgentChanges;
     private int failures;
     private @Nullable ScheduledTask backoffTask;
     private boolean closed;
@@ -171,6 +173,7 @@ final class ReplicaFetcher
             return;
         }
         include(partition);
+        checkpointStart(partition);
         // Records from an earlier leader may not be flushed yet.
         awaitFlush(partition);
     }
@@ -181,7 +184,7 @@ final class ReplicaFetcher
     public void fetch() {
         boolean canSend =
                 inFlight == 0
-                        || (hasNewPartitions
+                        || (hasUrgentChanges
                                 && inFlight < MAX_IN_FLIGHT
                                 && session.isEstablished());
         if (closed || backoffTask != null || !canSend || !hasActivePartitions()) {
@@ -202,7 +205,7 @@ final class ReplicaFetcher
         if (!directories.prepareFetch(partitions.values())) {
             return;
         }
-        hasNewPartitions = false;
+        hasUrgentChanges = false;
         inFlight++;
         meters.requests().mark(1);
         var request =
@@ -359,11 +362,42 @@ final class ReplicaFetcher
     ///
     /// @return whether the position differs from the one last sent to the leader
     private boolean reportPosition(FollowedPartition partition) {
+        checkpointStart(partition);
         boolean hasMoved = partition.hasPositionChanged();
         if (hasMoved && !partition.paused) {
             session.include(partition);
         }
         return hasMoved;
+    }
+
+    /// Makes a new log start offset durable and then reports it. Fetching continues meanwhile.
+    private void checkpointStart(FollowedPartition partition) {
+        PartitionLog followed = partition.partition().log();
+        if (partition.isCheckpointing
+                || followed.durableStartOffset() == followed.logStartOffset()) {
+            return;
+        }
+        partition.isCheckpointing = true;
+        followed.checkpointStartOffset(result ->
+                run(() -> {
+                    if (result == ErrorCode.NONE) {
+                        onStartCheckpointed(partition);
+                    } else {
+                        loop.schedule(CHECKPOINT_BACKOFF_MS, () -> onStartCheckpointed(partition));
+                    }
+                }));
+    }
+
+    private void onStartCheckpointed(FollowedPartition partition) {
+        partition.isCheckpointing = false;
+        // An append in progress reports the position when it finishes.
+        if (isFollowed(partition)
+                && !partition.paused
+                && partition.appendsIn == null
+                && reportPosition(partition)) {
+            hasUrgentChanges = true;
+            fetch();
+        }
     }
 
     private void onPartitionResponse(FollowedPartition partition, PartitionData data) {
@@ -554,7 +588,7 @@ final class ReplicaFetcher
     public void include(FollowedPartition partition) {
         partition.paused = false;
         session.include(partition);
-        hasNewPartitions = true;
+        hasUrgentChanges = true;
         directories.onPartitionAdded();
     }
 

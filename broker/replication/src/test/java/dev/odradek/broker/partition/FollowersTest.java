@@ -25,6 +25,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -449,14 +450,14 @@ class FollowersTest {
         append();
         fetch(2, 1);
         fetch(3, 1);
-        List<ErrorCode> results = new ArrayList<>();
-        assertThat(partition.deleteRecordsBefore(1, results::add)).isEqualTo(ErrorCode.NONE);
-        assertThat(results).isEmpty();
+        var result = new CompletableFuture<ErrorCode>();
+        assertThat(partition.deleteRecordsBefore(1, result::complete)).isEqualTo(ErrorCode.NONE);
+        assertThat(result).isNotDone();
 
         fenced.add(3);
         partition.onFollowerFetch(new FollowerFetch(2, 20, 0, 1, 1));
 
-        assertThat(results).containsExactly(ErrorCode.NONE);
+        assertThat(result.join()).isEqualTo(ErrorCode.NONE);
         assertThat(partition.lowWatermark()).isEqualTo(1);
     }
 
