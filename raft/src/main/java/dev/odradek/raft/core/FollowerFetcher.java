@@ -24,6 +24,8 @@ final class FollowerFetcher {
     // The last high watermark that a leader reported in a Fetch response that showed no divergence
     // from the local log.
     private long leaderHighWatermark = LeaderState.UNKNOWN;
+    // The end of the committed records that follow the latest snapshot that was offered.
+    private long endAfterSnapshot = LeaderState.UNKNOWN;
 
     FollowerFetcher(
             QuorumConfig config,
@@ -166,6 +168,8 @@ final class FollowerFetcher {
         } else if (snapshot != null) {
             r = r.downloading(new Role.Download(snapshot, 0));
             effects.add(new Effect.BeginDownload(snapshot));
+            // A leader without a high watermark has yet to commit a record after the snapshot.
+            endAfterSnapshot = e.highWatermark() < 0 ? snapshot.offset() + 1 : e.highWatermark();
         } else {
             if (e.records().sizeBytes() > 0) {
                 effects.changeLog(new Effect.AppendFetched(e.records(), r.epoch()));
@@ -188,6 +192,12 @@ final class FollowerFetcher {
     /// Returns the high watermark of the latest fetch response, or -1 if there is none.
     long leaderHighWatermark() {
         return leaderHighWatermark;
+    }
+
+    /// Returns the offset that this replica must reach before its metadata is current, or -1. A
+    /// broker that took a snapshot for current would discard the logs of all later topics.
+    long catchUpOffset() {
+        return Math.max(leaderHighWatermark, endAfterSnapshot);
     }
 
     /// Advances the high watermark to the leader's, up to the local log end offset.

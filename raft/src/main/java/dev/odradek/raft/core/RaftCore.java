@@ -283,7 +283,7 @@ public final class RaftCore {
     /// Returns the highest offset that this node knows the quorum to have committed up to, or -1.
     /// It exceeds [#highWatermark] while a follower has not fetched all committed records.
     public long catchUpOffset() {
-        return Math.max(state.highWatermark(), following.leaderHighWatermark());
+        return Math.max(state.highWatermark(), following.catchUpOffset());
     }
 
     /// Whether the local log has all committed records, as far as this replica knows. A leader must
