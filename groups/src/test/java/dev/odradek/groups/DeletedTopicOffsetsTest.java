@@ -11,6 +11,7 @@ import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.TxnOffsetCommitRequest;
 import dev.odradek.wire.message.TxnOffsetCommitRequest.TxnOffsetCommitRequestPartition;
 import dev.odradek.wire.message.TxnOffsetCommitRequest.TxnOffsetCommitRequestTopic;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -87,13 +88,18 @@ class DeletedTopicOffsetsTest {
     }
 
     @Test
-    void expiryCheckDeletesOffsetsOfAMissingTopic() {
+    void hidesOffsetsOfAMissingTopicUntilTheyExpire() {
         commit(5, false);
         scenario.topics().delete("t");
 
         scenario.advance(EXPIRY_CHECK_MS);
 
         assertThat(scenario.fetch(null, false).topics()).isEmpty();
+        assertThat(scenario.failover().log()).hasSize(1);
+
+        scenario.advance(Duration.ofDays(7).toMillis());
+
+        assertThat(scenario.log().get(1).value()).isNull();
     }
 
     @Test

@@ -344,12 +344,19 @@ public final class GroupOffsets {
 
     /// Deletes the offsets of topics whose deletion this shard missed because it had no leader, was
     /// loading, or could not write the tombstones. A broker leads a shard only once its metadata is
-    /// newer than every commit in the log, so a missing topic must have been deleted.
+    /// newer than every commit in the log, so a missing topic was deleted, or the quorum has lost
+    /// it. Because such a topic may be restored, its offsets are only hidden until they are older
+    /// than the retention time. Those without a topic ID cannot wait: they would apply to a new
+    /// topic of that name.
     private void deleteOrphans(CoordinatorResult result) {
         deleteIf(
                 (topic, offset) -> {
                     Uuid id = topicIds.apply(topic);
-                    return id.isZero() || !offset.matches(id);
+                    if (!id.isZero()) {
+                        return !offset.matches(id);
+                    }
+                    return offset.topicId().isZero()
+                            || result.nowMs() - offset.committedAtMs() >= settings.retentionMs();
                 },
                 result);
     }

@@ -97,7 +97,7 @@ final class OffsetFetch {
         var topics = new LinkedHashMap<String, OffsetFetchResponseTopics>();
         offsets.of(groupId)
                 .forEach((partition, committed) -> {
-                    if (isForOtherTopicId(committed, topicIds.apply(partition.topic()))) {
+                    if (!committed.matches(topicIds.apply(partition.topic()))) {
                         return;
                     }
                     var topicResponse =
