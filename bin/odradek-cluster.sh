@@ -166,7 +166,12 @@ ports_are_free() {
 }
 
 format() {
-  local n id voters='' formatting=''
+  local n id segment voters='' formatting=''
+  for segment in "$dir"/node-*/data/*/*.log; do
+    [ -e "$segment" ] || continue
+    echo "$dir has data, but no file named 'formatted'. Create that file to use the data, or delete the directory" >&2
+    return 1
+  done
   "$base_dir/bin/odradek-build.sh" || return 1
   echo "Formatting three nodes in $dir"
   id=$(random_uuid)

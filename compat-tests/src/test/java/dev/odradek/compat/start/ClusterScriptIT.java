@@ -65,6 +65,17 @@ class ClusterScriptIT {
     }
 
     @Test
+    void doesNotFormatOverExistingData() throws IOException {
+        Folders.deleteTree(directory);
+        Path partition = Files.createDirectories(directory.resolve("node-2/data/orders-0"));
+        Path segment = Files.createFile(partition.resolve("00000000000000000000.log"));
+
+        assertThat(run("start", directory).status()).isEqualTo(1);
+
+        assertThat(segment).exists();
+    }
+
+    @Test
     void offersConsolesAndStartsANodeWhoseHttpPortIsInUse() throws IOException {
         Folders.deleteTree(directory);
         int http = port + HTTP_PORT_OFFSET;
