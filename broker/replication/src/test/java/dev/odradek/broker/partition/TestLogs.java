@@ -3,6 +3,7 @@ package dev.odradek.broker.partition;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.HandleCache;
 import dev.odradek.base.disk.RealDisk;
+import dev.odradek.base.task.Tasks;
 import dev.odradek.base.task.ThreadTasks;
 import dev.odradek.base.time.Clock;
 import dev.odradek.log.LogConfig;
@@ -26,6 +27,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import org.jspecify.annotations.Nullable;
 
 /// Creates partitions of broker 1 on real logs in a temporary directory.
 public final class TestLogs implements AutoCloseable {
@@ -66,6 +68,11 @@ public final class TestLogs implements AutoCloseable {
     }
 
     public TestLogs(Path path, Disk disk) {
+        this(path, disk, null);
+    }
+
+    /// @param simulated runs the background work of the logs; null for real threads
+    public TestLogs(Path path, Disk disk, @Nullable Tasks simulated) {
         handles = new HandleCache(disk, 100);
         var base = LogDirectorySettings.defaults(List.of(path), null, -1);
         var settings =
@@ -85,12 +92,14 @@ public final class TestLogs implements AutoCloseable {
                         FlushWindow.NONE,
                         false,
                         producers);
-        var tasks =
-                new ThreadTasks(
-                        clock,
-                        (name, failure) -> {
-                            throw new AssertionError(name, failure);
-                        });
+        Tasks tasks =
+                simulated != null
+                        ? simulated
+                        : new ThreadTasks(
+                                clock,
+                                (name, failure) -> {
+                                    throw new AssertionError(name, failure);
+                                });
         logs =
                 LogDirectories.open(
                         clock, tasks, handles, new Random(1), settings, _ -> LogConfig.defaults());

@@ -24,6 +24,10 @@ final class DelayedDeleteRecords {
     private static final Logger log =
             LoggerFactory.getLogger("dev.odradek.broker.request.DeletionAnswer");
 
+    /// The extra time for this broker's checkpoint. The request's timeout, which may be 0, is meant
+    /// for the followers.
+    private static final long CHECKPOINT_GRACE_MS = 3_000;
+
     private final RequestContext context;
     private final Responder<DeleteRecordsResponse> reply;
     private final Queue<PartitionWaiter> started = new ConcurrentLinkedQueue<>();
@@ -43,9 +47,11 @@ final class DelayedDeleteRecords {
     private final class PartitionWaiter implements CommitWaiter {
         private final Partition partition;
         private final DeleteRecordsPartitionResult result;
+        private final long offset;
         private boolean isDecided;
 
-        PartitionWaiter(Partition partition, DeleteRecordsPartitionResult result) {
+        PartitionWaiter(Partition partition, long offset, DeleteRecordsPartitionResult result) {
+            this.offset = offset;
             this.partition = partition;
             this.result = result;
         }
@@ -61,7 +67,7 @@ final class DelayedDeleteRecords {
     /// @return `result`, which receives an error now or the outcome later
     DeleteRecordsPartitionResult delete(
             Partition partition, long offset, DeleteRecordsPartitionResult result) {
-        var waiter = new PartitionWaiter(partition, result);
+        var waiter = new PartitionWaiter(partition, offset, result);
         ErrorCode error = partition.deleteRecordsBefore(offset, waiter);
         if (error != ErrorCode.NONE) {
             return result.errorCode(error.code());
@@ -112,7 +118,15 @@ final class DelayedDeleteRecords {
     }
 
     private void onTimeout() {
-        for (PartitionWaiter waiter : List.copyOf(waiting)) {
+        timer = context.loop().schedule(CHECKPOINT_GRACE_MS, () -> expire(List.copyOf(waiting)));
+        expire(
+                waiting.stream()
+                        .filter(each -> each.partition.lowWatermark() < each.offset)
+                        .toList());
+    }
+
+    private void expire(List<PartitionWaiter> expired) {
+        for (PartitionWaiter waiter : expired) {
             waiter.partition.removeWaiter(waiter);
             completePartition(waiter, ErrorCode.REQUEST_TIMED_OUT);
         }

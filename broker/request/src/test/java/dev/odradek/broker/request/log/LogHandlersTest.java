@@ -8,6 +8,7 @@ import static dev.odradek.broker.partition.TestLogs.registration;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.base.disk.RealDisk;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.dispatch.TestConnection;
@@ -68,7 +69,7 @@ class LogHandlersTest {
 
     @BeforeEach
     void open(@TempDir Path path) {
-        logs = new TestLogs(path);
+        logs = new TestLogs(path, new RealDisk(), tasks);
         led = logs.led(0);
         partitions.add(led);
         Partition followed = logs.partition(1);
