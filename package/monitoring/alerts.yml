@@ -176,6 +176,17 @@ groups:
           summary: The disk of {{ $labels.logDirectory }} on node {{ $labels.node_id }} does not respond.
           runbook_url: docs/operating/runbook-disks.md#handle-a-stalled-disk
 
+      - alert: OdradekLogDamaged
+        expr: |
+          odradek_log_logmanager_damagedlogcount
+          * on (job, instance) group_left (cluster_id, node_id) odradek_node_info
+          > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: Node {{ $labels.node_id }} has a damaged log segment.
+          runbook_url: docs/operating/runbook-disks.md#replace-a-damaged-replica
+
       # A disk grows until retention begins to delete, so a trend counts only once the disk is more than half full.
       - alert: OdradekDiskFillingUp
         expr: |

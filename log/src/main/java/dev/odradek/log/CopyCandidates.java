@@ -44,6 +44,8 @@ final class CopyCandidates {
         if (epochs.isEmpty()) {
             return new NotYet(Reason.NO_LEADER_EPOCH);
         }
+        // After the copy, the other replicas delete their intact segments.
+        segment.checkEnd(nextOffset);
         // Without a flush, a power failure could remove records from the log that are already in
         // remote storage, and other records would get their offsets.
         flush.flushUpTo(nextOffset);

@@ -49,6 +49,7 @@ final class AlertsCluster implements AutoCloseable {
     private static final String NAME = "alerts";
     private static final String TIERED = "tiered";
     private static final String DISKS = "disks";
+    private static final String DAMAGED = "damaged";
     private static final int DISK_COUNT = 3;
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final TopicPartition FRAGILE = new TopicPartition("fragile", 0);
@@ -212,6 +213,23 @@ final class AlertsCluster implements AutoCloseable {
         return failingDisk
                 .resolve(DISKS + "-" + partitionIn(failingDisk))
                 .resolve("%020d.log".formatted(1));
+    }
+
+    /// Restarts node 4 without a closed segment.
+    void loseSegment() throws Exception {
+        create(DAMAGED, 1, List.of(4), Map.of("file.delete.delay.ms", "0"));
+        send(DAMAGED, 0).get();
+        send(DAMAGED, 0).get();
+        node(4).stop();
+        for (Path disk :
+                List.of(failingDisk, stallingDisk.path(), smallDisk.path().resolve("data"))) {
+            Files.deleteIfExists(disk.resolve("%s-0/%020d.log".formatted(DAMAGED, 0)));
+        }
+        node(4).start();
+    }
+
+    void deleteDamagedTopic() {
+        topics.delete(DAMAGED);
     }
 
     /// Blocks a write in a log directory of node 4.

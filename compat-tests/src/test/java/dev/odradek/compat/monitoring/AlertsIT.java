@@ -41,6 +41,7 @@ class AlertsIT {
             var scenario = new Scenario(cluster, prometheus);
 
             scenario.crashLoop();
+            scenario.damagedSegment();
             scenario.simultaneousFaults();
             scenario.lostQuorum();
             scenario.impossibleDrain();
@@ -104,6 +105,12 @@ class AlertsIT {
                 awaitScrapes();
             }
             awaitFiring("OdradekNodeRestarting", "node_id='4'");
+        }
+
+        void damagedSegment() throws Exception {
+            cluster.loseSegment();
+            awaitFiring("OdradekLogDamaged", "node_id='4'");
+            cluster.deleteDamagedTopic();
         }
 
         void simultaneousFaults() throws Exception {

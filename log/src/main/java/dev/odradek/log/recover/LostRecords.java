@@ -96,11 +96,12 @@ final class LostRecords {
     void checkIndexes(Segment segment) throws CorruptIndexException {
         SegmentSummary summary = summaries.get(segment.baseOffset());
         if (summary != null
-                && (isShortened(segment)
+                && (segment.sizeBytes() != Math.max(0, summary.log().sizeBytes())
                         || segment.transactionIndex().count() < summary.abortedTransactions()
                         || segment.timeIndex().count() < summary.timeEntries())) {
             throw new CorruptIndexException(
-                    segment.logFile(), "or an index of it is shorter than at the last shutdown");
+                    segment.logFile(),
+                    "or an index of it has changed its size since the last shutdown");
         }
     }
 

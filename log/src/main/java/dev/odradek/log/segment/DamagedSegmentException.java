@@ -33,7 +33,7 @@ public final class DamagedSegmentException extends IOException {
     /// Marks the segment as damaged, and logs its first damage. The caller must have ruled out a
     /// concurrent truncation, which looks the same to a reader.
     public void report() {
-        if (segment.markDamaged()) {
+        if (segment.markDamaged(this)) {
             log.error(
                     "{}; the records there cannot be served. The file is kept. Move the leadership"
                             + " to another replica, and replace this one",

@@ -32,7 +32,7 @@ public final class Segment {
 
     private volatile int sizeBytes;
     private volatile boolean retired;
-    private volatile boolean damaged;
+    private volatile @Nullable DamagedSegmentException damage;
     // Whether `maxTimestamp` was read from an index file, which has no checksum.
     private volatile boolean isTimestampUnconfirmed;
     private volatile TimeIndex.Entry maxTimestamp;
@@ -268,6 +268,22 @@ public final class Segment {
         return BatchSearch.verifyHeaders(this, lease, from, bytes, endOffset);
     }
 
+    /// Checks that a closed segment has no known damage, and was not shortened.
+    ///
+    /// @param endOffset the base offset of the next segment
+    public void checkEnd(long endOffset) throws IOException {
+        DamagedSegmentException known = damage;
+        if (known != null) {
+            throw known;
+        }
+        FileLease lease = file.lease();
+        try {
+            find(lease, endOffset - 1, sizeBytes);
+        } finally {
+            lease.release();
+        }
+    }
+
     /// Checks that the batch at `position` ends before `endOffset`, where this segment ends.
     public void checkBelow(int position, long lastOffset, long endOffset)
             throws DamagedSegmentException {
@@ -313,6 +329,8 @@ public final class Segment {
                 cut = sizeBytes - first.position();
                 sizeBytes = first.position();
                 lease.file().truncate(first.position());
+                // Any damage that remains is found again.
+                damage = null;
             }
             if (sizeBytes == 0) {
                 createdMs = nowMs;
@@ -382,13 +400,13 @@ public final class Segment {
 
     /// Whether this process has found damage in the segment.
     public boolean isDamaged() {
-        return damaged;
+        return damage != null;
     }
 
     /// @return false if the segment was marked before
-    boolean markDamaged() {
-        boolean isFirst = !damaged;
-        damaged = true;
+    boolean markDamaged(DamagedSegmentException found) {
+        boolean isFirst = damage == null;
+        damage = found;
         return isFirst;
     }
 

@@ -9,7 +9,9 @@ import dev.odradek.log.LogFailureException;
 import dev.odradek.log.LogSlice;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.ReadBound;
+import dev.odradek.log.TieringConfig;
 import dev.odradek.log.producer.AppendOrigin;
+import dev.odradek.log.segment.DamagedSegmentException;
 import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.log.segment.SegmentFiles.Kind;
 import dev.odradek.wire.record.BatchScanner;
@@ -206,6 +208,19 @@ final class DamagedLogTest {
         Files.write(file(baseOffset, Kind.LOG), content);
         log = node.start();
         consume(1);
+    }
+
+    @Test
+    void doesNotOfferLostSegmentForRemoteStorage() throws IOException {
+        node.stop();
+        Files.delete(file(10, Kind.LOG));
+        node.start();
+        log = node.restart();
+        log.reconfigure(node.config.with(new TieringConfig(true, false, false, -1, -1, 0, -1)));
+        log.highWatermark(40);
+        assertThatThrownBy(() -> log.tiering().nextToCopy(10))
+                .hasCauseInstanceOf(DamagedSegmentException.class);
+        assertThat(log.failure()).isNull();
     }
 
     @Test

@@ -4,6 +4,7 @@ import dev.odradek.log.producer.VerificationGuard;
 import dev.odradek.metadata.FeaturesImage;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.compress.Codec;
+import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.RecordBatchView;
 import io.netty.buffer.ByteBuf;
 import java.nio.file.Path;
@@ -66,6 +67,13 @@ final class MemoryLog implements CoordinatorLog {
     void reject(int count, @Nullable ErrorCode error) {
         appendsAllowed = count;
         rejection = error;
+    }
+
+    /// Changes a byte of the first batch that only its CRC reveals.
+    void damage() {
+        ByteBuf batch = batches.getFirst();
+        int at = batch.readerIndex() + BatchLayout.MAX_TIMESTAMP_AT;
+        batch.setByte(at, batch.getByte(at) ^ 1);
     }
 
     /// Makes the next append throw `error`.

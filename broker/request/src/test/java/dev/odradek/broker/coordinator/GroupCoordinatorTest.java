@@ -232,6 +232,20 @@ class GroupCoordinatorTest {
     }
 
     @Test
+    void doesNotLoadDamagedLog() {
+        leadAll();
+        commit(commitRequest("g", 1, 5));
+        tasks.runDue();
+        logOf("g").damage();
+
+        failover("g", 1_000_000);
+        tasks.runDue();
+
+        assertThat(ErrorCode.of(fetch("g").errorCode()))
+                .isEqualTo(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
+    }
+
+    @Test
     void loadsLogInChunksThatSplitBatches() {
         leadAll();
         for (int i = 0; i < 50; i++) {
