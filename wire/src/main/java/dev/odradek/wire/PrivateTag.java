@@ -27,7 +27,9 @@ public enum PrivateTag {
     /// BrokerHeartbeat: the ends of the logs of partitions without a leader.
     LOG_ENDS(0x4F4B),
     /// BrokerHeartbeat and AlterPartition: the steps of a planned leader change.
-    HANDOVER(0x4F50);
+    HANDOVER(0x4F50),
+    /// ReadShareGroupState and its snapshot record: detects a truncation of the partition's log.
+    LEADER_EPOCHS(0x4F51);
 
     private final int number;
 

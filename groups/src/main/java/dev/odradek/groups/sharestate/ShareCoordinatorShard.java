@@ -86,6 +86,12 @@ public final class ShareCoordinatorShard implements CoordinatorShard {
         return current != null && leaderEpoch < current.leaderEpochSeen();
     }
 
+    /// Returns the highest leader epoch seen for the partition, or 0.
+    int leaderEpochSeen(SharePartitionKey key) {
+        PartitionEntry current = entries.get(key);
+        return current == null ? 0 : current.leaderEpochSeen();
+    }
+
     boolean isNewLeader(SharePartitionKey key, int leaderEpoch) {
         PartitionEntry current = entries.get(key);
         return current != null && leaderEpoch > current.leaderEpochSeen();

@@ -1,6 +1,7 @@
 package dev.odradek.groups.sharestate;
 
 import dev.odradek.groups.shard.CoordinatorRecord;
+import dev.odradek.wire.PrivateTag;
 import dev.odradek.wire.coordinator.ShareSnapshotKey;
 import dev.odradek.wire.coordinator.ShareSnapshotValue;
 import dev.odradek.wire.coordinator.ShareUpdateKey;
@@ -13,6 +14,8 @@ import java.util.List;
 ///   snapshot
 /// @param stateEpoch the group epoch at which the partition was initialized
 /// @param leaderEpoch the epoch of the last partition leader that read the state
+/// @param isReadInEpochZero distinguishes a real `leaderEpoch` of 0 from the placeholder that an
+///   initialization stores
 /// @param startOffset the offset below which delivery is complete; -1 until the group starts
 ///   consuming
 /// @param deliveryCompleteCount the number of offsets at or after `startOffset` for which delivery
@@ -24,6 +27,7 @@ record ShareState(
         int snapshotEpoch,
         int stateEpoch,
         int leaderEpoch,
+        boolean isReadInEpochZero,
         long startOffset,
         int deliveryCompleteCount,
         List<StateBatch> batches,
@@ -39,6 +43,7 @@ record ShareState(
                 snapshot.snapshotEpoch(),
                 snapshot.stateEpoch(),
                 snapshot.leaderEpoch(),
+                PrivateTag.LEADER_EPOCHS.find(snapshot.unknownTaggedFields()) != null,
                 snapshot.startOffset(),
                 snapshot.deliveryCompleteCount(),
                 snapshot.stateBatches().stream().map(StateBatch::of).toList(),
@@ -53,6 +58,7 @@ record ShareState(
                 update.snapshotEpoch(),
                 0,
                 update.leaderEpoch(),
+                false,
                 update.startOffset(),
                 update.deliveryCompleteCount(),
                 update.stateBatches().stream().map(StateBatch::of).toList(),
@@ -69,6 +75,7 @@ record ShareState(
                 snapshotEpoch,
                 stateEpoch,
                 update.leaderEpoch() == SAME_LEADER_EPOCH ? leaderEpoch : update.leaderEpoch(),
+                isReadInEpochZero,
                 newStartOffset,
                 update.deliveryCompleteCount(),
                 StateBatches.combine(
@@ -79,12 +86,51 @@ record ShareState(
                 writtenMs);
     }
 
+    /// Whether the offsets are known to refer to the log of the leader in `leaderEpoch`.
+    boolean hasLeaderEpoch() {
+        return leaderEpoch > 0 || isReadInEpochZero;
+    }
+
+    /// Returns the offset after the last record that has a state.
+    long endOffset() {
+        return batches.stream()
+                .mapToLong(batch -> batch.lastOffset() + 1)
+                .reduce(startOffset, Math::max);
+    }
+
+    /// Returns the state for the leader in `newEpoch`, without the offsets from `validEnd` on.
+    ShareState forLeader(int newEpoch, long validEnd) {
+        var kept =
+                batches.stream()
+                        .map(batch ->
+                                batch.withRange(
+                                        batch.firstOffset(),
+                                        Math.min(batch.lastOffset(), validEnd - 1)))
+                        .filter(batch -> !batch.isEmpty())
+                        .toList();
+        int completed =
+                validEnd >= endOffset()
+                        ? deliveryCompleteCount
+                        : (int) kept.stream().mapToLong(StateBatch::completedCount).sum();
+        return new ShareState(
+                snapshotEpoch,
+                stateEpoch,
+                newEpoch,
+                newEpoch == 0,
+                Math.min(startOffset, validEnd),
+                completed,
+                kept,
+                createdMs,
+                writtenMs);
+    }
+
     /// Returns the same state with the next snapshot epoch.
     ShareState next(long newCreatedMs, long newWrittenMs) {
         return new ShareState(
                 snapshotEpoch + 1,
                 stateEpoch,
                 leaderEpoch,
+                isReadInEpochZero,
                 startOffset,
                 deliveryCompleteCount,
                 batches,
@@ -104,6 +150,10 @@ record ShareState(
                         .deliveryCompleteCount(deliveryCompleteCount)
                         .createTimestamp(createdMs)
                         .writeTimestamp(writtenMs)
+                        .unknownTaggedFields(
+                                isReadInEpochZero
+                                        ? List.of(PrivateTag.LEADER_EPOCHS.field(new byte[0]))
+                                        : List.of())
                         .stateBatches(batches.stream().map(StateBatch::toSnapshotBatch).toList()),
                 VERSION);
     }

@@ -15,12 +15,15 @@ import dev.odradek.wire.message.WriteShareGroupStateRequest;
 import dev.odradek.wire.message.WriteShareGroupStateResponse;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Handles the share state requests for one share partition: computes the result and the records to
 /// write.
 ///
 /// Source of rules and errors: Kafka 4.4.0 ShareCoordinatorShard.
 final class ShareStateHandlers {
+    private static final Logger log = LoggerFactory.getLogger(ShareStateHandlers.class);
     private static final int NO_EPOCH = -1;
     private static final int UNKNOWN = -1;
 
@@ -52,6 +55,7 @@ final class ShareStateHandlers {
                         before == null ? 0 : before.snapshotEpoch() + 1,
                         request.stateEpoch(),
                         0,
+                        false,
                         request.startOffset(),
                         request.startOffset() == UNKNOWN ? UNKNOWN : 0,
                         List.of(),
@@ -146,7 +150,8 @@ final class ShareStateHandlers {
     }
 
     /// Returns the state, and stores the requester's leader epoch so that leaders with an earlier
-    /// epoch are fenced.
+    /// epoch are fenced. The same record drops the state of offsets that an unclean election has
+    /// reused, because the new epoch hides which log they referred to.
     static ReadShareGroupStateResponse.PartitionResult read(
             ShareCoordinatorShard shard,
             SharePartitionKey key,
@@ -163,7 +168,14 @@ final class ShareStateHandlers {
         if (rejection != null) {
             return rejection.partitionResult(ShareStateApis.READ, key);
         }
-        if (shard.isNewLeader(key, request.leaderEpoch())) {
+        LogHistory history = LogHistory.find(request.unknownTaggedFields());
+        if (history != null
+                && (!state.hasLeaderEpoch() || state.leaderEpoch() < request.leaderEpoch())) {
+            state =
+                    state.forLeader(request.leaderEpoch(), validEnd(shard, key, state, history))
+                            .next(result.nowMs(), result.nowMs());
+            result.append(state.snapshot(key));
+        } else if (shard.isNewLeader(key, request.leaderEpoch())) {
             writeChange(
                     shard,
                     key,
@@ -180,6 +192,27 @@ final class ShareStateHandlers {
                 .stateEpoch(state.stateEpoch())
                 .startOffset(state.startOffset())
                 .stateBatches(state.batches().stream().map(StateBatch::toResponseBatch).toList());
+    }
+
+    /// Returns the offset from which the state describes records that the leader's log has lost.
+    private static long validEnd(
+            ShareCoordinatorShard shard,
+            SharePartitionKey key,
+            ShareState state,
+            LogHistory history) {
+        // Without an epoch, only progress beyond the end of the log proves a truncation.
+        boolean isComparable =
+                state.hasLeaderEpoch()
+                        || (shard.hasProgress(key) && state.endOffset() > history.endOffset());
+        long end = isComparable ? history.endOf(shard.leaderEpochSeen(key)) : Long.MAX_VALUE;
+        if (end < state.endOffset()) {
+            log.warn(
+                    "The state of {} reaches offset {}, but the partition's log was truncated to offset {}, probably by an unclean election. The records from there on will be delivered as new",
+                    key,
+                    state.endOffset(),
+                    end);
+        }
+        return end;
     }
 
     static ReadShareGroupStateSummaryResponse.PartitionResult summarize(

@@ -13,10 +13,18 @@ record StateBatch(long firstOffset, long lastOffset, byte deliveryState, short d
         implements Comparable<StateBatch> {
 
     private static final byte ACKNOWLEDGED = 2;
+    private static final byte ARCHIVED = 4;
 
     /// Returns whether the records will never be delivered again.
     boolean isSettled() {
         return deliveryState >= ACKNOWLEDGED;
+    }
+
+    /// Returns the number of records whose delivery is complete.
+    long completedCount() {
+        return deliveryState == ACKNOWLEDGED || deliveryState == ARCHIVED
+                ? lastOffset - firstOffset + 1
+                : 0;
     }
 
     /// Returns whether the offset range is empty, which only happens in an invalid request.

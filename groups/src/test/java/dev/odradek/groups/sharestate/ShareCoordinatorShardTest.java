@@ -14,6 +14,8 @@ import dev.odradek.wire.message.WriteShareGroupStateRequest;
 import dev.odradek.wire.message.WriteShareGroupStateResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -294,5 +296,64 @@ class ShareCoordinatorShardTest {
         initialize(1, 1, 0);
         scenario.advance(PRUNE_MS, _ -> {});
         assertThat(scenario.discardedBefore()).isEqualTo(scenario.log().size() - 2);
+    }
+
+    /// Reads as the leader of the last of `epochs`, which maps epochs to their start offsets.
+    private ReadShareGroupStateResponse.PartitionResult read(
+            long logEnd, Map<Integer, Long> epochs) {
+        var history = new LogHistory(logEnd, new TreeMap<>(epochs));
+        return scenario.send(
+                ShareStateApis.READ,
+                TOPIC,
+                new ReadShareGroupStateRequest.PartitionData()
+                        .leaderEpoch(history.startOffsets().lastKey())
+                        .unknownTaggedFields(List.of(history.toField())));
+    }
+
+    @Test
+    void rewindsOnceToTruncationAlthoughLogHasGrownAgain() {
+        read(30, Map.of(0, 0L));
+        write(data(25, 26).startOffset(20));
+        scenario.load();
+
+        var epochs = Map.of(0, 0L, 2, 5L, 3, 50L);
+        assertThat(read(90, epochs).startOffset()).isEqualTo(5);
+        scenario.load();
+        assertThat(read(90, epochs).stateBatches()).isEmpty();
+
+        write(data(70, 70).leaderEpoch(3).startOffset(60));
+        assertThat(read(90, epochs).startOffset()).isEqualTo(60);
+        assertThat(read(90, Map.of(3, 50L, 4, 71L)).stateBatches()).hasSize(1);
+    }
+
+    @Test
+    void keepsRecordStatesBelowTruncation() {
+        read(30, Map.of(0, 0L));
+        write(3, 8);
+        write(12, 14);
+
+        var state = read(40, Map.of(0, 0L, 1, 5L));
+
+        assertThat(state.startOffset()).isZero();
+        assertThat(state.stateBatches())
+                .extracting(ReadShareGroupStateResponse.StateBatch::lastOffset)
+                .containsExactly(4L);
+        assertThat(completedDeliveries()).isEqualTo(2);
+    }
+
+    @Test
+    void doesNotMistakeOffsetResetForTruncation() {
+        read(5, Map.of(0, 0L));
+        initialize(0, 1, 20);
+
+        assertThat(read(30, Map.of(0, 0L, 1, 5L)).startOffset()).isEqualTo(20);
+    }
+
+    @Test
+    void rewindsProgressOfKafkaLeaderThatIsBeyondLogEnd() {
+        read();
+        write(data(25, 26).startOffset(20));
+
+        assertThat(read(9, Map.of(0, 0L, 1, 5L)).startOffset()).isEqualTo(5);
     }
 }

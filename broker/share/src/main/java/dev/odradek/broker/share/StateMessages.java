@@ -1,6 +1,8 @@
 package dev.odradek.broker.share;
 
 import dev.odradek.broker.partition.Partition;
+import dev.odradek.groups.sharestate.LogHistory;
+import dev.odradek.log.PartitionLog;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.ReadShareGroupStateRequest;
@@ -8,6 +10,7 @@ import dev.odradek.wire.message.ReadShareGroupStateResponse;
 import dev.odradek.wire.message.WriteShareGroupStateRequest;
 import dev.odradek.wire.message.WriteShareGroupStateResponse;
 import java.util.List;
+import java.util.TreeMap;
 
 /// Builds the requests of a share-partition to the share coordinator, and interprets the responses.
 /// Source: Kafka 4.3.1 SharePartition.
@@ -23,10 +26,19 @@ final class StateMessages {
                 .add(
                         new ReadShareGroupStateRequest.PartitionData()
                                 .partition(partition.topicPartition().partition())
-                                .leaderEpoch(leaderEpoch));
+                                .leaderEpoch(leaderEpoch)
+                                .unknownTaggedFields(List.of(history(partition.log()).toField())));
         var request = new ReadShareGroupStateRequest().groupId(groupId);
         request.topics().add(topic);
         return request;
+    }
+
+    private static LogHistory history(PartitionLog log) {
+        var startOffsets = new TreeMap<Integer, Long>();
+        log.epochs().entries().reversed().stream()
+                .limit(LogHistory.EPOCHS_MAX)
+                .forEach(entry -> startOffsets.put(entry.epoch(), entry.startOffset()));
+        return new LogHistory(log.logEndOffset(), startOffsets);
     }
 
     /// Builds the request that stores the start offset of a partition that the group has never
