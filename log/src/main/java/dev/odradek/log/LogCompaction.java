@@ -63,6 +63,11 @@ final class LogCompaction implements CleanableLog {
     }
 
     @Override
+    public boolean retainsTombstones() {
+        return maintenance.retainsTombstones();
+    }
+
+    @Override
     public LogSnapshot snapshot() {
         state.lock.lock();
         try {

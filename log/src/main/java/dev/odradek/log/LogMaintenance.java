@@ -33,6 +33,7 @@ public final class LogMaintenance {
     private final LogTrimmer trimmer;
     private final LogStartCheckpoint startCheckpoint;
     private volatile boolean cleaningPaused;
+    private volatile boolean retainsTombstones;
 
     LogMaintenance(
             LogState state,
@@ -225,6 +226,17 @@ public final class LogMaintenance {
         return cleaningPaused;
     }
 
+    /// Suspends or resumes the expiry of tombstones and transaction markers. A replica that has
+    /// copied a record, but misses the tombstone or marker after it, would keep that record for
+    /// good. Does not block.
+    public void retainTombstones(boolean retains) {
+        retainsTombstones = retains;
+    }
+
+    boolean retainsTombstones() {
+        return retainsTombstones;
+    }
+
     /// Whether the cleaner may modify the log, provided that compaction is enabled.
     boolean isCleanable() {
         return !cleaningPaused && isUsable();
@@ -283,6 +295,7 @@ public final class LogMaintenance {
         LogState source = frozen.maintenance().state;
         producers.copyVerificationsFrom(source.producers);
         state.raiseHighWatermark(source.highWatermark);
+        retainsTombstones = frozen.maintenance().retainsTombstones;
         reconfigure(source.config);
         copyTieringFrom(source);
     }

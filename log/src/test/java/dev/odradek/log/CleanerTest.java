@@ -108,6 +108,42 @@ final class CleanerTest {
         assertThat(pairs(log)).containsExactly("b=1", "x=1", "y=1");
     }
 
+    @Test
+    void keepsExpiredTombstonesAndMarkersWhileAnotherReplicaNeedsThem() throws IOException {
+        append(
+                log,
+                batch().pairs("a=1"),
+                batch().pairs("a"),
+                batch().producer(7, 0, 0).transactional().pairs("b=1"),
+                batch().producer(7, 0, -1).marker(false, 1),
+                batch().producer(7, 0, 1).pairs("x=0"));
+        log.roll();
+        clean(node);
+        append(log, batch().pairs("x=0"));
+        log.roll();
+        clean(node);
+
+        log.maintenance().retainTombstones(true);
+        append(log, batch().pairs("late"));
+        for (int run = 0; run < 4; run++) {
+            cleanAfterDeleteRetention();
+        }
+        assertThat(pairs(log)).containsExactly("a", "late", "x=1");
+        assertThat(dump(node.partitionPath())).anyMatch(line -> line.contains(" ABORT"));
+
+        log.maintenance().retainTombstones(false);
+        cleanAfterDeleteRetention();
+        assertThat(pairs(log)).containsExactly("late", "x=1");
+        assertThat(dump(node.partitionPath())).noneMatch(line -> line.contains(" ABORT"));
+    }
+
+    private void cleanAfterDeleteRetention() throws IOException {
+        node.wallMs.addAndGet(10_000);
+        append(log, batch().pairs("x=1"));
+        log.roll();
+        clean(node);
+    }
+
     /// The cleaner loads aborted transactions for a bounded range of offsets at a time.
     @Test
     void removesAbortedRecordsOfTransactionsThatSpanManyOffsets() throws IOException {

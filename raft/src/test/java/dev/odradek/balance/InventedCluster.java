@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.odradek.balance.planner.Planner;
 import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.ConfigsImage;
 import dev.odradek.metadata.DirectoryId;
 import dev.odradek.metadata.LeaderRecoveryState;
 import dev.odradek.metadata.PartitionRegistration;
@@ -115,6 +116,7 @@ public final class InventedCluster {
     public final List<RunningDirectoryMove> directoryMoves = new ArrayList<>();
     public BalancerMode mode = BalancerMode.BALANCE;
     public Predicate<String> isExcluded = _ -> false;
+    public ConfigsImage configs = ConfigsImage.EMPTY;
     public int diskPercent = BalancerSettings.DEFAULTS.diskPercent();
     public long deadMs = BalancerSettings.DEFAULTS.deadMs();
     public PlannerMemory memory = PlannerMemory.EMPTY;
@@ -476,7 +478,7 @@ public final class InventedCluster {
                 TreePMap.fromSortedMap(registrations),
                 empty.controllers(),
                 new TopicsImage(TreePMap.fromSortedMap(byId), TreePMap.fromSortedMap(byName)),
-                empty.configs(),
+                configs,
                 empty.clientQuotas(),
                 empty.nextProducerId(),
                 empty.acls(),

@@ -25,12 +25,14 @@ import java.util.Map;
 /// A record is removed if a later record has the same key, if it has no key, if its transaction was
 /// aborted, or if it is a tombstone whose delete horizon has passed. The first compaction run that
 /// retains a tombstone, or a marker whose transaction has no records left, sets the delete horizon
-/// of the batch to the current time plus `delete.retention.ms` (KIP-534).
+/// of the batch to the current time plus `delete.retention.ms` (KIP-534). While
+/// [CleanableLog#retainsTombstones] holds, horizons are neither set nor applied.
 ///
 /// Source: Kafka 4.4.0 Cleaner.cleanInto, MemoryRecords.filterTo.
 final class BatchFilter implements AutoCloseable {
     private static final long NO_HORIZON = -1;
 
+    private final CleanableLog log;
     private final OffsetMap map;
     private final KeyHash hash;
     private final TransactionFilter transactions;
@@ -48,6 +50,7 @@ final class BatchFilter implements AutoCloseable {
     private int recordsRead;
     private int recordsKept;
     private boolean tombstonesKept;
+    private boolean mayExpire;
 
     /// @param latestOffset the last offset (inclusive) that the offset map covers
     /// @param lastBatches the last batch of each producer, whose header must be retained
@@ -59,6 +62,7 @@ final class BatchFilter implements AutoCloseable {
             KeyHash hash,
             TransactionFilter transactions,
             CleaningStats stats) {
+        this.log = plan.log();
         this.map = map;
         this.hash = hash;
         this.transactions = transactions;
@@ -86,6 +90,7 @@ final class BatchFilter implements AutoCloseable {
         recordsRead = batch.recordCount();
         recordsKept = 0;
         tombstonesKept = false;
+        mayExpire = !log.retainsTombstones();
         if (batch.isControl()) {
             filterMarker(batch, target);
         } else if (transactions.isAborted(batch)) {
@@ -99,15 +104,25 @@ final class BatchFilter implements AutoCloseable {
         stats.recordsKept += recordsKept;
     }
 
+    /// A replica that copied a tombstone after its horizon would remove it together with the value,
+    /// so that a consumer could see only the value.
+    private boolean setsHorizon() {
+        return mayExpire && newHorizonMs != NO_HORIZON;
+    }
+
+    private boolean isExpired(RecordBatchView batch) {
+        return mayExpire && batch.hasDeleteHorizon() && batch.deleteHorizonMs() <= nowMs;
+    }
+
     private void filterMarker(RecordBatchView batch, ByteBuf target) {
         boolean obsolete = transactions.isObsoleteMarker(batch);
-        boolean expired = obsolete && batch.hasDeleteHorizon() && batch.deleteHorizonMs() <= nowMs;
+        boolean expired = obsolete && isExpired(batch);
         if (expired || batch.recordCount() == 0) {
             keepHeaderIfNeeded(batch, target);
             return;
         }
         recordsKept = batch.recordCount();
-        if (!obsolete || batch.hasDeleteHorizon() || newHorizonMs == NO_HORIZON) {
+        if (!obsolete || batch.hasDeleteHorizon() || !setsHorizon()) {
             copy(batch, target);
             return;
         }
@@ -124,8 +139,7 @@ final class BatchFilter implements AutoCloseable {
         boolean needsHorizon;
         try (RecordBatchBuilder rebuilt = rebuild(batch, target, batch.deleteHorizonMs())) {
             appendRetained(batch, rebuilt);
-            needsHorizon =
-                    tombstonesKept && !batch.hasDeleteHorizon() && newHorizonMs != NO_HORIZON;
+            needsHorizon = tombstonesKept && !batch.hasDeleteHorizon() && setsHorizon();
             boolean shorter = recordsKept > 0 && recordsKept < recordsRead;
             if (shorter && !needsHorizon) {
                 rebuilt.finish();
@@ -147,7 +161,7 @@ final class BatchFilter implements AutoCloseable {
     }
 
     private void appendRetained(RecordBatchView batch, RecordBatchBuilder rebuilt) {
-        boolean tombstonesExpired = batch.hasDeleteHorizon() && batch.deleteHorizonMs() <= nowMs;
+        boolean tombstonesExpired = isExpired(batch);
         recordsKept = 0;
         cursor.open(batch);
         while (cursor.next()) {
@@ -192,7 +206,7 @@ final class BatchFilter implements AutoCloseable {
             if (batch.isLogAppendTime()) {
                 modern.logAppendTime(batch.maxTimestamp());
             }
-            if (tombstonesKept && newHorizonMs != NO_HORIZON) {
+            if (tombstonesKept && setsHorizon()) {
                 modern.deleteHorizonMs(newHorizonMs);
             }
             for (LegacyRecord record : retained) {
@@ -212,7 +226,7 @@ final class BatchFilter implements AutoCloseable {
             return true;
         }
         ByteBuf key = record.key();
-        if (key == null || (record.value() == null && !legacyTombstonesKept)) {
+        if (key == null || (record.value() == null && mayExpire && !legacyTombstonesKept)) {
             return false;
         }
         hash.hash(key, key.readerIndex(), key.readableBytes());

@@ -16,6 +16,9 @@ public interface CleanableLog {
     /// Whether the log directory is stalled. Does not block.
     boolean isStalled();
 
+    /// Whether tombstones and transaction markers must be kept beyond their delete horizon.
+    boolean retainsTombstones();
+
     LogSnapshot snapshot();
 
     /// Whether the snapshot is still valid: the log has not been truncated or closed and has not

@@ -23,6 +23,9 @@ enum Hindrance {
     UNMEASURED(
             false,
             "the partition's leader has just started, and has not reported its size yet. The balancer waits a few seconds for the report."),
+    TOMBSTONES(
+            true,
+            "the partition is compacted, and its leader runs Apache Kafka or does not pace copies. It may remove a tombstone before the copy reaches it, so that a deleted key would return. Raise the topic's delete.retention.ms or odradek.balancer.bytes.per.second, or make an Odradek broker the leader."),
     OFFLINE(
             true,
             "the partition has no leader to copy from. Start a broker that has an in-sync replica, or elect a leader uncleanly and accept the loss of records."),

@@ -26,13 +26,16 @@ final class MoveRules {
     private final BitSet stayingRacks = new BitSet();
     private final BitSet testedTopics = new BitSet();
     private final BitSet excludedTopics = new BitSet();
+    private final TombstoneLifetimes tombstones;
     private final boolean areRacksComplete;
+    private final boolean areAllPaced;
 
     /// The dead brokers must have been determined.
     MoveRules(Projection cluster) {
         this.cluster = cluster;
         partitions = cluster.partitions;
         PlanInput input = cluster.input;
+        tombstones = new TombstoneLifetimes(input.image().configs());
         input.memory()
                 .heldUntilMs()
                 .forEach((id, untilMs) -> mark(held, id, input.nowMs() < untilMs));
@@ -43,6 +46,7 @@ final class MoveRules {
         var staying = cluster.brokers(ProjectedBroker::stays);
         staying.forEach(broker -> stayingRacks.set(broker.rack));
         areRacksComplete = staying.stream().allMatch(broker -> broker.rackName() != null);
+        areAllPaced = cluster.brokers.stream().allMatch(broker -> broker.isPaced || broker.isGone);
     }
 
     private void mark(BitSet set, PartitionId id, boolean applies) {
@@ -146,7 +150,34 @@ final class MoveRules {
         if (!target.mayReceive()) {
             return Hindrance.UNAVAILABLE;
         }
-        return isSizeAwaited(partition) ? Hindrance.UNMEASURED : null;
+        if (isSizeAwaited(partition)) {
+            return Hindrance.UNMEASURED;
+        }
+        // A rebuild accepts the risk, because the partition has too few copies until it is done.
+        return goal != Goal.REBUILD && mayOutlastTombstones(partition)
+                ? Hindrance.TOMBSTONES
+                : null;
+    }
+
+    /// Whether a Kafka leader may remove a tombstone before the copy reaches it. The estimate
+    /// assumes that the copy shares the pace with as many others as possible, and leaves a margin
+    /// of half.
+    private boolean mayOutlastTombstones(int partition) {
+        if (areAllPaced) {
+            return false;
+        }
+        double copyMs =
+                1000.0
+                        * partitions.bytes(partition)
+                        * MoveSlots.PER_BROKER
+                        / cluster.input.settings().bytesPerSecond();
+        return 2 * copyMs > tombstones.ms(partitions.topicName(partitions.topicOf(partition)))
+                && !leader(partition).isPaced;
+    }
+
+    /// The partition must have a leader.
+    private ProjectedBroker leader(int partition) {
+        return cluster.broker(partitions.registration(partition).leader());
     }
 
     /// Whether the partition's size is only an estimate, which its leader is about to replace.

@@ -10,8 +10,12 @@ import dev.odradek.balance.BalancerMode;
 import dev.odradek.balance.Goal;
 import dev.odradek.balance.InventedCluster;
 import dev.odradek.balance.Plan;
+import dev.odradek.metadata.ConfigResource;
+import dev.odradek.metadata.ConfigsImage;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.pcollections.TreePMap;
 
 class DrainGoalTest {
     private final InventedCluster cluster = new InventedCluster();
@@ -188,5 +192,23 @@ class DrainGoalTest {
         cluster.nowMs = MINUTE_MS;
         assertThat(cluster.plan().ready()).hasSize(1);
         assertThat(cluster.memory.heldUntilMs()).isEmpty();
+    }
+
+    @Test
+    void waitsIfKafkaLeaderMayRemoveTombstonesDuringTheCopy() {
+        var partition = cluster.addBrokers(2).addPartition("t", 1);
+        var compacted = Map.of("cleanup.policy", "compact", "delete.retention.ms", "60000");
+        cluster.configs =
+                new ConfigsImage(
+                        TreePMap.singleton(ConfigResource.topic("t"), TreePMap.from(compacted)));
+        cluster.drain.add(1);
+        partition.sizeBytes = GIB;
+        assertThat(cluster.plan().ready()).hasSize(1);
+
+        cluster.broker(1).isKafka = true;
+        assertImpossible("t-0", "delete.retention.ms");
+
+        partition.sizeBytes = GIB / 100;
+        assertThat(cluster.plan().ready()).hasSize(1);
     }
 }

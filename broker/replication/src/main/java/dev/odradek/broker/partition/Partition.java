@@ -62,6 +62,7 @@ public final class Partition {
     private volatile PartitionLog log;
     private final DelayedOperations delayed = new DelayedOperations();
     private final PartitionLeader leader;
+    private final InitialCopy initialCopy = new InitialCopy();
     private volatile Leadership leadership =
             new Leadership.Following(-1, PartitionRegistration.NO_LEADER);
     // The controller's latest registration, shared with the metadata image; null before the first.
@@ -612,6 +613,8 @@ public final class Partition {
                 return false;
             }
             this.registration = registration;
+            log.maintenance()
+                    .retainTombstones(registration.isr().size() < registration.replicas().size());
             if (registration.leader() != context.brokerId()) {
                 completed =
                         stepDown(
@@ -645,6 +648,7 @@ public final class Partition {
     private Completed beginEpoch(PartitionRegistration registration) {
         if (!isLeader()) {
             leaderSinceEpoch = registration.leaderEpoch();
+            initialCopy.onComplete();
         }
         log.assignEpoch(registration.leaderEpoch(), log.logEndOffset());
         Leadership.Leading leading = leader.begin(registration, log.logEndOffset());
@@ -940,6 +944,19 @@ public final class Partition {
     }
 
     // --- Follower operations ---------------------------------------------------------------------
+
+    public InitialCopy initialCopy() {
+        return initialCopy;
+    }
+
+    /// Whether this replica must discard its [InitialCopy] before it appends this leader's records.
+    /// It never does at or above the leader's high watermark, where it may be eligible to lead.
+    public boolean mustRestartCopy(int leaderId, long leaderHighWatermark) {
+        return log.config().compaction().enabled()
+                && log.logEndOffset() < leaderHighWatermark
+                && log.logEndOffset() > log.logStartOffset()
+                && initialCopy.mayBeFromOtherThan(leaderId, isJoining(context.brokerId()));
+    }
 
     /// Changes the log as a follower, provided that this broker still follows a leader in
     /// `leaderEpoch`. Blocks on the disk, so it must not be called on an event loop.

@@ -31,6 +31,7 @@ final class FollowedPartition {
 
     private final Partition partition;
     private final int leaderEpoch;
+    private final int leaderId;
     private final Key key;
     private final FetchedEpochs epochs;
     // Whether the partition is in the leader's fetch session. The next three fields are the number
@@ -79,6 +80,7 @@ final class FollowedPartition {
     FollowedPartition(Partition partition, int leaderEpoch) {
         this.partition = partition;
         this.leaderEpoch = leaderEpoch;
+        this.leaderId = partition.leadership().leaderId();
         this.epochs = new FetchedEpochs(leaderEpoch);
         this.key = new Key(partition.topicId(), partition.topicPartition().partition());
     }
@@ -165,10 +167,11 @@ final class FollowedPartition {
         return change(
                 records.readableBytes(),
                 followed -> {
+                    boolean wasEmpty = followed.logEndOffset() == followed.logStartOffset();
                     AppendOutcome outcome =
                             records.isReadable() ? appendTo(followed, records) : NOTHING;
                     if (!(outcome instanceof AppendOutcome.Rejected)) {
-                        adoptLeaderOffsets(followed, data);
+                        onAppended(followed, data, wasEmpty);
                     }
                     return outcome;
                 });
@@ -194,6 +197,13 @@ final class FollowedPartition {
         return isValidated && data.errorCode() == 0 && data.divergingEpoch().epoch() < 0;
     }
 
+    private void onAppended(PartitionLog followed, PartitionData data, boolean wasEmpty) {
+        adoptLeaderOffsets(followed, data);
+        partition
+                .initialCopy()
+                .onFetched(leaderId, wasEmpty, followed.logEndOffset() < data.highWatermark());
+    }
+
     private static void adoptLeaderOffsets(PartitionLog followed, PartitionData data) {
         followed.highWatermark(data.highWatermark());
         if (data.logStartOffset() > followed.logStartOffset()) {
@@ -215,7 +225,7 @@ final class FollowedPartition {
                         followed -> {
                             followed.truncateFullyAndStartAt(first);
                             AppendOutcome outcome = appendTo(followed, records);
-                            adoptLeaderOffsets(followed, data);
+                            onAppended(followed, data, true);
                             return outcome;
                         });
         return result instanceof AppendOutcome.Appended;
@@ -304,6 +314,25 @@ final class FollowedPartition {
                             return end > leaderEnd && followed.truncateTo(leaderEnd);
                         });
         return changed != null && changed;
+    }
+
+    /// Empties a log for which [Partition#mustRestartCopy] holds. Runs on a worker.
+    ///
+    /// @return whether the log changed
+    boolean restartCopy() {
+        Boolean changed =
+                change(
+                        0,
+                        followed -> {
+                            log.info(
+                                    "Restarting the unfinished copy of compacted partition {} at offset {}: its leader, broker {}, may already have removed tombstones for the records copied so far",
+                                    followed.topicPartition(),
+                                    followed.logStartOffset(),
+                                    leaderId);
+                            followed.truncateFullyAndStartAt(followed.logStartOffset());
+                            return true;
+                        });
+        return changed != null;
     }
 
     /// Raises the log start offset to the leader's, which must not exceed this log's end offset.

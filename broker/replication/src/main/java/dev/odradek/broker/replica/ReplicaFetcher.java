@@ -406,6 +406,9 @@ final class ReplicaFetcher
             case NONE -> {
                 if (data.divergingEpoch().epoch() >= 0) {
                     truncate(partition, data);
+                } else if (!partition.isValidated
+                        && partition.partition().mustRestartCopy(leaderId, data.highWatermark())) {
+                    paused.truncateOnWorker(partition, partition::restartCopy);
                 } else {
                     process(partition, data);
                 }

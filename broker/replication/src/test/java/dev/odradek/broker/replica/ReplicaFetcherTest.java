@@ -7,6 +7,7 @@ import dev.odradek.base.net.PeerAddress;
 import dev.odradek.broker.liveness.PartnerDeadlines;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.ReplicationThrottle;
+import dev.odradek.log.compact.CompactionConfig;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.BufferedRecords;
@@ -25,6 +26,7 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests the fetcher of broker 2 against a leader with scripted responses.
@@ -283,5 +285,41 @@ class ReplicaFetcherTest {
 
         assertThat(followed.position())
                 .isEqualTo(new FollowedPartition.Position(1, followed.leaderEpoch(), 0));
+    }
+
+    @Test
+    void everyReplicaRetainsTombstonesWhileOneIsOutOfSync() {
+        cluster.elect(0, 1, 1, 2);
+        cluster.tasks.runDue();
+        assertThat(List.of(cluster.replica(1, 0), orders(0)))
+                .allMatch(each -> each.log().maintenance().cleanable().retainsTombstones());
+
+        cluster.elect(0, 1, 1, 2, 3);
+        cluster.tasks.runDue();
+        assertThat(orders(0).log().maintenance().cleanable().retainsTombstones()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 3, 9, 0", "false, 3, 9, 2", "true, 1, 9, 2", "true, 3, 2, 2"})
+    void restartsOnlyUnfinishedCompactedCopyFromAnotherLeader(
+            boolean isCompacted, int firstLeader, long firstHighWatermark, long expectedEnd) {
+        cluster.elect(0, firstLeader, 1, 3);
+        cluster.tasks.runDue();
+        PartitionData first = batchesOfEpochs(0, 0).highWatermark(firstHighWatermark);
+        new FollowedPartition(orders(0), orders(0).leadership().epoch())
+                .append(first, FollowedPartition.records(first));
+        cluster.elect(0, 1, 1, 3);
+        cluster.tasks.runDue();
+        orders(0)
+                .reconfigure(
+                        orders(0)
+                                .log()
+                                .config()
+                                .with(new CompactionConfig(isCompacted, 0, 0, Long.MAX_VALUE, 0)));
+        follow(orders(0));
+
+        respond(0, new PartitionData().highWatermark(9));
+
+        assertThat(orders(0).log().logEndOffset()).isEqualTo(expectedEnd);
     }
 }
