@@ -172,21 +172,18 @@ final class MoveRules {
                         * MoveSlots.PER_BROKER
                         / cluster.input.settings().bytesPerSecond();
         return 2 * copyMs > tombstones.ms(partitions.topicName(partitions.topicOf(partition)))
-                && !leader(partition).isPaced;
+                && isLedBy(partition, leader -> !leader.isPaced);
     }
 
-    /// The partition must have a leader.
-    private ProjectedBroker leader(int partition) {
-        return cluster.broker(partitions.registration(partition).leader());
+    private boolean isLedBy(int partition, Predicate<ProjectedBroker> matches) {
+        PartitionRegistration registration = partitions.registration(partition);
+        return registration.hasLeader() && matches.test(cluster.broker(registration.leader()));
     }
 
     /// Whether the partition's size is only an estimate, which its leader is about to replace.
     private boolean isSizeAwaited(int partition) {
         return partitions.sizeBytes[partition] == PartitionTable.UNKNOWN_SIZE
-                && cluster.input
-                        .conditions()
-                        .awaited()
-                        .contains(partitions.registration(partition).leader());
+                && isLedBy(partition, leader -> leader.isAwaited);
     }
 
     private boolean hosts(int partition, ProjectedBroker broker) {
@@ -197,12 +194,7 @@ final class MoveRules {
 
     /// The records come from the leader, so the copy is paced if the target or the leader paces it.
     private boolean isPaced(int partition, ProjectedBroker source, ProjectedBroker target) {
-        return target.isPaced
-                || (source.isPaced
-                        && cluster.input
-                                .conditions()
-                                .paced()
-                                .contains(partitions.registration(partition).leader()));
+        return target.isPaced || (source.isPaced && isLedBy(partition, leader -> leader.isPaced));
     }
 
     /// Checks `MovesKeepRacks`, both for now and for the time when fenced brokers have returned.

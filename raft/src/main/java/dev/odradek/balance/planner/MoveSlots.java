@@ -3,7 +3,6 @@ package dev.odradek.balance.planner;
 import dev.odradek.balance.Goal;
 import dev.odradek.balance.Move;
 import dev.odradek.balance.RunningDirectoryMove;
-import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.PartitionRegistration;
 import java.util.ArrayList;
@@ -117,8 +116,7 @@ public final class MoveSlots {
     }
 
     private boolean isGone(int brokerId) {
-        BrokerRegistration broker = image.broker(brokerId);
-        return broker == null || broker.fenced();
+        return ProjectedBroker.isGone(image.broker(brokerId));
     }
 
     private List<Integer> ends(PartitionRegistration running) {

@@ -68,7 +68,7 @@ final class ProjectedBroker {
                 figures != null
                         && figures.isComplete()
                         && input.nowMs() - figures.reportedMs() <= MAX_FIGURE_AGE_MS;
-        isGone = registration == null || registration.fenced();
+        isGone = isGone(registration);
         isActive = registration != null && registration.isActive();
         isCordoned = registration != null && !registration.hasUncordonedDirectory();
         isDraining = input.settings().drain().contains(id);
@@ -110,5 +110,9 @@ final class ProjectedBroker {
 
     boolean isOnline(Uuid directory) {
         return registration != null && registration.hasOnlineDirectory(directory);
+    }
+
+    static boolean isGone(@Nullable BrokerRegistration registration) {
+        return registration == null || registration.fenced();
     }
 }

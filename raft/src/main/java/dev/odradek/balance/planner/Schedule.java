@@ -69,14 +69,14 @@ final class Schedule {
         }
         var removed = from.stream().filter(id -> !to.contains(id)).toList();
         removed.forEach(id -> departs(cluster.broker(id)));
-        var added = copies.stream().map(copy -> copy.target().id).toList();
+        var change = new Move.Replicas(from, to, directories);
         if (goal != Goal.REBUILD
                 && goal.compareTo(Goal.RACKS) <= 0
                 && !registration.isReassigning()
-                && slots.areStalled(registration, added, removed)) {
+                && slots.areStalled(registration, change.receivers(), removed)) {
             removed.forEach(id -> obstacles.block(goal, id, partition, Hindrance.STALLED));
         }
-        add(goal, partition, new Move.Replicas(from, to, directories), copies, reason);
+        add(goal, partition, change, copies, reason);
     }
 
     /// Adds a move between two directories of a broker.

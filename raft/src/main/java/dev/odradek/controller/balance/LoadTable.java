@@ -29,6 +29,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -127,9 +128,7 @@ public final class LoadTable implements HeartbeatHandler {
     /// Returns the brokers that pace reassignments, or would if the balancer acted, for
     /// [dev.odradek.balance.BrokerConditions#paced()].
     public SortedSet<Integer> paced(ClusterImage image) {
-        var paced = new TreeSet<Integer>();
-        registered(image).stream().filter(Broker::paces).forEach(each -> paced.add(each.id));
-        return Collections.unmodifiableSortedSet(paced);
+        return ids(image, Broker::paces);
     }
 
     /// Returns the brokers that have just become active and have no complete figures yet, for
@@ -150,11 +149,13 @@ public final class LoadTable implements HeartbeatHandler {
 
     /// Returns the brokers for [dev.odradek.balance.BrokerConditions#starting()].
     public SortedSet<Integer> starting(ClusterImage image, long nowMs) {
-        var starting = new TreeSet<Integer>();
-        registered(image).stream()
-                .filter(broker -> nowMs - broker.activeSinceMs < STARTING_MS)
-                .forEach(broker -> starting.add(broker.id));
-        return Collections.unmodifiableSortedSet(starting);
+        return ids(image, broker -> nowMs - broker.activeSinceMs < STARTING_MS);
+    }
+
+    private SortedSet<Integer> ids(ClusterImage image, Predicate<Broker> matches) {
+        var ids = new TreeSet<Integer>();
+        registered(image).stream().filter(matches).forEach(broker -> ids.add(broker.id));
+        return Collections.unmodifiableSortedSet(ids);
     }
 
     private Collection<Broker> registered(ClusterImage image) {
