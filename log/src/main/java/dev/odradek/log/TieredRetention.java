@@ -5,6 +5,7 @@ import dev.odradek.log.retain.Retention.Candidate;
 import dev.odradek.log.retain.RetentionConfig;
 import dev.odradek.log.segment.Segment;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,11 +72,32 @@ final class TieredRetention {
         return overdueCount(segments, config.retentionBytes(), limitMs);
     }
 
-    private int locallyOverdueCount(List<Candidate> segments) {
+    private int locallyOverdueCount() throws IOException {
         TieringConfig config = state.config.tiering();
         return config.copies()
-                ? overdueCount(segments, config.localRetentionBytes(), config.localRetentionMs())
+                ? overdueCount(
+                        localCandidates(), config.localRetentionBytes(), config.localRetentionMs())
                 : 0;
+    }
+
+    /// Ages a segment with a timestamp in the future by its last write. It would otherwise keep all
+    /// later segments on disk (KAFKA-20609). Its remote copy still expires by the timestamp.
+    private List<Candidate> localCandidates() throws IOException {
+        long nowMs = state.environment.clock().wallMs();
+        var aged = new ArrayList<>(candidates());
+        for (int i = 0; i < aged.size(); i++) {
+            Candidate each = aged.get(i);
+            if (each.largestTimestampMs() > nowMs) {
+                aged.set(
+                        i,
+                        new Candidate(
+                                each.nextBaseOffset(),
+                                each.sizeBytes(),
+                                state.segments.get(i).lastModifiedMs(),
+                                each.last()));
+            }
+        }
+        return aged;
     }
 
     /// Returns how many of the oldest segments breach either limit.
@@ -102,7 +124,7 @@ final class TieredRetention {
 
     private int deleteCopied() throws IOException {
         int copied = state.segments.floor(state.lastTieredOffset() + 1);
-        int count = copied <= 0 ? 0 : Math.min(copied, locallyOverdueCount(candidates()));
+        int count = copied <= 0 ? 0 : Math.min(copied, locallyOverdueCount());
         if (count == 0) {
             return 0;
         }
@@ -147,7 +169,7 @@ final class TieredRetention {
                 return false;
             }
             List<Candidate> active = trimmer.candidates();
-            if (expiredCount(active) == 0 && locallyOverdueCount(active) == 0) {
+            if (expiredCount(active) == 0 && locallyOverdueCount() == 0) {
                 return false;
             }
             appender.rollTo(state.end.offset());

@@ -68,6 +68,20 @@ final class LocalRetentionTest {
     }
 
     @Test
+    void agesASegmentWithAFutureTimestampByItsLastWriteButDoesNotExpireIt() {
+        tiered.configure(TieredNode.localRetention(60_000, -1));
+        tiered.retention(60_000, -1);
+        tiered.append(batch().at(Long.MAX_VALUE / 2).of("future"));
+
+        tiered.tier(0);
+        assertThat(tiered.offsets()).containsExactly(0L, 0L, 1L);
+
+        advanceMs(60_010);
+        tiered.tier(0);
+        assertThat(tiered.offsets()).containsExactly(0L, 1L, 1L);
+    }
+
+    @Test
     void rollsOverdueActiveSegmentSoThatItCanBeCopied() {
         tiered.node.append(5);
         tiered.tier(-1);
