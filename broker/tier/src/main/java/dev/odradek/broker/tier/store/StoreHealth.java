@@ -53,8 +53,8 @@ public final class StoreHealth {
         this.messages = RateLimitedLog.perInterval(log, clock, 1, LOG_INTERVAL_MS);
     }
 
-    /// Reports a failed call. A missing or damaged object is logged, but does not mark the store as
-    /// failing. Do not report the expected absence of an optional index.
+    /// Reports a failed call. A missing or damaged object is logged, but marks the store as failing
+    /// only if it was just uploaded. Do not report the expected absence of an optional index.
     public synchronized void onFailure(Operation operation, StoreException failure) {
         String message = "Failed to " + operation.verb + " remote storage: " + failure.getMessage();
         Kind kind = failure.kind();
@@ -63,7 +63,7 @@ public final class StoreHealth {
             case MISCONFIGURED -> messages.error(kind, () -> message + ". Retrying");
             case NOT_FOUND, DAMAGED -> messages.error(message);
         }
-        if (kind == Kind.UNAVAILABLE || kind == Kind.MISCONFIGURED) {
+        if (operation == Operation.COPY || kind == Kind.UNAVAILABLE || kind == Kind.MISCONFIGURED) {
             failures.put(operation, new Failure(kind, message, clock.monotonicMs()));
         }
         log.debug(message, failure);
@@ -80,7 +80,12 @@ public final class StoreHealth {
         // other calls.
         if (operation != Operation.PROBE) {
             failures.remove(Operation.PROBE);
-            failures.values().removeIf(failure -> failure.kind() == Kind.UNAVAILABLE);
+        }
+        // A full store still deletes, so failed copies and deletions count until their own retry
+        // succeeds. A read may never be repeated, but a copy includes one.
+        Failure read = failures.get(Operation.READ);
+        if (operation == Operation.COPY && read != null && read.kind() == Kind.UNAVAILABLE) {
+            failures.remove(Operation.READ);
         }
         if (failures.isEmpty()) {
             messages.info(() -> "Remote storage is available again");

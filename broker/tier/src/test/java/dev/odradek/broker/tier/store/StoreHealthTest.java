@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.logging.Level;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class StoreHealthTest {
     private final SimClock clock = new SimClock();
@@ -21,7 +23,7 @@ class StoreHealthTest {
     }
 
     @Test
-    void anySuccessExceptAProbeEndsAnOutage() {
+    void aCopyEndsAnOutageOfReadsButAProbeDoesNot() {
         fail(Operation.READ, Kind.UNAVAILABLE, "timed out");
         health.onSuccess(Operation.PROBE);
         assertThat(health.failure()).isEqualTo("Failed to read from remote storage: timed out");
@@ -31,12 +33,16 @@ class StoreHealthTest {
         assertThat(health.failure()).isNull();
     }
 
-    @Test
-    void successfulReadsDoNotHideDeniedWrites() {
-        fail(Operation.COPY, Kind.MISCONFIGURED, "access denied");
-        health.onSuccess(Operation.READ);
+    @ParameterizedTest
+    @EnumSource
+    void onlyACopyEndsAFailureOfCopies(Kind kind) {
+        fail(Operation.COPY, kind, "the store is full");
 
-        assertThat(health.failure()).contains("access denied");
+        List.of(Operation.READ, Operation.DELETE, Operation.PROBE).forEach(health::onSuccess);
+        assertThat(health.failure()).contains("the store is full");
+
+        health.onSuccess(Operation.COPY);
+        assertThat(health.failure()).isNull();
     }
 
     @Test
