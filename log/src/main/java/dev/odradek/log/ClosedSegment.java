@@ -7,6 +7,8 @@ import dev.odradek.log.epoch.EpochEntry;
 import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.remote.IndexType;
 import dev.odradek.log.remote.SegmentSource;
+import dev.odradek.log.segment.BatchFileScan;
+import dev.odradek.log.segment.DamagedSegmentException;
 import dev.odradek.log.segment.Segment;
 import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.log.segment.SegmentFiles.Kind;
@@ -33,6 +35,7 @@ public final class ClosedSegment implements NextCopy, SegmentSource, AutoCloseab
     private static final Logger log = LoggerFactory.getLogger(ClosedSegment.class);
 
     private final LogState state;
+    private final Segment segment;
     private final int truncations;
     private final long startOffset;
     private final long nextOffset;
@@ -57,6 +60,7 @@ public final class ClosedSegment implements NextCopy, SegmentSource, AutoCloseab
             byte[] producerSnapshot)
             throws IOException {
         this.state = state;
+        this.segment = segment;
         this.truncations = state.truncations;
         this.startOffset = segment.baseOffset();
         this.nextOffset = nextOffset;
@@ -121,21 +125,49 @@ public final class ClosedSegment implements NextCopy, SegmentSource, AutoCloseab
         return state.truncations == truncations;
     }
 
+    private void checkIntact() throws IOException {
+        if (!isIntact()) {
+            throw new IOException(records.path() + " was truncated during the copy");
+        }
+    }
+
+    /// Checks the CRC and the offsets of every batch, because the other replicas delete their
+    /// records once this segment is copied. Blocking.
+    ///
+    /// @throws DamagedSegmentException if a batch is invalid; the damage has been reported
+    public void verify() throws IOException {
+        try (BatchFileScan scan = segment.scan(records, sizeBytes)) {
+            while (scan.nextWhole()) {
+                segment.checkBelow(scan.position(), scan.batch().lastOffset(), nextOffset);
+            }
+            scan.checkIntact();
+        } catch (DamagedSegmentException e) {
+            checkIntact();
+            e.report();
+            throw e;
+        }
+    }
+
     @Override
     public DiskFile records() {
         return records;
     }
 
+    /// Fails after a truncation. A store reads the indexes after the records, so it does not
+    /// complete a copy of mixed bytes, which a restore could otherwise find.
     @Override
     public byte @Nullable [] index(IndexType type) throws IOException {
-        return switch (type) {
-            case PRODUCER_SNAPSHOT -> producerSnapshot.clone();
-            case LEADER_EPOCH -> EpochCheckpoint.encode(epochsUntilEnd.entries());
-            case OFFSET, TIMESTAMP, TRANSACTION -> {
-                DiskFile file = indexes.get(type);
-                yield file == null ? null : content(file);
-            }
-        };
+        byte[] index =
+                switch (type) {
+                    case PRODUCER_SNAPSHOT -> producerSnapshot.clone();
+                    case LEADER_EPOCH -> EpochCheckpoint.encode(epochsUntilEnd.entries());
+                    case OFFSET, TIMESTAMP, TRANSACTION -> {
+                        DiskFile file = indexes.get(type);
+                        yield file == null ? null : content(file);
+                    }
+                };
+        checkIntact();
+        return index;
     }
 
     private static byte[] content(DiskFile file) throws IOException {

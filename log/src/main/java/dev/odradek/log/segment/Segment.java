@@ -1,6 +1,7 @@
 package dev.odradek.log.segment;
 
 import dev.odradek.base.check.Invariant;
+import dev.odradek.base.disk.DiskFile;
 import dev.odradek.base.disk.FileLease;
 import dev.odradek.base.disk.HandleCache;
 import dev.odradek.log.index.CorruptIndexException;
@@ -346,6 +347,11 @@ public final class Segment {
 
     public BatchFileScan scan(FileLease lease, int from, int until, int chunkBytes) {
         return new BatchFileScan(this, lease.file(), from, until, chunkBytes);
+    }
+
+    /// Scans the segment from its start, through a file that the caller has opened itself.
+    public BatchFileScan scan(DiskFile opened, int until) {
+        return new BatchFileScan(this, opened, 0, until, BatchFileScan.SCAN_CHUNK_BYTES);
     }
 
     /// Makes the segment inactive: writes its indexes and releases their memory.

@@ -199,6 +199,8 @@ final class SegmentLeaseTest {
             tiered.log().truncateTo(5);
             MovingNode.append(tiered.log(), 5, 1);
             assertThat(segment.isIntact()).isFalse();
+            assertThatThrownBy(() -> segment.index(IndexType.LEADER_EPOCH))
+                    .hasMessageContaining("truncated during the copy");
         }
         assertThat(tiered.log().failure()).isNull();
     }

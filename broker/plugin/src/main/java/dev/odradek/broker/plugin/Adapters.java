@@ -65,7 +65,11 @@ public interface Adapters extends AutoCloseable {
     /// Creates a `RemoteStorageManager`. The caller closes it.
     ///
     /// @param alignmentBytes see [SegmentStore#alignmentBytes]
-    SegmentStore segmentStore(ManagerClass manager, ManagerContext context, int alignmentBytes);
+    SegmentStore segmentStore(
+            ManagerClass manager,
+            ManagerContext context,
+            int alignmentBytes,
+            boolean verifiesUploads);
 
     /// Creates a `RemoteLogMetadataManager`. The caller closes it.
     ///

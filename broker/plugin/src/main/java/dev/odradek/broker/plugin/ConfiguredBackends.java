@@ -48,7 +48,11 @@ final class ConfiguredBackends implements TierBackends {
         ManagerClass plugin = selected.plugin();
         if (plugin != null) {
             int alignmentBytes = selected.hasAivenLayout() ? chunkBytes(settings) : 1;
-            return plugins.segmentStore(plugin, context(node, settings), alignmentBytes);
+            return plugins.segmentStore(
+                    plugin,
+                    context(node, settings),
+                    alignmentBytes,
+                    BucketSettings.verifiesPluginUploads(settings));
         }
         BucketSettings bucket = BucketSettings.parse(settings);
         SegmentStore store = BucketStores.open(bucket, node.environment());

@@ -260,9 +260,14 @@ public final class Plugins implements SecurityPlugins, AutoCloseable {
     }
 
     /// See [Adapters#segmentStore].
-    SegmentStore segmentStore(ManagerClass manager, ManagerContext context, int alignmentBytes) {
+    SegmentStore segmentStore(
+            ManagerClass manager,
+            ManagerContext context,
+            int alignmentBytes,
+            boolean verifiesUploads) {
         manager.requireInstalled();
-        return adapters(manager.pluginClass()).segmentStore(manager, context, alignmentBytes);
+        return adapters(manager.pluginClass())
+                .segmentStore(manager, context, alignmentBytes, verifiesUploads);
     }
 
     /// See [Adapters#segmentCatalog].

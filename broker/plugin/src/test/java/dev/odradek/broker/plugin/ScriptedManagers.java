@@ -59,7 +59,8 @@ final class ScriptedManagers implements AutoCloseable {
     private final List<Runnable> closeActions = new ArrayList<>();
 
     SegmentStore store() {
-        SegmentStore store = plugins.segmentStore(locate(UserManagers.Store.class), context(), 1);
+        SegmentStore store =
+                plugins.segmentStore(locate(UserManagers.Store.class), context(), 1, true);
         closeActions.add(store::close);
         return store;
     }

@@ -5,7 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskFile;
+import dev.odradek.base.disk.RealDisk;
 import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.tier.store.SegmentStore;
 import dev.odradek.broker.tier.store.StoreException;
@@ -18,6 +20,7 @@ import io.netty.buffer.Unpooled;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.net.ConnectException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -26,6 +29,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -95,6 +99,41 @@ class StorageManagerTest {
 
         assertFails(() -> store.read(SEGMENT, 2, 4, target), Kind.DAMAGED, "ended at byte 5 of 10");
         assertThat(target.readableBytes()).isZero();
+    }
+
+    private record Source(DiskFile records, Path recordsPath, String indexes)
+            implements SegmentSource {
+        @Override
+        public byte[] index(IndexType type) {
+            return indexes.getBytes(UTF_8);
+        }
+
+        @Override
+        public @Nullable Path indexPath(IndexType type) {
+            return null;
+        }
+    }
+
+    private static void verify(SegmentStore store, Path path, String records, String indexes)
+            throws Exception {
+        try (DiskFile file =
+                new RealDisk().open(Files.writeString(path, records), Disk.Access.READ)) {
+            store.verify(SEGMENT, new Source(file, path, indexes));
+        }
+    }
+
+    @Test
+    void comparesACopyWithItsSource(@TempDir Path directory) throws Exception {
+        SegmentStore store = managers.store();
+        Path path = directory.resolve("segment");
+
+        verify(store, path, "0123456789", "012");
+        assertFails(
+                () -> verify(store, path, "0123x56789", "012"), Kind.MISCONFIGURED, "its records");
+        assertFails(
+                () -> verify(store, path, "0123456789", "0x2"),
+                Kind.MISCONFIGURED,
+                "its OFFSET index");
     }
 
     @Test

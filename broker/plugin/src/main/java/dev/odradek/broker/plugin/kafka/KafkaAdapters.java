@@ -158,10 +158,14 @@ public final class KafkaAdapters implements Adapters {
 
     @Override
     public SegmentStore segmentStore(
-            ManagerClass manager, ManagerContext context, int alignmentBytes) {
+            ManagerClass manager,
+            ManagerContext context,
+            int alignmentBytes,
+            boolean verifiesUploads) {
         return new KafkaSegmentStore(
                 ManagerPlugin.open(manager, RemoteStorageManager.class, context, this::meter),
-                alignmentBytes);
+                alignmentBytes,
+                verifiesUploads);
     }
 
     @Override

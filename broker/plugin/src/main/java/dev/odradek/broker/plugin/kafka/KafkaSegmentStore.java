@@ -33,7 +33,11 @@ final class KafkaSegmentStore extends StreamingStore {
     /// never passes an end position, so a plug-in can work there without supporting one.
     private volatile boolean servesRanges = true;
 
-    KafkaSegmentStore(ManagerPlugin<RemoteStorageManager> plugin, int alignmentBytes) {
+    KafkaSegmentStore(
+            ManagerPlugin<RemoteStorageManager> plugin,
+            int alignmentBytes,
+            boolean verifiesUploads) {
+        super(verifiesUploads);
         this.plugin = plugin;
         this.alignmentBytes = alignmentBytes;
     }

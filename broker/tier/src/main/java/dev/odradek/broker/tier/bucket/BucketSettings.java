@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// @param skipsCompressed whether segments that start with a compressed batch are stored as is
 /// @param activeKeyPair the ID of the key pair for new segments, or null if they are not encrypted
 /// @param uploadBytesPerSecond null if uploads are not limited
+/// @param verifiesUploads whether each object is read back after its upload
 /// @param warnings log lines about settings that are ignored
 public record BucketSettings(
         @Nullable Path root,
@@ -38,6 +39,7 @@ public record BucketSettings(
         Map<String, KeyPairFiles> keyPairs,
         Set<CustomField> customFields,
         @Nullable Integer uploadBytesPerSecond,
+        boolean verifiesUploads,
         List<String> warnings) {
 
     /// The PEM files of an RSA key pair.
@@ -101,6 +103,18 @@ public record BucketSettings(
             TABLE.intOrNull(PREFIX + "upload.rate.limit.bytes.per.second")
                     .between(1024 * 1024, 1_000_000_000)
                     .doc("Limits the uploads of this broker.");
+    private static final Setting<Boolean> VERIFICATION =
+            TABLE.booleanOf(PREFIX + "upload.verification.enabled", true)
+                    .doc("Reads each upload back before it counts as a copy.");
+
+    /// Whether the copies of a plug-in with these settings are read back. An Iceberg table does not
+    /// return the original bytes.
+    ///
+    /// @throws InvalidSettingException if a value is invalid
+    public static boolean verifiesPluginUploads(Map<String, String> rsmConfig) {
+        var values = new RsmValues(rsmConfig);
+        return values.get(VERIFICATION) && !values.get(FORMAT).equalsIgnoreCase("iceberg");
+    }
 
     /// Parses the settings without accessing any file. They need not name a bucket or a directory.
     ///
@@ -137,6 +151,7 @@ public record BucketSettings(
                 keyPairs(values),
                 Collections.unmodifiableSet(customFields),
                 values.get(UPLOAD_RATE),
+                values.get(VERIFICATION),
                 warnings(values.unread()));
     }
 

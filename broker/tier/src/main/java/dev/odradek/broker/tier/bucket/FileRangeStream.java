@@ -7,7 +7,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 
 /// Reads a range of a file, and fails if the file ends before the range does.
-final class FileRangeStream extends BulkInputStream {
+public final class FileRangeStream extends BulkInputStream {
     private final DiskFile file;
     private final boolean ownsFile;
     private final long end;
@@ -21,7 +21,7 @@ final class FileRangeStream extends BulkInputStream {
     }
 
     /// Returns a stream that leaves the file open.
-    static InputStream borrowing(DiskFile file, long position, long sizeBytes) {
+    public static InputStream borrowing(DiskFile file, long position, long sizeBytes) {
         return new FileRangeStream(file, position, sizeBytes, false);
     }
 

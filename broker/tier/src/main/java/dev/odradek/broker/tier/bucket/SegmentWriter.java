@@ -28,7 +28,7 @@ final class SegmentWriter {
     /// @param storedBytes the total size of the three objects
     record Written(Manifest manifest, long storedBytes) {}
 
-    private final ObjectStore objects;
+    private final VerifiedUploads uploads;
     private final BucketSettings settings;
     private final KeyRing keyRing;
     private final RandomGenerator random;
@@ -39,7 +39,7 @@ final class SegmentWriter {
             BucketSettings settings,
             KeyRing keyRing,
             NodeEnvironment environment) {
-        this.objects = objects;
+        this.uploads = new VerifiedUploads(objects, settings);
         this.settings = settings;
         this.keyRing = keyRing;
         this.random = environment.random();
@@ -101,7 +101,7 @@ final class SegmentWriter {
             return chunks;
         }
         try (var encoder = new ChunkEncoder(file, chunks, 0, true, cipher, encryptedBlocks)) {
-            objects.put(key, throttle == null ? encoder : throttle.limit(encoder));
+            uploads.put(key, throttle == null ? encoder : throttle.limit(encoder));
             return encoder.encodedChunks();
         }
     }
@@ -110,11 +110,11 @@ final class SegmentWriter {
     /// a request would make it time out.
     private void put(String key, ObjectStore.Content content) throws StoreException, IOException {
         if (throttle == null) {
-            objects.put(key, content);
+            uploads.put(key, content);
             return;
         }
         try (InputStream in = content.open(0, content.sizeBytes())) {
-            objects.put(key, throttle.limit(in));
+            uploads.put(key, throttle.limit(in));
         }
     }
 

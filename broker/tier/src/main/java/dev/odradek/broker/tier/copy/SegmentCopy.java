@@ -8,15 +8,17 @@ import dev.odradek.log.remote.CustomMetadata;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.RemoteSegments;
 import dev.odradek.log.remote.SegmentState;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// One attempt to copy a leased segment.
 ///
 /// ```
-/// quota -> record COPY_STARTED -> upload -> record COPY_FINISHED -> read back
+/// quota -> record COPY_STARTED -> verify the source -> upload -> verify the copy
+///   -> record COPY_FINISHED -> read the record back
 /// ```
 ///
 /// If the upload fails or outlasts the term, this broker deletes the objects itself. It is the only
@@ -99,21 +101,37 @@ final class SegmentCopy {
         }
         RemoteSegment started = segment;
         context.metrics().mark(started, Traffic.REMOTE_COPIES, 1);
+        // The deletion of a copy that fails its verification needs the custom metadata too.
+        var uploaded = new AtomicReference<>(started);
         context.copies()
-                .<@Nullable CustomMetadata>call(
+                .call(
                         started,
-                        () -> context.store().copy(started, source),
+                        () -> {
+                            source.verify();
+                            RemoteSegment copy =
+                                    started.withCustomMetadata(
+                                            context.store().copy(started, source));
+                            uploaded.set(copy);
+                            context.store()
+                                    .verify(
+                                            context.changed(copy, SegmentState.COPY_FINISHED),
+                                            source);
+                            return copy;
+                        },
                         this::onUploaded,
                         () -> {
                             release();
-                            term.work().deletions().discard(started, false);
+                            term.work()
+                                    .deletions()
+                                    .discard(Objects.requireNonNull(uploaded.get()), false);
                             fail(Outcome.FAILED);
                         });
     }
 
-    private void onUploaded(@Nullable CustomMetadata metadata) {
+    private void onUploaded(RemoteSegment copy) {
         release();
-        segment = segment.withCustomMetadata(metadata);
+        segment = copy;
+        CustomMetadata metadata = copy.customMetadata();
         int maxBytes = context.settings().customMetadataMaxBytes();
         if (metadata != null && metadata.sizeBytes() > maxBytes) {
             log.error(

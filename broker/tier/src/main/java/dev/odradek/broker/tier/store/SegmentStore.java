@@ -21,6 +21,14 @@ public interface SegmentStore extends AutoCloseable {
     @Nullable CustomMetadata copy(RemoteSegment segment, SegmentSource source)
             throws StoreException, IOException;
 
+    /// Reads a copy back, and compares it with its source. A store that does so within [#copy] need
+    /// not override this.
+    ///
+    /// @param segment has the custom metadata of the copy
+    /// @throws IOException if the local files cannot be read
+    default void verify(RemoteSegment segment, SegmentSource source)
+            throws StoreException, IOException {}
+
     /// Appends exactly `sizeBytes` bytes of the segment, starting at `position`, to `target`. The
     /// range must lie within the segment. The target may be a composite buffer.
     void read(RemoteSegment segment, int position, int sizeBytes, ByteBuf target)

@@ -118,8 +118,11 @@ class BucketStoreTest {
             assertThat(objects.calls)
                     .containsExactly(
                             "put .log",
+                            "get .log",
                             "put .indexes",
+                            "get .indexes",
                             "put .rsm-manifest",
+                            "get .rsm-manifest",
                             "get .rsm-manifest",
                             "get .log",
                             "get .indexes",
@@ -174,7 +177,10 @@ class BucketStoreTest {
                     }
                 };
         BucketStore store =
-                discarding.store(encoding.settings(directory), "chunk.size=" + 16 * MIB);
+                discarding.store(
+                        encoding.settings(directory),
+                        "chunk.size=" + 16 * MIB,
+                        "upload.verification.enabled=false");
         var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         try (var local = LocalSegment.create(directory, 0, 1000);
                 var file = new RandomAccessFile(local.recordsPath().toFile(), "rw")) {
@@ -387,7 +393,7 @@ class BucketStoreTest {
                         throw new StoreException(StoreException.Kind.MISCONFIGURED, "denied");
                     }
                 };
-        BucketStore store = unreadable.store(List.of());
+        BucketStore store = unreadable.store(List.of(), "upload.verification.enabled=false");
         unreadable.objects.put("unrelated.txt", new byte[1]);
         store.probe();
 

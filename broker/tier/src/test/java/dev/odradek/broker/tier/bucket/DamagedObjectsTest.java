@@ -37,7 +37,11 @@ class DamagedObjectsTest {
     /// Copies the segment, and returns a store that has not read it yet.
     private BucketStore copied(Encoding encoding) throws Exception {
         try (var local = LocalSegment.create(directory, 0, SIZE_BYTES)) {
-            objects.store(encoding.settings(directory), "chunk.size=1000").copy(SEGMENT, local);
+            objects.store(
+                            encoding.settings(directory),
+                            "chunk.size=1000",
+                            "upload.verification.enabled=false")
+                    .copy(SEGMENT, local);
         }
         return objects.store(encoding.settings(directory));
     }

@@ -43,6 +43,7 @@ public final class MemoryStore implements SegmentStore {
     private volatile Interceptor interceptor = _ -> {};
     private volatile @Nullable CustomMetadata customMetadata;
     private volatile int alignmentBytes = 1;
+    private volatile boolean failsVerification;
 
     public void intercept(Interceptor next) {
         interceptor = next;
@@ -64,6 +65,10 @@ public final class MemoryStore implements SegmentStore {
     /// Sets the result of later copies.
     public void returnFromCopy(@Nullable CustomMetadata metadata) {
         customMetadata = metadata;
+    }
+
+    public void failVerification() {
+        failsVerification = true;
     }
 
     public void alignTo(int bytes) {
@@ -102,6 +107,13 @@ public final class MemoryStore implements SegmentStore {
         begin(new Call(Operation.COPY, segment, null, 0, 0));
         put(segment, records, indexes);
         return customMetadata;
+    }
+
+    @Override
+    public void verify(RemoteSegment segment, SegmentSource source) throws StoreException {
+        if (failsVerification) {
+            throw new StoreException(Kind.MISCONFIGURED, "other bytes");
+        }
     }
 
     @Override
