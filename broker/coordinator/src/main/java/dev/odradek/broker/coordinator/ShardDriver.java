@@ -432,6 +432,14 @@ final class ShardDriver<S extends CoordinatorShard> {
         return definition.name() + " partition " + log.partition();
     }
 
+    /// Replaces a shard whose state may differ from its log. It closes at once, so that the
+    /// operations that are already queued neither read that state nor write while the new shard
+    /// loads.
+    private void reload() {
+        closeNow();
+        onFailure.run();
+    }
+
     /// Runs an append. If it throws, it is unknown which records reached the log, so the shard is
     /// reloaded.
     private void write(Runnable append) {
@@ -443,7 +451,7 @@ final class ShardDriver<S extends CoordinatorShard> {
             if (shard.isPending()) {
                 shard.appendFailed(clock.wallMs(), ErrorCode.UNKNOWN_SERVER_ERROR);
             }
-            onFailure.run();
+            reload();
         }
     }
 
@@ -462,7 +470,7 @@ final class ShardDriver<S extends CoordinatorShard> {
                     if (next > 0) {
                         // The earlier batches are in the log, but all of the records have been
                         // undone in memory, so reload the shard.
-                        onFailure.run();
+                        reload();
                     }
                     return;
                 }

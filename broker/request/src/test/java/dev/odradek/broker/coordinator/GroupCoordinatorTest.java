@@ -35,6 +35,7 @@ import dev.odradek.wire.message.OffsetCommitRequest;
 import dev.odradek.wire.message.OffsetCommitResponse;
 import dev.odradek.wire.message.OffsetFetchRequest;
 import dev.odradek.wire.message.OffsetFetchRequest.OffsetFetchRequestGroup;
+import dev.odradek.wire.message.OffsetFetchResponse;
 import dev.odradek.wire.message.OffsetFetchResponse.OffsetFetchResponseGroup;
 import dev.odradek.wire.message.SyncGroupRequest;
 import java.util.ArrayList;
@@ -606,5 +607,29 @@ class GroupCoordinatorTest {
 
         assertThat(commitNow(commitRequest("g", 1, 5))).isEqualTo(ErrorCode.NOT_COORDINATOR);
         assertThat(logOf("g").logEndOffset()).isZero();
+    }
+
+    /// Its state differs from the log until it is loaded again.
+    @Test
+    void shardServesNoQueuedRequestAfterAPartialWrite() {
+        leadAll();
+        commitNow(commitRequest("g", 100, 5));
+        failover("g", 1000);
+        tasks.runDue();
+        logOf("g").reject(1, ErrorCode.NOT_ENOUGH_REPLICAS);
+        var queued = new ArrayList<List<OffsetFetchResponse>>();
+        var request =
+                new OffsetFetchRequest()
+                        .groups(List.of(new OffsetFetchRequestGroup().groupId("g").topics(null)));
+
+        groups.submitLocal(
+                Apis.DELETE_GROUPS,
+                2,
+                new DeleteGroupsRequest().groupsNames(List.of("g")),
+                _ -> queued.add(submit(Apis.OFFSET_FETCH, 9, request)));
+        tasks.runDue();
+
+        assertThat(ErrorCode.of(queued.getFirst().getFirst().groups().getFirst().errorCode()))
+                .isEqualTo(ErrorCode.NOT_COORDINATOR);
     }
 }
