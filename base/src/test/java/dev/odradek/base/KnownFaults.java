@@ -389,7 +389,264 @@ final class KnownFaults {
                             tested(
                                     59,
                                     "Redpanda #15270, Cruise Control #1279: moves never end, or a fault is neither repaired nor reported",
-                                    "BalancerSimulationTest.everySeedKeepsInvariantsAndComesToRest")));
+                                    "BalancerSimulationTest.everySeedKeepsInvariantsAndComesToRest")),
+                    section(
+                            "Kafka's fixes since 3.3: replication",
+                            tested(
+                                    60,
+                                    "KAFKA-18723: a log is truncated and rewritten under a fetch response, and the follower appends the new batches",
+                                    "FileResponsesTest.responseStaysIncompleteIfLogIsTruncatedWhileClientPauses",
+                                    "ReplicaFetcherTest.dropsBatchesThatReplacedTheLeadersDuringTheResponse",
+                                    "FailoverTest.replacesLeaderThatSendsBatchesOfImpossibleEpoch"),
+                            tested(
+                                    61,
+                                    "KAFKA-18991: a divergence reported in an earlier leader epoch truncates committed records",
+                                    "ReplicaFetcherTest.ignoresDivergenceOfEarlierEpoch"),
+                            tested(
+                                    62,
+                                    "KAFKA-15510: an empty response erases the follower's last fetched epoch",
+                                    "ReplicaFetcherTest.responseWithoutRecordsKeepsLastFetchedEpoch"),
+                            tested(
+                                    63,
+                                    "KAFKA-15221: a restarted follower joins the ISR on a fetch of its previous process",
+                                    "FollowersTest.restartedFollowerDoesNotJoinIsrOnFetchOfItsPreviousProcess",
+                                    "FollowersTest.rejectsDelayedFetchOfPreviousProcessBeforeMetadataShowsRestart"),
+                            tested(
+                                    64,
+                                    "KAFKA-16540: replicas stay in the ELR after a lower `min.insync.replicas` lets the leader commit without them",
+                                    "EligibleLeadersTest.clearsElrWhenLowerMinIsrLetsLeaderCommitAlone",
+                                    "EligibleLeadersTest.lowerClusterMinIsrClearsElrOnlyForTopicsWithoutOverride"),
+                            tested(
+                                    65,
+                                    "KAFKA-19522: the last known leader is elected while it is fenced",
+                                    "EligibleLeadersTest.doesNotElectLastKnownLeaderWhileItIsFenced"),
+                            tested(
+                                    66,
+                                    "KAFKA-14154: a deposed controller judges an ISR change by its stale state",
+                                    "InSyncReplicasTest.returnsNotControllerToLeaderWithNewerPartitionState"),
+                            tested(
+                                    67,
+                                    "KAFKA-15665: a reassignment drops an in-sync replica while a target replica lags",
+                                    "InSyncReplicasTest.reassignmentToFewerReplicasWaitsForLaggingTarget"),
+                            tested(
+                                    68,
+                                    "KAFKA-14296: a broker in controlled shutdown still acts as the leader after it was replaced",
+                                    "ReplicaApplierTest.formerLeaderRejectsAppendsInControlledShutdown"),
+                            tested(
+                                    69,
+                                    "KAFKA-17375: a follower rejects a batch that exceeds its `segment.bytes`",
+                                    "ReplicationTest.followerAcceptsBatchLargerThanSegment"),
+                            tested(
+                                    70,
+                                    "KAFKA-14616: the old log of a topic that was created again during an outage displaces the new one",
+                                    "ReplicaApplierTest.recreatedTopicDoesNotReuseOldLog")),
+                    section(
+                            "Kafka's fixes since 3.3: the log",
+                            tested(
+                                    71,
+                                    "KAFKA-15375: a directory whose recovery did not finish is marked as cleanly shut down",
+                                    "DirectoryFailureTest.shutdownIsNotCleanIfRecoveryDidNotFinish"),
+                            tested(
+                                    72,
+                                    "KAFKA-19221: a shutdown counts as clean although an index failed to close",
+                                    "DirectoryFailureTest.shutdownIsNotCleanIfAnIndexCannotBeWritten"),
+                            tested(
+                                    73,
+                                    "KAFKA-15391: the flush of a deleted log takes its directory offline",
+                                    "DirectoryFailureTest.pendingFlushOfDeletedLogFailsNoDirectory"),
+                            tested(
+                                    74,
+                                    "KAFKA-19571: a flush that races with the removal of its segment takes the directory offline",
+                                    "LogMoveTest.flushOfSourceThatIsPendingAtTheSwapFailsNoDirectory"),
+                            tested(
+                                    75,
+                                    "KAFKA-16814: a crash leaves a log without its topic ID, and the broker cannot start",
+                                    "PowerCutTest.unflushedNewLogDoesNotPreventStartup"),
+                            tested(
+                                    76,
+                                    "KAFKA-16157: a topic that is created again gets no log while the old log's directory is offline",
+                                    "DirectoryFailureTest.recreatedTopicGetsALogWhileTheDirectoryOfItsPredecessorIsOffline"),
+                            tested(
+                                    77,
+                                    "KAFKA-16297: a directory fails during a replica move, and the controller keeps the wrong one",
+                                    "LogMoveTest.destinationFailureLeavesLogInSource",
+                                    "LogMoveTest.sourceFailureKeepsFutureLogUntilRestart"),
+                            tested(
+                                    78,
+                                    "KAFKA-16082: an empty log is created beside the future log of a replica whose source has failed",
+                                    "LogMoveTest.sourceFailureKeepsFutureLogUntilRestart"),
+                            tested(
+                                    79,
+                                    "KAFKA-15591: a producer's second batch overtakes the first on a new partition, and the first is lost",
+                                    "DataPathHandlersTest.secondBatchDoesNotOvertakeFirstThatArrivedBeforeThePartitionWasCreated"),
+                            tested(
+                                    80,
+                                    "KAFKA-20609: a future timestamp keeps a copied segment on the local disk",
+                                    "LocalRetentionTest.agesASegmentWithAFutureTimestampByItsLastWriteButDoesNotExpireIt")),
+                    section(
+                            "Kafka's fixes since 3.3: compaction",
+                            tested(
+                                    81,
+                                    "KAFKA-14055: a record with the key of a transaction marker removes that marker",
+                                    "CleanerTest.recordWithTheKeyOfAMarkerDoesNotSupersedeIt"),
+                            tested(
+                                    82,
+                                    "KAFKA-17076: the last batch is removed, so a new replica ends at a lower offset",
+                                    "CleanerTest.copyOfLogReachesEndOffsetAfterLastRecordIsRemoved"),
+                            tested(
+                                    83,
+                                    "KAFKA-16709, KAFKA-19458: cleaning stays paused after a replica move that saw a new leader epoch or destination",
+                                    "LogMoveTest.cleaningResumesAfterRepeatedAndRedirectedMove"),
+                            tested(
+                                    84,
+                                    "KAFKA-19862: a coordinator that loads during compaction misses the release of a partition or task",
+                                    "ConsumerGroupTest.compactionDuringLoadGivesNoPartitionASecondOwner",
+                                    "StreamsGroupTest.compactionDuringLoadGivesNoTaskASecondOwner"),
+                            tested(
+                                    85,
+                                    "KAFKA-20254: offsets fail to load once compaction leaves them before their streams group",
+                                    "StreamsGroupTest.loadsOffsetsThatCompactionLeftBeforeTheRecordsOfTheGroup"),
+                            tested(
+                                    86,
+                                    "KAFKA-14505: a marker restores an offset that a later commit has superseded, and that compaction removes",
+                                    "TransactionalOffsetsTest.markerDoesNotReplaceLaterPlainCommit")),
+                    section(
+                            "Kafka's fixes since 3.3: the metadata quorum",
+                            tested(
+                                    87,
+                                    "KAFKA-15489: a leader that has lost its majority keeps leading",
+                                    "Kip595Test.leaderResignsWithoutFetchesFromMajority"),
+                            tested(
+                                    88,
+                                    "KAFKA-16530: a leader that removes itself counts its own log toward a commit",
+                                    "Kip853Test.removedLeaderDoesNotCountItsOwnLog"),
+                            tested(
+                                    89,
+                                    "KAFKA-16531: a leader that removes itself counts itself as a live voter",
+                                    "Kip853Test.removedLeaderResignsWithoutFetchesFromMajorityOfRemainingVoters"),
+                            tested(
+                                    90,
+                                    "KAFKA-17332: a controller becomes a voter with records that it has not flushed",
+                                    "Kip853Test.observingControllerFlushesBeforeItsNextFetch"),
+                            tested(
+                                    91,
+                                    "KAFKA-17333: a restarted leader activates its controller before the log is replayed",
+                                    "Kip595Test.restartedLeaderDoesNotAnnounceItsFormerLeadership"),
+                            tested(
+                                    92,
+                                    "KAFKA-15345: the leader of an empty log is announced before its epoch is committed",
+                                    "MetadataQuorumTest.singleVoterLeadsImmediatelyAndAppendsVoters"),
+                            tested(
+                                    93,
+                                    "KAFKA-15312: a snapshot is renamed before it is flushed, and is empty after a power loss",
+                                    "QuorumSimulationTest.keepsInvariantsAndMakesProgress"),
+                            tested(
+                                    94,
+                                    "KAFKA-14618: a snapshot is named one offset too low",
+                                    "ControllerTest.writesSnapshotAfterMaxBytes"),
+                            tested(
+                                    95,
+                                    "KAFKA-17713, KAFKA-14619: a snapshot ends within a batch",
+                                    "MetadataPublisherTest.writesNoSnapshotWhereATransactionBeginsWithinABatch",
+                                    "MetadataQuorumTest.rejectsSnapshotThatEndsWithinBatch"),
+                            tested(
+                                    96,
+                                    "KAFKA-14240: a node starts although no snapshot covers the records before its log",
+                                    "KafkaDirectoryTest.rejectsLogWhoseStartIsNotCoveredBySnapshot"),
+                            tested(
+                                    97,
+                                    "KAFKA-14104: metadata is replayed without a CRC check",
+                                    "KafkaFilesTest.rejectsSnapshotWithChangedRecord",
+                                    "DamagedMetadataLogTest.controllerRefusesAnyFlippedByteAndRemovesNothing"),
+                            tested(
+                                    98,
+                                    "KAFKA-14894: deleted topics survive the loading of a newer snapshot",
+                                    "KafkaImageOracleTest.snapshotReplacesPreviousImage"),
+                            tested(
+                                    99,
+                                    "KAFKA-14857: a starting broker acts on metadata before it has caught up",
+                                    "MetadataPublisherTest.mergesBatchesCommittedBeforeStartupIntoOneImage")),
+                    section(
+                            "Kafka's fixes since 3.3: transactions and coordinators",
+                            tested(
+                                    100,
+                                    "KAFKA-14884: a transaction is aborted between the verification and the append",
+                                    "TransactionalProduceTest.rejectsAppendIfTransactionEndsDuringVerification"),
+                            tested(
+                                    101,
+                                    "KAFKA-14904: a pending change fails the verification of a first batch, so the second overtakes it",
+                                    "TransactionCoordinatorShardTest.verificationSucceedsWhileAnotherPartitionIsBeingAdded"),
+                            tested(
+                                    102,
+                                    "KAFKA-15449: offsets are committed for a transaction that does not include them",
+                                    "TransactionMarkersTest.verifiesTransactionBeforeCommittingOffsets"),
+                            tested(
+                                    103,
+                                    "KAFKA-18202: with transaction version 2, an unknown producer starts after sequence 0",
+                                    "ProducerStatesTest.unknownProducerOfTransactionV2MustStartAtSequenceZero"),
+                            tested(
+                                    104,
+                                    "KAFKA-18575: a marker races with the verification of the next transaction",
+                                    "BlockedWriteTest.keepsAVerificationThatBeganWhileTheLastMarkerWasWritten"),
+                            tested(
+                                    105,
+                                    "KAFKA-19446: a late marker ends the producer's next transaction",
+                                    "TransactionMarkersTest.fencesStaleCoordinatorAndProducerEpochs"),
+                            tested(
+                                    106,
+                                    "KAFKA-19999: a repeated marker is rejected, so its transaction never completes",
+                                    "TransactionsTest.transactionV2MarkerRequiresHigherEpoch"),
+                            tested(
+                                    107,
+                                    "KAFKA-17507: a marker is acknowledged before its offsets are visible",
+                                    "TransactionMarkersTest.offsetsBecomeStableOnceMarkerIsWritten"),
+                            tested(
+                                    108,
+                                    "KAFKA-17877: one failed marker completes a request whose other markers are pending",
+                                    "TransactionMarkersTest.failedMarkerOfOffsetsPartitionDoesNotCompleteTheOtherMarkers"),
+                            tested(
+                                    109,
+                                    "KAFKA-18464: an empty abort during a commit fences its own producer",
+                                    "TransactionCoordinatorShardTest.emptyAbortDuringCommitNeitherFencesProducerNorChangesOutcome"),
+                            tested(
+                                    110,
+                                    "KAFKA-20090: a timeout at the last producer epoch leaves a transaction open for good",
+                                    "TransactionCoordinatorShardTest.producerOfVersionTwoContinuesAfterATimeout"),
+                            tested(
+                                    111,
+                                    "KAFKA-20310: a failover forgets the producer ID that replaces an exhausted one",
+                                    "TransactionCoordinatorShardTest.newProducerIdSurvivesFailoversBeforeAndAfterCompletion"),
+                            tested(
+                                    112,
+                                    "KAFKA-18137: a coordinator that resigns while it loads keeps the stale state",
+                                    "GroupCoordinatorTest.shardThatWasLoadingAtResignationNeverBecomesActive"),
+                            tested(
+                                    113,
+                                    "KAFKA-16973: a new coordinator acts on loaded records that are not committed",
+                                    "TransactionCoordinatorShardTest.sendsNoMarkersAfterFailoverUntilLoadedPrepareIsReplicated"),
+                            tested(
+                                    114,
+                                    "KAFKA-20634: the next leader's high watermark acknowledges a coordinator's truncated records",
+                                    "PartitionCoordinatorLogTest.ignoresHighWatermarkOfNextLeader"),
+                            tested(
+                                    115,
+                                    "KAFKA-19163: a group expires with the offsets of an open transaction",
+                                    "TransactionalOffsetsTest.groupDoesNotExpireWhileTransactionIsOpen"),
+                            tested(
+                                    116,
+                                    "KAFKA-19154: an offset of a deleted topic skips records of its successor",
+                                    "DeletedTopicOffsetsTest.fetchByNameIgnoresOffsetsOfAnEarlierTopic")),
+                    section(
+                            "Derived state",
+                            tested(
+                                    117,
+                                    "earlier releases of Odradek: a follower's transaction index hides aborted transactions from consumers",
+                                    "TransactionsTest.followerIndexesTheSameLastStableOffsetAsItsLeader",
+                                    "TransactionsTest.lastStableOffsetBeyondItsMarkerHidesNoAbortedTransaction"),
+                            tested(
+                                    118,
+                                    "earlier releases of Odradek: after a partial write, a coordinator serves state that differs from its log",
+                                    "GroupCoordinatorTest.shardServesNoQueuedRequestAfterAPartialWrite")));
 
     private KnownFaults() {}
 

@@ -98,6 +98,7 @@ class DataPathHandlersTest {
                     created.addAll(topics);
                 }
             };
+    private final Partitions partitions = new Partitions();
     private TestLogs logs;
     private Partition led;
     private Partition followed;
@@ -107,7 +108,6 @@ class DataPathHandlersTest {
     @BeforeEach
     void open(@TempDir Path path) {
         logs = new TestLogs(path);
-        var partitions = new Partitions();
         led = logs.led(0);
         partitions.add(led);
         followed = logs.partition(1);
@@ -523,5 +523,19 @@ class DataPathHandlersTest {
         assertThat(only(Objects.requireNonNull(failure)).errorCode())
                 .isEqualTo(ErrorCode.REQUEST_TIMED_OUT.code());
         assertThat(produce.failure(request(0, TOPIC, 0, batch("a")), (short) 9)).isNull();
+    }
+
+    @Test
+    void secondBatchDoesNotOvertakeFirstThatArrivedBeforeThePartitionWasCreated() {
+        assertThat(produced(ALL, TOPIC, 3, batch(5, 0, "a")))
+                .isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+        cluster.partition(TOPIC_ID, 3, 1, List.of(1));
+        partitions.add(logs.led(3));
+
+        assertThat(produced(ALL, TOPIC, 3, batch(5, 1, "b")))
+                .isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+
+        assertThat(produced(ALL, TOPIC, 3, batch(5, 0, "a"))).isEqualTo(ErrorCode.NONE);
+        assertThat(produced(ALL, TOPIC, 3, batch(5, 1, "b"))).isEqualTo(ErrorCode.NONE);
     }
 }
