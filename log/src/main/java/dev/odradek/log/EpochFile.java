@@ -19,10 +19,13 @@ final class EpochFile {
     private @Nullable List<EpochEntry> staged;
     private boolean closed;
 
-    /// @param state the state of a log whose epochs match the file
+    /// @param state the state of a log whose epochs match the file, unless it has lost those of its
+    ///   remote records
     EpochFile(LogState state) {
         this.state = state;
-        this.written = state.epochs.entries();
+        boolean isLost =
+                state.hasRemoteRecords() && state.epochs.epochForOffset(state.startOffset) < 0;
+        this.written = isLost ? null : state.epochs.entries();
     }
 
     private List<EpochEntry> epochsWithRecords() {

@@ -249,6 +249,17 @@ final class LogState {
         return raiseStartOffset(segments.first().baseOffset());
     }
 
+    /// See [LogTiering#extendEpochs].
+    boolean replaceEpochs(LeaderEpochs expected, LeaderEpochs replacement) {
+        synchronized (producers) {
+            boolean isCurrent = !isTruncating && isTiered() && epochs.equals(expected);
+            if (isCurrent) {
+                epochs = replacement;
+            }
+            return isCurrent;
+        }
+    }
+
     void changeEpochs(UnaryOperator<LeaderEpochs> change) {
         synchronized (producers) {
             epochs = change.apply(epochs);

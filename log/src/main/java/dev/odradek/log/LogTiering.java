@@ -129,6 +129,13 @@ public final class LogTiering {
         return state.hasRemoteRecords();
     }
 
+    /// Replaces the leader epochs with ones that reach further back. The next flush writes them.
+    ///
+    /// @return false if the log no longer has the epochs `known`, or is being truncated
+    public boolean extendEpochs(LeaderEpochs known, LeaderEpochs extended) {
+        return state.replaceEpochs(known, extended);
+    }
+
     /// Advances the log start offset to at least `offset` and makes it durable, after which remote
     /// segments below `offset` may be deleted. Also works once tiering is disabled. Blocking.
     ///

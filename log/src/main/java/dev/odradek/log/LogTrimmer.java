@@ -242,6 +242,10 @@ final class LogTrimmer {
     /// Removes all records and starts the log again at `offset`.
     void restartAt(long offset) throws IOException {
         removeAll(offset);
+        if (state.mayLoadAsTiered()) {
+            // Without the file, recovery would assume that the earlier offsets are remote.
+            epochFile.write(List.of());
+        }
         begin(offset, offset, LeaderEpochs.EMPTY);
         epochFile.write();
     }

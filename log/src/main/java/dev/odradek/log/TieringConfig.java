@@ -28,6 +28,12 @@ public record TieringConfig(
     /// and copies nothing.
     public static final TieringConfig UNKNOWN = new TieringConfig(true, true, false, -1, -1, 0, -1);
 
+    /// Whether this is [#UNKNOWN], so that the log may turn out to have no remote records.
+    @SuppressWarnings("ReferenceEquality") // A topic's own config may have equal values.
+    public boolean isUnknown() {
+        return this == UNKNOWN;
+    }
+
     /// Whether closed segments are copied to remote storage, and local retention applies.
     public boolean copies() {
         return enabled && !copyDisabled;

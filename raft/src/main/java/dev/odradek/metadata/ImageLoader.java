@@ -3,9 +3,11 @@ package dev.odradek.metadata;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.raft.driver.SnapshotContents;
 import dev.odradek.raft.record.VersionedRecord;
+import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.metadata.AbortTransactionRecord;
 import dev.odradek.wire.metadata.BeginTransactionRecord;
 import dev.odradek.wire.metadata.EndTransactionRecord;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +24,7 @@ public final class ImageLoader {
     }
 
     private final Listener listener;
+    private final List<Uuid> heldDeletions = new ArrayList<>();
     private @Nullable ClusterImage held;
     private ClusterImage image = ClusterImage.EMPTY;
     private @Nullable ImageDelta transaction;
@@ -52,6 +55,8 @@ public final class ImageLoader {
     public void release() {
         if (held != null) {
             var delta = ImageDelta.between(held, image);
+            delta.topics().addRecordedDeletions(heldDeletions);
+            heldDeletions.clear();
             held = null;
             listener.onImage(delta, image);
         }
@@ -160,6 +165,8 @@ public final class ImageLoader {
         image = delta.apply(provenance);
         if (held == null) {
             listener.onImage(delta, image);
+        } else {
+            heldDeletions.addAll(delta.topics().recordedDeletions());
         }
     }
 }

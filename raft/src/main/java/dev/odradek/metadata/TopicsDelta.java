@@ -8,9 +8,12 @@ import dev.odradek.wire.metadata.RemoveTopicRecord;
 import dev.odradek.wire.metadata.TopicRecord;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PSortedMap;
@@ -23,6 +26,7 @@ public final class TopicsDelta {
     private final Map<Uuid, MutableTopic> open = new LinkedHashMap<>();
     private final Map<Uuid, TopicImage> removed = new LinkedHashMap<>();
     private final Map<String, Uuid> created = new LinkedHashMap<>();
+    private final Set<Uuid> recordedDeletions = new LinkedHashSet<>();
     private @Nullable Map<Uuid, TopicChange> changes;
 
     /// A topic that is being changed: its previous partitions, overlaid with the partitions that
@@ -65,6 +69,17 @@ public final class TopicsDelta {
             }
         }
         return deleted;
+    }
+
+    /// Returns the IDs of the topics that a RemoveTopicRecord has deleted. Unlike [#deleted], this
+    /// excludes topics that are merely absent from a snapshot, and includes those that no earlier
+    /// image had.
+    public Set<Uuid> recordedDeletions() {
+        return Collections.unmodifiableSet(recordedDeletions);
+    }
+
+    void addRecordedDeletions(Collection<Uuid> topicIds) {
+        recordedDeletions.addAll(topicIds);
     }
 
     /// Returns the topics that were created or changed, and that still exist after this delta.
@@ -125,6 +140,7 @@ public final class TopicsDelta {
     /// @return the name of the deleted topic
     String replay(RemoveTopicRecord record) {
         changes = null;
+        recordedDeletions.add(record.topicId());
         var topic = open.remove(record.topicId());
         TopicImage was = start.topic(record.topicId());
         if (topic != null) {

@@ -9,6 +9,7 @@ import dev.odradek.wire.metadata.AbortTransactionRecord;
 import dev.odradek.wire.metadata.BeginTransactionRecord;
 import dev.odradek.wire.metadata.EndTransactionRecord;
 import dev.odradek.wire.metadata.PartitionRecord;
+import dev.odradek.wire.metadata.RemoveTopicRecord;
 import dev.odradek.wire.metadata.TopicRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,5 +82,23 @@ class ImageLoaderTest {
         assertThatThrownBy(() ->
                         batch(VersionedRecord.of(new PartitionRecord().topicId(new Uuid(9, 9)), 0)))
                 .isInstanceOf(MetadataReplayException.class);
+    }
+
+    @Test
+    void reportsTheDeletionsThatItReplayedWhileHeld() {
+        var id = new Uuid(1, "a".hashCode());
+        List<Uuid> deleted = new ArrayList<>();
+        var held =
+                new ImageLoader((delta, _) -> deleted.addAll(delta.topics().recordedDeletions()));
+        held.hold();
+        held.replayBatch(
+                0,
+                1,
+                1,
+                10,
+                List.of(topic("a"), VersionedRecord.of(new RemoveTopicRecord().topicId(id), 0)));
+        held.release();
+
+        assertThat(deleted).containsExactly(id);
     }
 }

@@ -22,12 +22,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// The state that tiered storage must reach once faults and writes have ended: everything is
 /// copied, retention is applied, and the catalog lists exactly the objects in the store.
 final class HealedTier {
     static final String CATCHES_UP = "TieringCatchesUp";
     static final String NO_ORPHANS = "NoOrphanedObjects";
+    static final String DELETIONS_DECIDED = "DeletionsDecided";
 
     private static final int RECORD_BYTES_MAX = 64 * 1024;
 
@@ -60,6 +62,7 @@ final class HealedTier {
             }
         }
         ViolationException.check(store.isSettled(), NO_ORPHANS, "the store keeps changing");
+        ledger.noteDeletedTopics();
         Set<String> names = new TreeSet<>();
         for (RemoteSegments segments : readCatalog().values()) {
             for (RemoteSegment segment : segments.all()) {
@@ -149,6 +152,20 @@ final class HealedTier {
                 excessBytes);
     }
 
+    /// A finished copy may be deleted only on a decision, even if no log has its records any more.
+    private void checkDecided(@Nullable RemoteSegment deleted, long atMs) {
+        ViolationException.check(
+                deleted == null
+                        || deleted.state() != SegmentState.COPY_FINISHED
+                        || ledger.partitions().stream()
+                                .anyMatch(each ->
+                                        each.id.equals(deleted.partition())
+                                                && each.mayDelete(deleted, atMs)),
+                DELETIONS_DECIDED,
+                "%s was deleted, although no retention limit or request covers it",
+                deleted);
+    }
+
     /// Replays the leaders' copies of the remote log metadata.
     private Map<PartitionId, RemoteSegments> readCatalog() {
         Map<PartitionId, RemoteSegments> catalog = new LinkedHashMap<>();
@@ -161,11 +178,13 @@ final class HealedTier {
                                 requireNonNull(
                                         CatalogRecords.decode(
                                                 requireNonNull(cursor.value()), id -> id));
-                        catalog.put(
-                                record.partition(),
-                                record.applyTo(
-                                        catalog.getOrDefault(
-                                                record.partition(), RemoteSegments.EMPTY)));
+                        RemoteSegments before =
+                                catalog.getOrDefault(record.partition(), RemoteSegments.EMPTY);
+                        if (record instanceof CatalogRecord.SegmentUpdated update
+                                && update.state() == SegmentState.DELETE_STARTED) {
+                            checkDecided(before.get(update.id()), update.eventTimestampMs());
+                        }
+                        catalog.put(record.partition(), record.applyTo(before));
                     }
                 };
         for (ClusterNode node : cluster.nodes()) {

@@ -28,12 +28,6 @@ final class LogBranches {
                 .allMatch(offsets::add);
     }
 
-    /// Whether a replica without any records has been elected. It shares nothing with the older
-    /// branches, and deletes their segments.
-    boolean hasSeveralRoots() {
-        return batches.values().stream().filter(epoch -> epoch.containsKey(0L)).count() > 1;
-    }
-
     /// Returns the committed batches of a log's branch, from its log start on.
     ///
     /// @throws ViolationException if the log's epochs select no branch

@@ -2,6 +2,7 @@ package dev.odradek.broker.simulation;
 
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.sim.ViolationException;
 
 /// The observed state of one tiered partition on all its replicas, and the invariants about its
@@ -22,6 +23,8 @@ final class ObservedPartition {
     // The highest offsets that any replica has had.
     private long logStart;
     private long localStart;
+    // Unlike logStart, this includes the branches that unclean elections have abandoned.
+    private long logStartOfAnyBranch;
     // The offset before which the operator has given up the records.
     private long discardedBefore;
     // An upper bound of the bytes that any replica has received, including uncommitted ones.
@@ -72,8 +75,7 @@ final class ObservedPartition {
                 leader.logStartOffset() == 0
                         || plan.retentionMs() != TierPlan.UNLIMITED
                         || plan.retentionBytes() != TierPlan.UNLIMITED
-                        || discardedBefore > 0
-                        || branches.hasSeveralRoots(),
+                        || discardedBefore > 0,
                 LOG_START_JUSTIFIED,
                 "%s has lost its first records, although no retention limit or request covers them",
                 leader);
@@ -117,7 +119,16 @@ final class ObservedPartition {
     }
 
     void onLogStart(long offset) {
+        logStartOfAnyBranch = Math.max(logStartOfAnyBranch, offset);
         logStart = Math.max(logStart, offset);
+    }
+
+    /// Whether retention or a request covers a finished copy.
+    boolean mayDelete(RemoteSegment segment, long atMs) {
+        return isTopicDeleted
+                || segment.endOffset() < Math.max(logStartOfAnyBranch, discardedBefore)
+                || (plan.retentionMs() != TierPlan.UNLIMITED
+                        && atMs - segment.maxTimestampMs() >= plan.retentionMs());
     }
 
     void onLocalStart(long offset) {

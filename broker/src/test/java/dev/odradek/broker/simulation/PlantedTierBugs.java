@@ -71,6 +71,15 @@ final class PlantedTierBugs {
                             .plantedBy(
                                     dropCall("log.LogState", "dropRemoteUnlessTiered", "isTiered"))
                             .foundBy(ObservedPartition.LOG_START_JUSTIFIED, 3, BUILD),
+                    bug(LOSS, "ORPHANS_DELETED_AT_ONCE")
+                            .describedAs(
+                                    "a leader deletes the remote segments whose records its log has lost")
+                            .plantedBy(
+                                    dropCall(
+                                            "broker.tier.copy.Expirer",
+                                            "expiredOrphans",
+                                            "expiryMs"))
+                            .foundBy(HealedTier.DELETIONS_DECIDED, 1, LONG),
                     bug(STATE, "REBUILT_WITHOUT_PRODUCERS")
                             .describedAs(
                                     "a follower that starts from the remote tier ignores the producer snapshot")

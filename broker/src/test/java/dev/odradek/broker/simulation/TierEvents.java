@@ -17,6 +17,7 @@ final class TierEvents extends EventCounts<TierEvents.Event> {
         RETENTION_APPLIED,
         RECORDS_DELETED,
         TIERING_DISABLED,
+        CHECKPOINTS_LOST,
         /// All remote segments of a deleted topic were deleted, by its replicas or by the sweep.
         DELETED_TOPIC_REMOVED,
         LOCAL_REQUEST_TIMED

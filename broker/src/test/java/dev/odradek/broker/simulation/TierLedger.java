@@ -31,6 +31,7 @@ final class TierLedger {
     private long latestWallMs;
     private long checkedDeletions;
     private boolean mayBeDisabled;
+    private boolean mayLackEpochs;
 
     /// A replica on a running broker.
     record Replica(ClusterNode node, Partition local, ObservedPartition partition) {
@@ -76,6 +77,11 @@ final class TierLedger {
     /// Records a request to disable tiering, without which no replica may drop its remote records.
     void onDisableRequested() {
         mayBeDisabled = true;
+    }
+
+    /// Records that a replica may start without the leader epochs of its remote records.
+    void onCheckpointsLost() {
+        mayLackEpochs = true;
     }
 
     /// Returns all partitions that have existed.
@@ -229,7 +235,12 @@ final class TierLedger {
             seen.log = log;
             seen.needsStateCheck = true;
         }
-        if (seen.needsStateCheck && replica.partition().isPredictable() && isAtRest(replica)) {
+        boolean awaitsEpochs =
+                mayLackEpochs && log.epochs().epochForOffset(log.logStartOffset()) < 0;
+        if (seen.needsStateCheck
+                && !awaitsEpochs
+                && replica.partition().isPredictable()
+                && isAtRest(replica)) {
             seen.needsStateCheck = false;
             ReplicaStateCheck.check(replica.node(), log, replica.partition());
         }

@@ -156,6 +156,10 @@ final class TierWorld implements SimulatedRun {
             start();
             runWithFaults();
             heal();
+            // After unclean elections, the remote segments may not determine the lost epochs.
+            if (!plan.hasUncleanElections() && random.nextInt(3) == 0) {
+                loseCheckpoints();
+            }
             readEverything();
             if (!plan.hasUncleanElections()) {
                 workload.check();
@@ -186,12 +190,29 @@ final class TierWorld implements SimulatedRun {
         timeline.runFor(FAULTS_MS);
     }
 
+    /// Restarts a broker of the healed cluster without some of its checkpoints.
+    private void loseCheckpoints() {
+        List<Replica> replicas = ledger.replicas();
+        ClusterNode node = replicas.get(random.nextInt(replicas.size())).node();
+        node.stop();
+        timeline.await(() -> !node.machine.isRunning(), "the broker stops");
+        LostCheckpoints.deleteSome(node.machine.disk().mount(), plan.logDirPaths(), random);
+        ledger.onCheckpointsLost();
+        events.count(Event.CHECKPOINTS_LOST);
+        node.start();
+        awaitHealed();
+    }
+
     private void heal() {
         workload.end();
         elections.end();
         storeFaults.heal();
         faults.heal();
         nodes.forEach(node -> node.machine.skewWallMs(0));
+        awaitHealed();
+    }
+
+    private void awaitHealed() {
         var healed = new HealedTier(cluster, plan, ledger, store, stored);
         timeline.awaitPassing(
                 CHECK_MS,

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The file `leader-epoch-checkpoint` of a partition. Source: Kafka 4.3.1
 /// LeaderEpochCheckpointFile.
@@ -19,6 +20,25 @@ public final class EpochCheckpoint {
     public static List<EpochEntry> read(Disk disk, Path directory) throws IOException {
         Path file = directory.resolve(FILE_NAME);
         return entries(file, CheckpointText.read(disk, file, 2));
+    }
+
+    /// Like [#read], but distinguishes a log without epochs from a file that has lost them.
+    ///
+    /// @return null if the file is missing or empty
+    /// @throws CorruptCheckpointException also if the file is cut short
+    public static @Nullable List<EpochEntry> readIfPresent(Disk disk, Path directory)
+            throws IOException {
+        Path file = directory.resolve(FILE_NAME);
+        byte[] content = disk.exists(file) ? disk.read(file) : new byte[0];
+        if (content.length == 0) {
+            return null;
+        }
+        List<EpochEntry> entries = entries(file, CheckpointText.parse(file, content, 2));
+        if (content.length < encode(entries).length) {
+            throw new CorruptCheckpointException(
+                    file, entries.size() + 2, "a complete line", "the end of the file");
+        }
+        return entries;
     }
 
     /// Like [#read], for the copy of the file that is stored with a remote segment.

@@ -73,14 +73,17 @@ public record TieredLog(Path directory, long startOffset, long localStartOffset)
         }
     }
 
+    /// Returns 0 if the epochs are lost, because any earlier offset may then be remote.
     private static long firstEpochStart(Disk disk, Path directory) throws IOException {
         try {
-            List<EpochEntry> epochs = EpochCheckpoint.read(disk, directory);
+            List<EpochEntry> epochs = EpochCheckpoint.readIfPresent(disk, directory);
+            if (epochs == null) {
+                return 0;
+            }
             return epochs.isEmpty() ? UNKNOWN : epochs.getFirst().startOffset();
         } catch (CorruptCheckpointException _) {
-            // Log loading reports the corrupt file. The log start offset checkpoint still shows
-            // where the log starts.
-            return UNKNOWN;
+            // Log loading reports the corrupt file.
+            return 0;
         }
     }
 

@@ -15,7 +15,8 @@ import java.util.List;
 ///
 /// After DeleteRecords, a flush may write the shortened epochs before the new log start offset is
 /// checkpointed. A crash then brings back records without their epochs, and as the leader, this
-/// replica would not notice a follower that diverges among them.
+/// replica would not notice a follower that diverges among them. The same applies if the epoch
+/// checkpoint is lost.
 final class EarlierEpochs {
     private final HandleCache handles;
     private final long untilOffset;

@@ -7,6 +7,7 @@ import dev.odradek.log.checkpoint.CorruptCheckpointException;
 import dev.odradek.log.checkpoint.EpochCheckpoint;
 import dev.odradek.log.checkpoint.PartitionMetadata;
 import dev.odradek.log.checkpoint.TruncationMark;
+import dev.odradek.log.epoch.EpochEntry;
 import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.index.AbortedTransaction;
 import dev.odradek.log.index.CorruptIndexException;
@@ -66,6 +67,7 @@ public final class LogRecovery {
     private @Nullable Segment lastScanned;
     // The end offset of the last segment if that segment was trusted, otherwise -1.
     private long trustedEndOffset = -1;
+    private boolean hasEpochFile;
     private boolean foundOffsetGaps;
     private boolean isDiskFull;
     // Whether every batch from the current one to the end of the log is scanned.
@@ -156,7 +158,7 @@ public final class LogRecovery {
             endOffset = startOver(request.logStartOffset());
         }
         long startOffset =
-                request.startRule()
+                startRule()
                         .startOffset(checkpointedStart, segments.getFirst().baseOffset(), epochs);
         boolean scanned = firstUntrusted < found.size();
         finishEpochs(startOffset, endOffset);
@@ -619,7 +621,11 @@ public final class LogRecovery {
 
     private void readEpochs() throws IOException {
         try {
-            epochsOnDisk = LeaderEpochs.of(EpochCheckpoint.read(disk, directory));
+            List<EpochEntry> entries = EpochCheckpoint.readIfPresent(disk, directory);
+            if (entries != null) {
+                hasEpochFile = true;
+                epochsOnDisk = LeaderEpochs.of(entries);
+            }
         } catch (CorruptCheckpointException e) {
             log.warn(
                     "The leader epoch checkpoint of {} is corrupt, rebuilding it from the log: {}",
@@ -629,13 +635,25 @@ public final class LogRecovery {
         epochs = epochsOnDisk;
     }
 
+    private StartRule startRule() {
+        return request.startRule() == StartRule.EPOCHS && !hasEpochFile
+                ? StartRule.UNKNOWN
+                : request.startRule();
+    }
+
     private void finishEpochs(long startOffset, long endOffset) throws IOException {
         epochs = epochs.truncateFromEnd(endOffset);
-        if (request.trust() != Trust.CLEAN_STOP) {
+        if (request.trust() != Trust.CLEAN_STOP
+                || epochsOnDisk.isEmpty()
+                || startRule() == StartRule.CHECKPOINT) {
             epochs = EarlierEpochs.extend(epochs, startOffset, segments, request.handles());
         }
         epochs = epochs.truncateFromStart(startOffset);
-        if (!epochs.entries().equals(epochsOnDisk.entries())) {
+        // Until the log start offset is checkpointed, the next recovery would take it from the
+        // file.
+        boolean wouldRaiseStart =
+                startRule() == StartRule.UNKNOWN && startOffset < segments.getFirst().baseOffset();
+        if (!wouldRaiseStart && !epochs.entries().equals(epochsOnDisk.entries())) {
             EpochCheckpoint.write(disk, directory, epochs.entries());
         }
     }

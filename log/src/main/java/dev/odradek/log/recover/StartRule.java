@@ -13,7 +13,11 @@ public enum StartRule {
     /// The log may have remote records, but the checkpoint does not list it, because it was not
     /// tiered when the file was written or the file is lost. Its leader epochs are cut only at the
     /// log start offset, so they reach back at least that far. Kafka assumes offset 0 instead.
-    EPOCHS;
+    EPOCHS,
+    /// Like [#EPOCHS], but the leader epochs are lost too. The log starts at offset 0, until the
+    /// leader or the remote log metadata shows a later start. A guess that is too high would delete
+    /// the records before it on all replicas.
+    UNKNOWN;
 
     /// @param checkpointed the checkpointed log start offset, or 0
     /// @param firstBaseOffset the base offset of the first local segment
@@ -21,6 +25,7 @@ public enum StartRule {
         return switch (this) {
             case LOCAL -> Math.max(checkpointed, firstBaseOffset);
             case CHECKPOINT -> checkpointed;
+            case UNKNOWN -> 0;
             case EPOCHS -> {
                 EpochEntry earliest = epochs.earliest();
                 yield earliest == null

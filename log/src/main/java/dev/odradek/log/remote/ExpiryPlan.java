@@ -48,13 +48,17 @@ public record ExpiryPlan(long startOffset, long nextExpiryMs, long nextExpiryByt
         return new ExpiryPlan(start, NEVER, bySize.nextExpiryBytes);
     }
 
-    /// A segment without timestamps is as old as its copy.
-    private static long expiryMs(RemoteSegment segment, long retentionMs) {
+    /// Returns the time at which a segment expires. One without timestamps is as old as its copy.
+    ///
+    /// @param retentionMs negative for no limit
+    public static long expiryMs(RemoteSegment segment, long retentionMs) {
         long timestampMs =
                 segment.maxTimestampMs() >= 0
                         ? segment.maxTimestampMs()
                         : Math.max(0, segment.eventTimestampMs());
-        return timestampMs > NEVER - retentionMs ? NEVER : timestampMs + retentionMs;
+        return retentionMs < 0 || timestampMs > NEVER - retentionMs
+                ? NEVER
+                : timestampMs + retentionMs;
     }
 
     /// A segment expires if the records after it reach the limit on their own.

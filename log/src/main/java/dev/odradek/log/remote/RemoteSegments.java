@@ -30,7 +30,8 @@ public final class RemoteSegments {
                     TreePMap.empty(),
                     0,
                     0,
-                    false);
+                    false,
+                    0);
 
     private final PMap<Uuid, RemoteSegment> byId;
     private final TreePSet<RemoteSegment> all;
@@ -40,6 +41,7 @@ public final class RemoteSegments {
     // No segment has a greater distance between its start and end offsets. This bounds searches.
     private final long maxSpan;
     private final boolean hasHistory;
+    private final long deletedUntil;
 
     private record End(long offset, Uuid id) implements Comparable<End> {
         private static final Uuid LOWEST_ID = new Uuid(Long.MIN_VALUE, Long.MIN_VALUE);
@@ -66,7 +68,8 @@ public final class RemoteSegments {
             TreePMap<End, RemoteSegment> finished,
             long sizeBytes,
             long maxSpan,
-            boolean hasHistory) {
+            boolean hasHistory,
+            long deletedUntil) {
         this.byId = byId;
         this.all = all;
         this.unfinished = unfinished;
@@ -74,6 +77,7 @@ public final class RemoteSegments {
         this.sizeBytes = sizeBytes;
         this.maxSpan = maxSpan;
         this.hasHistory = hasHistory;
+        this.deletedUntil = deletedUntil;
     }
 
     /// Returns the given segments, many times faster than [#with] would add them. The result [has a
@@ -105,13 +109,27 @@ public final class RemoteSegments {
                 TreePMap.fromSortedMap(finished),
                 sizeBytes,
                 maxSpan,
-                true);
+                true,
+                0);
+    }
+
+    /// Returns these segments with a [#deletedUntil] of at least `offset`.
+    public RemoteSegments withDeletedUntil(long offset) {
+        return offset <= deletedUntil
+                ? this
+                : new RemoteSegments(
+                        byId, all, unfinished, finished, sizeBytes, maxSpan, hasHistory, offset);
     }
 
     /// Adds or replaces a segment, or removes it if its deletion has finished.
     public RemoteSegments with(RemoteSegment segment) {
         RemoteSegment before = byId.get(segment.id());
         RemoteSegments others = before == null ? this : minus(before);
+        if (before != null
+                && before.state() == SegmentState.COPY_FINISHED
+                && segment.state().compareTo(SegmentState.DELETE_STARTED) >= 0) {
+            others = others.withDeletedUntil(segment.endOffset() + 1);
+        }
         return segment.state() == SegmentState.DELETE_FINISHED ? others : others.plus(segment);
     }
 
@@ -124,7 +142,8 @@ public final class RemoteSegments {
                 isFinished ? finished.plus(End.of(segment), segment) : finished,
                 isFinished ? sizeBytes + segment.sizeBytes() : sizeBytes,
                 Math.max(maxSpan, segment.endOffset() - segment.startOffset()),
-                hasHistory || segment.state() != SegmentState.COPY_STARTED);
+                hasHistory || segment.state() != SegmentState.COPY_STARTED,
+                deletedUntil);
     }
 
     private RemoteSegments minus(RemoteSegment segment) {
@@ -136,7 +155,8 @@ public final class RemoteSegments {
                 isFinished ? finished.minus(End.of(segment)) : finished,
                 isFinished ? sizeBytes - segment.sizeBytes() : sizeBytes,
                 maxSpan,
-                hasHistory);
+                hasHistory,
+                deletedUntil);
     }
 
     public @Nullable RemoteSegment get(Uuid id) {
@@ -162,6 +182,12 @@ public final class RemoteSegments {
     /// a partition whose segments were all deleted from one whose metadata is missing.
     public boolean hasHistory() {
         return hasHistory;
+    }
+
+    /// Returns the offset after the last finished copy whose deletion is known to have been
+    /// recorded, or 0. A segment that is absent from there on is missing, not deleted.
+    public long deletedUntil() {
+        return deletedUntil;
     }
 
     /// Returns the number of finished copies.

@@ -4,6 +4,7 @@ import dev.odradek.log.epoch.EpochEntry;
 import dev.odradek.log.epoch.LeaderEpochs;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Relates the remote segments of a partition to one replica's log.
 ///
@@ -16,6 +17,9 @@ public record TierCoverage(
         long startOffset,
         long localStartOffset,
         long endOffset) {
+
+    /// Offsets of the log that neither tier has, inclusive.
+    public record Gap(long firstOffset, long lastOffset) {}
 
     /// Returns the offset up to which the replica may delete its local records, or -1. Every local
     /// record up to it is in a complete counted segment, so a gap in remote storage stops it. On a
@@ -49,9 +53,42 @@ public record TierCoverage(
                 : -1;
     }
 
+    /// Returns the log start offset, advanced past the records that another leader is known to have
+    /// deleted. Records that are merely absent from the metadata do not advance it.
+    public long recordedStartOffset() {
+        EpochEntry earliest = epochs.earliest();
+        // Offsets without an epoch, a local record or any remote segment are not part of the log.
+        long firstKnown =
+                earliest == null
+                        ? localStartOffset
+                        : Math.min(earliest.startOffset(), localStartOffset);
+        return Math.clamp(
+                Math.max(segments.deletedUntil(), firstKnown), startOffset, firstRemoteOffset());
+    }
+
+    /// Returns the first gap among the offsets `[fromOffset, untilOffset)`, or null. Costs O(log n)
+    /// for each segment before it.
+    public @Nullable Gap firstGap(long fromOffset, long untilOffset) {
+        long next = Math.max(fromOffset, startOffset);
+        while (next < Math.min(untilOffset, localStartOffset)) {
+            CountedSegment found = segments.containing(next, epochs);
+            long resumesAt = found == null ? localStartOffset : found.startOffset();
+            if (found == null || resumesAt > next) {
+                return new Gap(next, Math.min(resumesAt, localStartOffset) - 1);
+            }
+            next = found.lastOffset() + 1;
+        }
+        return null;
+    }
+
+    /// Returns the first gap of the whole log, or null.
+    public @Nullable Gap firstGap() {
+        return firstGap(startOffset, localStartOffset);
+    }
+
     /// Returns the first offset of the log in remote storage, or the local start offset if there is
-    /// none. It is above the log start offset if another leader has deleted the records before it.
-    public long firstRemoteOffset() {
+    /// none.
+    long firstRemoteOffset() {
         if (!hasAllEpochs()) {
             // Any finished segment may belong to the log, but no other one does.
             return segments.all().stream()
@@ -100,18 +137,23 @@ public record TierCoverage(
                 .toList();
     }
 
-    /// Returns the segments that are older than the log's earliest epoch. They hold records that an
-    /// unclean election removed from the log, so their offsets may be above the log start. Costs
-    /// O(n).
-    public List<RemoteSegment> ofAbandonedEpochs() {
-        if (!hasAllEpochs()) {
-            return List.of();
+    /// Returns the finished copies above the log start that have no record of the log, ordered by
+    /// start offset. The log has lost their records, in an unclean election or with a disk. Returns
+    /// none while the log has a gap, because its epochs may then be wrong. Costs O(n log n).
+    public List<RemoteSegment> orphans() {
+        List<RemoteSegment> found = segments.all().stream().filter(this::isOrphan).toList();
+        return found.isEmpty() || firstGap() == null ? found : List.of();
+    }
+
+    private boolean isOrphan(RemoteSegment segment) {
+        if (segment.state() != SegmentState.COPY_FINISHED
+                || segment.endOffset() < startOffset
+                || segment.epochs().isEmpty()) {
+            return false;
         }
-        int earliest = epochs.entries().getFirst().epoch();
-        return segments.all().stream()
-                .filter(segment ->
-                        !segment.epochs().isEmpty()
-                                && segment.epochs().getLast().epoch() < earliest)
-                .toList();
+        CountedSegment counted = CountedSegment.of(segment, epochs);
+        // A later epoch shows that this replica is stale.
+        return (counted == null || counted.lastOffset() < startOffset)
+                && segment.epochs().getLast().epoch() <= epochs.latestEpoch();
     }
 }

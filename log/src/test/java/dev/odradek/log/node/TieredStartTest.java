@@ -21,6 +21,7 @@ import dev.odradek.sim.DiskCall;
 import dev.odradek.sim.DiskError;
 import dev.odradek.sim.NodeCrashed;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -90,6 +91,36 @@ final class TieredStartTest {
         deleteWhileDown(tiered.log().directory().resolve(EpochCheckpoint.FILE_NAME));
         tiered.start();
         tiered.cutPowerAndStart();
+        assertThat(tiered.offsets()).containsExactly(0L, 10L, 30L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"missing", "", "\0\0\0", "0\n", "0\n3\n0 0\n", "0\n3\n0 0\n1 10\n2 2"})
+    void losingBothCheckpointsDoesNotAdvanceTheLogStart(String epochFile) throws IOException {
+        tiered.appendSegments(3);
+        tiered.tier(9);
+        Path file = tiered.log().directory().resolve(EpochCheckpoint.FILE_NAME);
+        tiered.stop();
+        tiered.node
+                .disk
+                .mount()
+                .delete(MovingNode.A.resolve(OffsetCheckpoint.LOG_START.fileName()));
+        tiered.node.disk.mount().delete(file);
+        if (!epochFile.equals("missing")) {
+            tiered.node
+                    .disk
+                    .mount()
+                    .writeAtomically(file, epochFile.getBytes(StandardCharsets.UTF_8));
+        }
+
+        assertThat(TieredLog.find(tiered.node.disk.mount(), MovingNode.A, _ -> true)).isNotNull();
+        tiered.start();
+        assertThat(tiered.log().epochs().entries())
+                .containsExactly(new EpochEntry(1, 10), new EpochEntry(2, 20));
+        tiered.log().maintenance().flush();
+        tiered.node.disk.kill();
+        tiered.start();
+
         assertThat(tiered.offsets()).containsExactly(0L, 10L, 30L);
     }
 

@@ -67,7 +67,7 @@ class ExpiryPlanTest {
         var log = new TierCoverage(of(segment(0, 9), segment(10, 19)), cut, 0, 20, 30);
 
         assertThat(log.firstRemoteOffset()).isZero();
-        assertThat(log.ofAbandonedEpochs()).isEmpty();
+        assertThat(log.orphans()).isEmpty();
         assertThat(log.obsolete()).isEmpty();
     }
 

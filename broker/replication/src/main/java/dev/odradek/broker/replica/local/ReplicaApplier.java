@@ -24,6 +24,7 @@ import dev.odradek.metadata.LocalReplicaChanges.LocalReplica;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import java.io.IOException;
@@ -498,11 +499,20 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
             PartitionLog existing, LogConfig config, ClusterImage image) {
         if (config.tiering().enabled()
                 || !existing.tiering().hasRemoteRecords()
-                || !predatesRegistration(image)) {
+                || !(predatesRegistration(image) || hasForgottenTiering(existing, config))) {
             return config;
         }
         keptTiered.add(existing.topicPartition().topic());
         return config.with(TieringConfig.UNKNOWN);
+    }
+
+    /// Whether a log has remote records that no config change has given up. Disabling requires
+    /// `remote.log.delete.on.disable`, so the controllers may have gone back to older metadata.
+    private static boolean hasForgottenTiering(PartitionLog existing, LogConfig config) {
+        return !config.tiering().deleteOnDisable()
+                && !config.compaction().enabled()
+                && !InternalTopics.isInternal(existing.topicPartition().topic())
+                && existing.epochs().epochForOffset(existing.localStartOffset() - 1) >= 0;
     }
 
     /// Must run before this broker leads a partition on the basis of `image`.

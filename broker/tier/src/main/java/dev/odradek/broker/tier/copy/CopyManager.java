@@ -68,6 +68,8 @@ public final class CopyManager implements MetadataPublisher.Subscriber {
     private final Map<PartitionId, TieredPartition> partitions = new ConcurrentHashMap<>();
     // Whether the catalog was told that this broker leads a partition.
     private final Map<PartitionId, Boolean> assigned = new LinkedHashMap<>();
+    // The tracked partitions that the image lacks.
+    private final Set<PartitionId> absent = new LinkedHashSet<>();
     private TopicsImage topics = TopicsImage.EMPTY;
 
     public CopyManager(Broker broker, Remote remote) {
@@ -94,7 +96,7 @@ public final class CopyManager implements MetadataPublisher.Subscriber {
                         new Deadlines(queue, environment.clock(), settings),
                         metrics,
                         environment::randomId);
-        this.sweep = new Sweep(context.barrier(), id -> topics.topic(id) != null, this::onSwept);
+        this.sweep = new Sweep(context.barrier(), this::exists, this::onSwept);
         this.pendingDeletions =
                 new PendingDeletions(
                         queue,
@@ -122,7 +124,7 @@ public final class CopyManager implements MetadataPublisher.Subscriber {
             context.catalog().start(this::onCatalogChange);
             new StoreProbe(context).run();
             loadedLogs.forEach(sweep::examine);
-            pendingDeletions.load(sweep::examine);
+            pendingDeletions.load(this::resumeDeletion);
             context.catalog().custody().forEach(sweep::examine);
             partitions.values().forEach(TieredPartition::wake);
         });
@@ -131,7 +133,9 @@ public final class CopyManager implements MetadataPublisher.Subscriber {
     /// Must be called after the replicas have applied the image.
     @Override
     public void onImage(ImageDelta delta, ClusterImage image) {
-        if (!delta.topics().isEmpty() || !delta.configs().isEmpty()) {
+        if (!delta.topics().isEmpty()
+                || !delta.topics().recordedDeletions().isEmpty()
+                || !delta.configs().isEmpty()) {
             var changes = ImageChanges.of(delta, image, context.settings().brokerId());
             queue.execute(() -> apply(changes, image.topics()));
         }
@@ -161,11 +165,14 @@ public final class CopyManager implements MetadataPublisher.Subscriber {
 
     private void apply(ImageChanges changes, TopicsImage latest) {
         topics = latest;
+        changes.recordedDeletions().forEach(sweep::onDeletionRecorded);
+        changes.createdTopics().forEach(sweep::onCreated);
+        absent.stream().filter(this::exists).toList().forEach(this::onReturned);
         if (changes.hasDeletedTopics()) {
-            // Each of these partitions was in an earlier image, so its absence is certain.
+            // None of these partitions can be newer than the image.
             partitions.forEach((id, partition) -> {
-                if (topics.topic(id.topicId()) == null) {
-                    onDeleted(partition, changes.ledBeforeDeletion().contains(id));
+                if (!exists(id)) {
+                    onAbsent(partition, changes.ledBeforeDeletion().contains(id));
                 }
             });
             context.catalog().custody().forEach(sweep::examine);
@@ -179,16 +186,40 @@ public final class CopyManager implements MetadataPublisher.Subscriber {
         }
     }
 
+    private boolean exists(PartitionId id) {
+        return topics.partition(id.topicId(), id.partition()) != null;
+    }
+
+    private void resumeDeletion(PartitionId id) {
+        if (exists(id)) {
+            pendingDeletions.remove(id);
+        } else {
+            sweep.onDeletionRecorded(id.topicId());
+            sweep.examine(id);
+        }
+    }
+
     private void onSwept(PartitionId id) {
         if (!partitions.containsKey(id)) {
             assign(Map.of(id, false));
         }
-        onDeleted(track(id), false);
+        onAbsent(track(id), false);
     }
 
-    private void onDeleted(TieredPartition partition, boolean wasLeader) {
-        pendingDeletions.add(partition.id());
-        partition.onTopicDeleted(wasLeader);
+    private void onAbsent(TieredPartition partition, boolean wasLeader) {
+        absent.add(partition.id());
+        if (sweep.isDeleted(partition.id())) {
+            pendingDeletions.add(partition.id());
+            partition.onTopicDeleted(wasLeader);
+        } else {
+            partition.onOrphaned();
+        }
+    }
+
+    private void onReturned(PartitionId id) {
+        absent.remove(id);
+        pendingDeletions.remove(id);
+        track(id).onReturned();
     }
 
     /// Brings the given partitions in line with the replicas that this broker hosts.
@@ -241,6 +272,7 @@ public final class CopyManager implements MetadataPublisher.Subscriber {
         PartitionId id = partition.id();
         partitions.remove(id);
         assigned.remove(id);
+        absent.remove(id);
         pendingDeletions.remove(id);
         // A change that the catalog reported just before the removal has reached no one.
         examineIfInCustody(id);

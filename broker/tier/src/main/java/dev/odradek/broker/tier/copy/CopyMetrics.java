@@ -6,9 +6,11 @@ import dev.odradek.base.measure.Metrics;
 import dev.odradek.broker.partition.BrokerMeters;
 import dev.odradek.broker.partition.TopicMeters;
 import dev.odradek.broker.partition.Traffic;
+import dev.odradek.log.remote.PartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToIntFunction;
 import java.util.function.ToLongFunction;
@@ -21,8 +23,13 @@ import org.jspecify.annotations.Nullable;
 final class CopyMetrics {
     private static final String TOPICS = "kafka.server:type=BrokerTopicMetrics,name=";
     private static final String MANAGER = "kafka.log.remote:type=RemoteLogManager,name=";
+    private static final String STORAGE = "odradek.server:type=RemoteStorage,name=";
+
+    private record Orphans(int segments, long bytes) {}
 
     private final BrokerMeters meters;
+    private final Map<PartitionId, Orphans> orphans = new ConcurrentHashMap<>();
+    private final Set<PartitionId> withGaps = ConcurrentHashMap.newKeySet();
     // By topic, and then by the partition index as it appears in a metric name.
     private final Map<String, Map<String, LeaderGauges>> leaders = new ConcurrentHashMap<>();
 
@@ -53,7 +60,34 @@ final class CopyMetrics {
                 });
     }
 
+    void setOrphans(PartitionId partition, List<RemoteSegment> segments) {
+        if (segments.isEmpty()) {
+            orphans.remove(partition);
+        } else {
+            orphans.put(
+                    partition,
+                    new Orphans(
+                            segments.size(),
+                            segments.stream().mapToLong(RemoteSegment::sizeBytes).sum()));
+        }
+    }
+
+    void setHasGap(PartitionId partition, boolean hasGap) {
+        if (hasGap) {
+            withGaps.add(partition);
+        } else {
+            withGaps.remove(partition);
+        }
+    }
+
     void register(Metrics metrics, TaskSlots copySlots) {
+        metrics.gauge(
+                STORAGE + "OrphanedSegments",
+                () -> orphans.values().stream().mapToLong(Orphans::segments).sum());
+        metrics.gauge(
+                STORAGE + "OrphanedBytes",
+                () -> orphans.values().stream().mapToLong(Orphans::bytes).sum());
+        metrics.gauge(STORAGE + "PartitionsWithGaps", withGaps::size);
         addSum(metrics, "RemoteCopyLagBytes", each -> each.copyLag().bytes());
         addSum(metrics, "RemoteCopyLagSegments", each -> each.copyLag().segments());
         addSum(metrics, "RemoteDeleteLagBytes", each -> each.deleteLag().bytes());

@@ -19,6 +19,7 @@ final class DeletedPartition implements Role {
     private final PartitionWork work;
     private boolean isLoaded;
     private boolean isDeleting;
+    private boolean hasEnded;
 
     DeletedPartition(CopyContext context, PartitionWork work, boolean wasLeader) {
         this.context = context;
@@ -70,7 +71,12 @@ final class DeletedPartition implements Role {
                     all.size(),
                     work.id(),
                     work.id().topicId());
-            all.forEach(each -> work.deletions().add(each, () -> true));
+            all.forEach(each -> work.deletions().add(each, () -> !hasEnded));
         }
+    }
+
+    @Override
+    public void end() {
+        hasEnded = true;
     }
 }

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /// Applies retention to the remote segments of a leader, and deletes those that its log no longer
 /// needs. Retention only raises the log start offset; deletion follows from that offset, whatever
-/// has raised it.
+/// has raised it. Orphans above that offset are deleted only by `retention.ms`.
 @OwnedBy("the tier queue")
 final class Expirer {
     private static final Logger log = LoggerFactory.getLogger(CopyManager.class);
@@ -34,7 +34,7 @@ final class Expirer {
     private final Set<Uuid> watchedCopies = new HashSet<>();
     private @Nullable Planned planned;
     private boolean isSecuring;
-    private int searchedEarliestEpoch = -1;
+
     // Metrics read this on other threads.
     private volatile long planningMs;
 
@@ -49,17 +49,20 @@ final class Expirer {
         return planningMs;
     }
 
-    void update(TierCoverage coverage, long lastTieredOffset) {
+    void update(TierCoverage coverage, long lastTieredOffset, List<RemoteSegment> orphans) {
         // A deposed leader may have deleted remote records after this one took over.
-        long firstAvailable = Math.min(coverage.firstRemoteOffset(), coverage.localStartOffset());
+        long firstAvailable = Math.min(coverage.recordedStartOffset(), coverage.localStartOffset());
         long retainedFrom = retainedFrom(coverage, lastTieredOffset);
         if (firstAvailable > retainedFrom) {
-            logStart.skipUnlisted(firstAvailable);
+            logStart.skipDeleted(firstAvailable);
         } else if (retainedFrom > coverage.startOffset()) {
             logStart.raise(retainedFrom);
         }
-        deleteObsolete(coverage);
-        coverage.segments().unfinished().forEach(this::watchIfAbandoned);
+        deleteObsolete(coverage, orphans);
+        // A copy that fills a gap has probably finished, and only the record of that is lost.
+        coverage.segments().unfinished().stream()
+                .filter(copy -> coverage.firstGap(copy.startOffset(), copy.endOffset() + 1) == null)
+                .forEach(this::watchIfAbandoned);
     }
 
     private long retainedFrom(TierCoverage coverage, long lastTieredOffset) {
@@ -89,22 +92,36 @@ final class Expirer {
         return last.plan().startOffset();
     }
 
-    private void deleteObsolete(TierCoverage coverage) {
+    /// Orphans expire in the order of their offsets, so that the rest has no gap if a replica that
+    /// still has their records is elected.
+    private List<RemoteSegment> expiredOrphans(TierCoverage coverage, List<RemoteSegment> orphans) {
+        RetentionConfig retention = term.log().config().retention();
+        EpochEntry earliest = coverage.epochs().earliest();
+        if (!retention.enabled() || earliest == null) {
+            return List.of();
+        }
+        List<RemoteSegment> expired = new ArrayList<>();
+        for (RemoteSegment orphan : orphans) {
+            if (orphan.epochs().getLast().epoch() >= earliest.epoch()) {
+                // It may continue records that the log still retains.
+                break;
+            }
+            long expiryMs = ExpiryPlan.expiryMs(orphan, retention.retentionMs());
+            if (expiryMs > context.clock().wallMs()) {
+                term.alarm().atTime(expiryMs);
+                break;
+            }
+            expired.add(orphan);
+        }
+        return expired;
+    }
+
+    private void deleteObsolete(TierCoverage coverage, List<RemoteSegment> orphans) {
         if (isSecuring || term.work().deletions().hasBacklog()) {
             return;
         }
         List<RemoteSegment> obsolete = new ArrayList<>(coverage.obsolete());
-        EpochEntry earliest = coverage.epochs().earliest();
-        if (coverage.endOffset() == 0) {
-            // An empty replica that was elected uncleanly abandons the earlier epochs only with its
-            // first record. Until then, a replica that has them may take over again.
-            term.alarm().atStableOffset(1);
-        } else if (earliest != null && earliest.epoch() != searchedEarliestEpoch) {
-            searchedEarliestEpoch = earliest.epoch();
-            coverage.ofAbandonedEpochs().stream()
-                    .filter(segment -> segment.endOffset() >= coverage.startOffset())
-                    .forEach(obsolete::add);
-        }
+        obsolete.addAll(expiredOrphans(coverage, orphans));
         obsolete.removeIf(segment -> !term.work().isUnattended(segment));
         if (obsolete.isEmpty()) {
             return;

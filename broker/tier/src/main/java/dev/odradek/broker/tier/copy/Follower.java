@@ -10,9 +10,11 @@ import dev.odradek.log.remote.TierCoverage;
 @OwnedBy("the tier queue")
 final class Follower implements Role {
     private final Term term;
+    private final EpochRecovery epochRecovery;
 
     Follower(Term term) {
         this.term = term;
+        this.epochRecovery = new EpochRecovery(term);
     }
 
     @Override
@@ -23,6 +25,9 @@ final class Follower implements Role {
         }
         long stableOffset = term.log().lastStableOffset();
         TierCoverage coverage = term.coverage(segments);
+        if (epochRecovery.startIfNeeded(coverage)) {
+            return;
+        }
         long tiered = coverage.lastTieredOffset(term.log().tiering().lastTieredOffset());
         term.log().tiering().tieredUpTo(tiered, coverage.epochs());
 

@@ -7,19 +7,25 @@ import dev.odradek.metadata.ImageDelta;
 import dev.odradek.metadata.LocalReplicaChanges;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.codec.Uuid;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 
 /// The effect of a metadata delta on the tiered partitions of one broker.
 ///
 /// @param replicas the partitions whose replica on this broker, or whose config, may have changed
 /// @param ledBeforeDeletion the partitions of deleted topics that this broker was leading
-/// @param hasDeletedTopics whether any topic was deleted
+/// @param recordedDeletions the topics whose deletion the metadata log records
+/// @param createdTopics the new topics. A restored one has the ID of an earlier topic
+/// @param hasDeletedTopics whether any topic has left the image, with or without a record
 /// @param hasBrokerConfigs whether a dynamic broker config changed, which includes the defaults of
 ///   topic configs
 record ImageChanges(
         Set<TopicPartition> replicas,
         Set<PartitionId> ledBeforeDeletion,
+        List<Uuid> recordedDeletions,
+        List<Uuid> createdTopics,
         boolean hasDeletedTopics,
         boolean hasBrokerConfigs) {
 
@@ -53,6 +59,11 @@ record ImageChanges(
         return new ImageChanges(
                 replicas,
                 led,
+                List.copyOf(delta.topics().recordedDeletions()),
+                delta.topics().changed().stream()
+                        .filter(change -> change.before() == null)
+                        .map(change -> change.after().id())
+                        .toList(),
                 !delta.topics().deleted().isEmpty(),
                 delta.configs().keySet().stream()
                         .anyMatch(each -> each.type() == ConfigResource.Type.BROKER));

@@ -17,9 +17,12 @@ final class Leader implements Role {
     private final Copier copier;
     private final LogStart logStart;
     private final Expirer expirer;
+    private final EpochRecovery epochRecovery;
+    private final Discrepancies discrepancies;
     private final LeaderGauges gauges;
     private boolean isLoaded;
     private boolean isSuspended;
+    private boolean hasReportedConfig;
     private long lastTieredOffset = -1;
     // The log start offset of the previous leader, as far as the catalog shows it.
     private long inheritedStartOffset;
@@ -29,6 +32,8 @@ final class Leader implements Role {
         this.copier = new Copier(term);
         this.logStart = new LogStart(term);
         this.expirer = new Expirer(term, logStart);
+        this.epochRecovery = new EpochRecovery(term);
+        this.discrepancies = new Discrepancies(term);
         this.gauges = new LeaderGauges(term, expirer);
         term.context().metrics().add(gauges);
         term.work().whenLoaded(term::isCurrent, this::onLoaded);
@@ -38,7 +43,7 @@ final class Leader implements Role {
         isLoaded = true;
         TierCoverage coverage = term.coverage(segments);
         if (!coverage.isMetadataMissing()) {
-            inheritedStartOffset = coverage.firstRemoteOffset();
+            inheritedStartOffset = coverage.recordedStartOffset();
         }
         term.wake();
     }
@@ -50,6 +55,14 @@ final class Leader implements Role {
             return;
         }
         TierCoverage coverage = term.coverage(segments);
+        if (term.log().config().tiering().isUnknown()) {
+            keepWithoutConfig(coverage);
+            return;
+        }
+        if (epochRecovery.startIfNeeded(coverage)) {
+            return;
+        }
+        discrepancies.update(coverage);
         if (coverage.isMetadataMissing()) {
             suspend(coverage);
             return;
@@ -60,18 +73,39 @@ final class Leader implements Role {
         }
         if (coverage.startOffset() < inheritedStartOffset) {
             // Copying now would bring back records that the previous leader has deleted.
-            logStart.skipUnlisted(inheritedStartOffset);
+            logStart.skipDeleted(inheritedStartOffset);
             return;
         }
         LogTiering tiering = term.log().tiering();
         tiering.tieredUpTo(coverage.lastTieredOffset(lastTieredOffset), coverage.epochs());
         lastTieredOffset = tiering.lastTieredOffset();
-        expirer.update(coverage, lastTieredOffset);
+        expirer.update(coverage, lastTieredOffset, discrepancies.orphans());
         copier.update();
     }
 
+    /// Handles a log that starts before its local segments although its topic is not tiered. If
+    /// there is no remote segment either, only its checkpoint was behind.
+    private void keepWithoutConfig(TierCoverage coverage) {
+        if (coverage.startOffset() == coverage.localStartOffset()) {
+            return;
+        }
+        if (coverage.segments().finishedCount() == 0) {
+            logStart.raise(coverage.localStartOffset());
+        } else if (!hasReportedConfig) {
+            hasReportedConfig = true;
+            log.error(
+                    "Offsets {} to {} of {} are only in remote storage, but the topic's config neither"
+                            + " enables tiered storage nor gives them up. They stay readable, but no"
+                            + " segments are copied. Set remote.storage.enable=true with the topic's retention,"
+                            + " or remote.log.delete.on.disable=true to delete them",
+                    coverage.startOffset(),
+                    coverage.localStartOffset() - 1,
+                    term.id());
+        }
+    }
+
     /// Raising the log start offset would lose the remote records for good, even if the metadata is
-    /// repaired. Copying stops too: after a new copy, the earlier records would look expired.
+    /// repaired. Copying stops too: the repaired metadata would lack the new copies.
     private void suspend(TierCoverage coverage) {
         lastTieredOffset = -1;
         term.log().tiering().tieredUpTo(lastTieredOffset);
@@ -94,5 +128,6 @@ final class Leader implements Role {
     @Override
     public void end() {
         term.context().metrics().remove(gauges);
+        discrepancies.end();
     }
 }

@@ -41,13 +41,12 @@ final class LogStart {
                 });
     }
 
-    /// Like [#raise], for records that the catalog no longer lists.
-    void skipUnlisted(long offset) {
+    /// Like [#raise], for records that another leader has deleted.
+    void skipDeleted(long offset) {
         if (!isRaising) {
             log.warn(
                     "Raising the log start offset of {} from {} to {}, because the remote log"
-                            + " metadata lists no earlier records. Either another leader has"
-                            + " deleted them, or their metadata was lost",
+                            + " metadata lists no earlier records. Another leader has deleted them",
                     term.id(),
                     term.log().logStartOffset(),
                     offset);

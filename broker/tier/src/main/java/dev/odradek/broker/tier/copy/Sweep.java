@@ -4,38 +4,60 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.log.remote.PartitionId;
 import dev.odradek.wire.codec.Uuid;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/// Finds partitions whose topic was deleted without their replicas deleting the remote segments,
-/// for example because those brokers were down.
+/// Finds partitions that have remote segments but are absent from the cluster metadata, and knows
+/// which of them were deleted. Absence alone does not show that: the controllers may have gone back
+/// to older metadata.
 ///
 /// A topic that is missing from this broker's image may also be newer than the image. It existed
 /// before its segments or its log did, so an image from after they were seen decides.
 @OwnedBy("the tier queue")
 final class Sweep {
-    private final MetadataBarrier barrier;
-    private final Predicate<Uuid> topicExists;
-    private final Consumer<PartitionId> onDeleted;
-    private final Set<PartitionId> suspects = new HashSet<>();
+    /// Segments that appear after this many further deletions are reported as orphaned.
+    private static final int DELETED_TOPICS_MAX = 100_000;
 
-    /// @param topicExists looks a topic ID up in the latest image
-    Sweep(MetadataBarrier barrier, Predicate<Uuid> topicExists, Consumer<PartitionId> onDeleted) {
+    private final MetadataBarrier barrier;
+    private final Predicate<PartitionId> exists;
+    private final Consumer<PartitionId> onAbsent;
+    private final Set<PartitionId> suspects = new HashSet<>();
+    private final SequencedSet<Uuid> deletedTopics = new LinkedHashSet<>();
+
+    /// @param exists looks a partition up in the latest image
+    Sweep(MetadataBarrier barrier, Predicate<PartitionId> exists, Consumer<PartitionId> onAbsent) {
         this.barrier = barrier;
-        this.topicExists = topicExists;
-        this.onDeleted = onDeleted;
+        this.exists = exists;
+        this.onAbsent = onAbsent;
+    }
+
+    void onDeletionRecorded(Uuid topicId) {
+        if (deletedTopics.add(topicId) && deletedTopics.size() > DELETED_TOPICS_MAX) {
+            deletedTopics.removeFirst();
+        }
+    }
+
+    void onCreated(Uuid topicId) {
+        deletedTopics.remove(topicId);
+    }
+
+    /// Whether this broker has seen the record that deleted the partition's topic.
+    boolean isDeleted(PartitionId partition) {
+        return deletedTopics.contains(partition.topicId());
     }
 
     /// @param partition a partition that is known to have existed before this call
     void examine(PartitionId partition) {
-        if (topicExists.test(partition.topicId()) || !suspects.add(partition)) {
+        if (exists.test(partition) || !suspects.add(partition)) {
             return;
         }
         barrier.afterCatchUp(() -> {
             suspects.remove(partition);
-            if (!topicExists.test(partition.topicId())) {
-                onDeleted.accept(partition);
+            if (!exists.test(partition)) {
+                onAbsent.accept(partition);
             }
         });
     }

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// | tiered | [Leader] | [Follower] |
 /// | disabled | [DisabledLeader] | none |
 /// | deleted | [DeletedPartition] | [DeletedPartition] |
+/// | absent without a deletion | [OrphanedPartition] | [OrphanedPartition] |
 ///
 /// A replica that is reassigned to another broker has no role, and deletes nothing.
 @OwnedBy("the tier queue")
@@ -73,8 +74,22 @@ final class TieredPartition {
     void onTopicDeleted(boolean wasLeader) {
         if (!(role instanceof DeletedPartition)) {
             setReplica(null);
+            endTerm();
             role = new DeletedPartition(context, work, wasLeader);
         }
+    }
+
+    void onOrphaned() {
+        if (!(role instanceof DeletedPartition || role instanceof OrphanedPartition)) {
+            setReplica(null);
+            role = new OrphanedPartition(context, work);
+        }
+    }
+
+    /// Called when an absent partition is in the cluster metadata again, as after a restore.
+    void onReturned() {
+        endTerm();
+        wake();
     }
 
     private void update() {
@@ -89,6 +104,7 @@ final class TieredPartition {
         role.update();
         if (work.isIdle() && !needsWork()) {
             isDone = true;
+            endTerm();
             setReplica(null);
             onDone.accept(this);
         }
@@ -143,6 +159,9 @@ final class TieredPartition {
     private boolean needsWork() {
         if (role instanceof DeletedPartition deleted) {
             return !deleted.isDone();
+        }
+        if (role instanceof OrphanedPartition orphaned) {
+            return !orphaned.isDone();
         }
         if (replica == null) {
             return false;

@@ -124,6 +124,10 @@ public final class TierLookups implements RemoteLookups {
         var search = new TimestampSearch(log, localStartOffset, segments, timestampMsMin);
         // A search for recent records must not be queued behind others that wait for the store.
         CountedSegment first = search.firstCandidate();
+        if (search.hasGapBefore(first == null ? localStartOffset : first.startOffset())) {
+            return CompletableFuture.completedFuture(
+                    new OffsetQuery.Failed(ErrorCode.REPLICA_NOT_AVAILABLE));
+        }
         if (first == null) {
             return CompletableFuture.completedFuture(OffsetQuery.NO_MATCH);
         }

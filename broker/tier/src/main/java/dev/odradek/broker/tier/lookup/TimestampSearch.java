@@ -9,6 +9,7 @@ import dev.odradek.log.PartitionLog;
 import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.remote.CountedSegment;
 import dev.odradek.log.remote.RemoteSegments;
+import dev.odradek.log.remote.TierCoverage;
 import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.RecordBatchView;
 import dev.odradek.wire.record.RecordCursor;
@@ -51,6 +52,13 @@ final class TimestampSearch {
     /// Returns the first segment that may contain a match, or null if there is none.
     @Nullable CountedSegment firstCandidate() {
         return candidateFrom(startOffset);
+    }
+
+    /// Whether a match before `offset` may be among records that cannot be read.
+    boolean hasGapBefore(long offset) {
+        return new TierCoverage(segments, epochs, startOffset, localStartOffset, log.logEndOffset())
+                        .firstGap(startOffset, offset)
+                != null;
     }
 
     private @Nullable CountedSegment candidateFrom(long offset) {

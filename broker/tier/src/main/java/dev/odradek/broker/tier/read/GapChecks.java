@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /// Distinguishes a gap between remote segments from a segment that this broker's catalog has not
-/// received yet. Readers cross a gap only after [SegmentCatalog#latest] has shown it too.
+/// received yet. A gap is reported only after [SegmentCatalog#latest] has shown it too.
 ///
 /// Thread-safe.
 final class GapChecks {

@@ -209,7 +209,7 @@ final class ReadStream {
         }
         long offset = last == null ? window.nextOffset() : last.segment().lastOffset() + 1;
         CountedSegment next = log.containing(offset);
-        // A segment that overlaps the previous one, or follows a gap, needs a seek.
+        // A segment that overlaps the previous one needs a seek.
         return next == null || next.startOffset() != offset || next.segment().sizeBytes() == 0
                 ? null
                 : range(next, 0, 1, rangeBytes, unit);

@@ -6,7 +6,6 @@ import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.remote.CountedSegment;
 import dev.odradek.log.remote.PartitionId;
 import dev.odradek.log.remote.RemoteSegments;
-import dev.odradek.log.remote.TierCoverage;
 import org.jspecify.annotations.Nullable;
 
 /// The remote part of a partition's log at one moment.
@@ -23,43 +22,24 @@ record RemoteLog(
         LeaderEpochs epochs,
         TopicMeters meters) {
 
-    /// Returns the segment that has `offset`, or the next one after a gap. Returns null if there is
-    /// none, if the offset is local or precedes all segments, or if it [#needsGapCheck].
+    /// Returns the segment that has `offset`, or null if the offset is local or in a gap. Copies
+    /// are contiguous even after compaction, so a gap stands for records and is never skipped.
     @Nullable CountedSegment containing(long offset) {
-        CountedSegment known = knownFrom(offset);
-        if (known == null || known.startOffset() <= offset) {
-            return known;
-        }
-        if (gapCheck == null || offset >= gapCheck.localStartOffset()) {
-            return null;
-        }
-        CountedSegment checked = gapCheck.segments().containing(offset, epochs);
-        return checked != null && checked.startOffset() < known.startOffset() ? checked : known;
+        CountedSegment known = find(segments, offset);
+        return known != null || gapCheck == null ? known : find(gapCheck.segments(), offset);
     }
 
     /// Whether `offset` is in a gap that may exist only because the catalog lags.
     boolean needsGapCheck(long offset) {
-        return knownFrom(offset) != null && containing(offset) == null;
+        return offset < localStartOffset
+                && (gapCheck == null || offset >= gapCheck.localStartOffset())
+                && containing(offset) == null
+                && segments.containing(offset, epochs) != null;
     }
 
-    private @Nullable CountedSegment knownFrom(long offset) {
-        CountedSegment found =
-                offset < localStartOffset ? segments.containing(offset, epochs) : null;
-        // The leader either has the records before the first segment, or raises the log start
-        // offset. Consumers must then get OFFSET_OUT_OF_RANGE instead of skipping them unknowingly.
-        return found != null && found.startOffset() > offset && offset < firstRemoteOffset()
-                ? null
-                : found;
-    }
-
-    private long firstRemoteOffset() {
-        return new TierCoverage(
-                        segments,
-                        epochs,
-                        offsets.logStartOffset(),
-                        localStartOffset,
-                        offsets.logEndOffset())
-                .firstRemoteOffset();
+    private @Nullable CountedSegment find(RemoteSegments among, long offset) {
+        CountedSegment found = offset < localStartOffset ? among.containing(offset, epochs) : null;
+        return found != null && found.startOffset() <= offset ? found : null;
     }
 
     /// Whether the same offsets of the segment still belong to the log. An unclean leader election

@@ -53,20 +53,11 @@ final class StreamTasks {
         return inFlight.get() < context.pool().tasksMax();
     }
 
-    /// Finds the position of the stream's next offset, which a remote segment must have or follow.
+    /// Finds the position of the stream's next offset, which a remote segment must have.
     void seek(ReadStream stream, long nowMs) {
         long offset = stream.window().nextOffset();
         CountedSegment segment = Objects.requireNonNull(stream.log().containing(offset));
-        if (segment.startOffset() > offset) {
-            anomalies.warn(
-                    stream.log().partition(),
-                    () ->
-                            "No remote segment of %s has the offsets %d to %d. Consumers continue after them"
-                                    .formatted(
-                                            stream.log().partition(),
-                                            offset,
-                                            segment.startOffset() - 1));
-        }
+
         boolean usesIndex = stream.beginSeek(nowMs);
         var step = new Step(stream);
         submit(stream, () -> runSeek(step, segment, usesIndex ? offset : segment.startOffset()));

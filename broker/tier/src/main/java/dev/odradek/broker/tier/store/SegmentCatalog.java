@@ -40,11 +40,12 @@ public interface SegmentCatalog extends AutoCloseable {
     /// and, for a partition that is still followed, visible in [#segments]. After a failure, the
     /// change may still take effect.
     ///
-    /// The topic must have been created first: brokers delete the segments of unknown topics.
+    /// The topic must have been created first: brokers report the segments of unknown topics.
     CompletableFuture<Void> record(RemoteSegment segment);
 
-    /// Returns the partitions whose segments this broker deletes if their topic no longer exists,
-    /// whether or not it has a replica. Empty if the catalog cannot enumerate partitions.
+    /// Returns the partitions whose segments this broker deletes or reports if their topic no
+    /// longer exists, whether or not it has a replica. Empty if the catalog cannot enumerate
+    /// partitions.
     Set<PartitionId> custody();
 
     @Override

@@ -40,6 +40,10 @@ record CatalogSnapshot(Uuid topicId, List<Saved> states) {
             out.writeInt(state.partitions().size());
             state.partitions().forEach(partition -> write(partition, out));
         }
+        states.stream()
+                .flatMap(state -> state.partitions().stream())
+                .map(SavedPartition::segments)
+                .forEach(segments -> out.writeLong(segments == null ? 0 : segments.deletedUntil()));
         ByteBuf bytes = out.buffer();
         return ByteBufUtil.getBytes(bytes.writeInt(checksum(bytes, bytes.writerIndex())));
     }
@@ -86,7 +90,30 @@ record CatalogSnapshot(Uuid topicId, List<Saved> states) {
         if (version != VERSION) {
             throw new MalformedMessageException(0, "version " + version + " is not supported");
         }
-        return new CatalogSnapshot(in.readUuid(), list(in.readInt(), () -> readState(in)));
+        Uuid topicId = in.readUuid();
+        List<Saved> states = list(in.readInt(), () -> readState(in));
+        // The files of earlier releases end here.
+        return new CatalogSnapshot(
+                topicId,
+                bytes.isReadable()
+                        ? states.stream().map(state -> readDeletions(state, in)).toList()
+                        : states);
+    }
+
+    private static Saved readDeletions(Saved state, MessageReader in) {
+        var partitions = new ArrayList<SavedPartition>();
+        for (SavedPartition each : state.partitions()) {
+            long deletedUntil = in.readLong();
+            RemoteSegments segments = each.segments();
+            partitions.add(
+                    segments == null
+                            ? each
+                            : new SavedPartition(
+                                    each.id(),
+                                    each.firstOffset(),
+                                    segments.withDeletedUntil(deletedUntil)));
+        }
+        return new Saved(state.endOffset(), state.lastEpoch(), partitions);
     }
 
     private static int checksum(ByteBuf bytes, int sizeBytes) {

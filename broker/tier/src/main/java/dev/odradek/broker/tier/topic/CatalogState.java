@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
 /// The shards of the current incarnation of `__remote_log_metadata`. Decides which partitions they
 /// follow, and publishes the segments of those that are assigned or in custody.
 ///
-/// A partition is in custody if this broker leads its shard, it has segments, and its topic is
-/// absent from the latest image.
+/// A partition is in custody if this broker leads its shard, it has segments, and it is absent from
+/// the latest image.
 @OwnedBy("the catalog's queue, except for the methods that say otherwise")
 final class CatalogState {
     private static final Logger log = LoggerFactory.getLogger(TopicCatalog.class);
@@ -173,7 +173,7 @@ final class CatalogState {
 
     private boolean isOrphanOf(MetadataShard shard, PartitionId partition) {
         return leads(shard)
-                && topics.topic(partition.topicId()) == null
+                && topics.partition(partition.topicId(), partition.partition()) == null
                 && shardOf(partition).equals(shard);
     }
 

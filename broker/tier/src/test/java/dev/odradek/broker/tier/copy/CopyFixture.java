@@ -201,6 +201,10 @@ final class CopyFixture {
         for (Message record : records) {
             delta.replay(VersionedRecord.of(record, 0));
         }
+        publish(delta);
+    }
+
+    private void publish(ImageDelta delta) {
         image = delta.apply(Provenance.NONE);
         subscribers.forEach(subscriber -> subscriber.onImage(delta, image));
     }
@@ -227,6 +231,11 @@ final class CopyFixture {
                             .isr(List.of(1)));
         }
         return records;
+    }
+
+    /// Loads a metadata snapshot that lacks the topic.
+    void forgetTopic() {
+        publish(ImageDelta.ofSnapshot(image));
     }
 
     void deleteTopic() {
@@ -445,6 +454,13 @@ final class CopyFixture {
         assertThat(store.ids())
                 .containsExactlyInAnyOrderElementsOf(
                         segments().stream().map(RemoteSegment::id).toList());
+    }
+
+    long storageGauge(String name) throws MalformedObjectNameException {
+        return ((Number)
+                        requireNonNull(
+                                metric("odradek.server:type=RemoteStorage,name=" + name, "Value")))
+                .longValue();
     }
 
     /// Returns null if there is no such metric.

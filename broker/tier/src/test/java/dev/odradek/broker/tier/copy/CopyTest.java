@@ -12,12 +12,15 @@ import dev.odradek.broker.fixture.CapturedLog;
 import dev.odradek.broker.tier.store.StoreException.Kind;
 import dev.odradek.broker.tier.store.StoreHealth.Operation;
 import dev.odradek.log.epoch.EpochEntry;
+import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.remote.CustomMetadata;
 import dev.odradek.log.remote.RemoteSegment;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.logging.Level;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CopyTest {
     private final CopyFixture broker = CopyFixture.leader();
@@ -341,5 +344,22 @@ class CopyTest {
         broker.run();
 
         broker.assertRemote("10-19", "20-29");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void replicaRecoversTheEpochsOfItsRemoteRecords(int leader) {
+        broker.tier(1);
+        broker.elect(1);
+        broker.tier(2);
+        broker.elect(2);
+        broker.log().tiering().restartFrom(0, 30, LeaderEpochs.EMPTY, new byte[0]);
+
+        broker.elect(leader);
+        broker.run();
+
+        assertThat(broker.log().epochs().entries())
+                .startsWith(new EpochEntry(0, 0), new EpochEntry(1, 10));
+        broker.assertRemote("0-9", "10-19", "20-29");
     }
 }

@@ -274,6 +274,7 @@ class ExpiryTest {
         broker.elect(2);
         broker.replicateSegments(3, 1);
         broker.addForeign(20, 29, 1, COPY_FINISHED);
+        broker.deleteAsOther(broker.addForeign(0, 19, 1, COPY_FINISHED));
         broker.elect(1);
         broker.run();
 
@@ -316,32 +317,14 @@ class ExpiryTest {
     }
 
     @Test
-    void deletesTheSegmentsOfAnAbandonedEpochOnceTheLogHasLeftIt() {
-        broker.tier(1);
-        broker.elect(1);
-        broker.tier(2);
-        broker.addForeign(10, 99, 0, COPY_FINISHED);
-        broker.run();
-        assertThat(broker.segments()).hasSize(4);
-
-        deleteRecordsBefore(10);
-        broker.run();
-
-        broker.assertRemote("10-19", "20-29");
-    }
-
-    /// The previous leader may still return with its complete log.
-    @Test
-    void emptyReplicaThatIsElectedKeepsRemoteSegmentsUntilItsFirstRecord() {
+    void newLeaderCopiesLocalRecordsAgainIfNoDeletionIsRecorded() {
         broker.elect(2);
-        broker.addForeign(0, 9, 1, COPY_FINISHED);
+        broker.replicateSegments(3, 1);
+        broker.addForeign(20, 29, 1, COPY_FINISHED);
         broker.elect(1);
         broker.run();
-        broker.assertRemote("0-9");
 
-        broker.append(0);
-        broker.run();
-
-        broker.assertRemote();
+        assertThat(broker.log().logStartOffset()).isZero();
+        broker.assertRemote("0-9", "10-19", "20-29");
     }
 }

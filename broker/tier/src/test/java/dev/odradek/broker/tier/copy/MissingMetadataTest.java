@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.fixture.CapturedLog;
 import dev.odradek.log.remote.RemoteSegments;
+import dev.odradek.log.remote.SegmentState;
 import dev.odradek.wire.ErrorCode;
 import java.util.logging.Level;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A leader whose offsets 0 to 19 are only in remote storage, and whose catalog does not list them.
 class MissingMetadataTest {
@@ -126,5 +129,31 @@ class MissingMetadataTest {
             assertThat(log.lines()).singleElement().asString().contains("from 0 to 20");
         }
         assertThat(broker.log().logStartOffset()).isEqualTo(20);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void reportsAGapAndKeepsTheLogStartIfOneSegmentIsNotListed(int listed) throws Exception {
+        broker.catalog.replace(ID, RemoteSegments.EMPTY.with(broker.segments().get(listed)));
+        broker.elect(1);
+        broker.tier(1);
+
+        assertThat(broker.log().logStartOffset()).isZero();
+        assertThat(broker.storageGauge("PartitionsWithGaps")).isOne();
+    }
+
+    @Test
+    void keepsTheOnlyCopyOfRecordsIfItIsListedAsUnfinished() {
+        broker.catalog.replace(
+                ID,
+                broker.catalog
+                        .all(ID)
+                        .with(
+                                broker.segments()
+                                        .getLast()
+                                        .withState(SegmentState.COPY_STARTED, 1, 0)));
+        broker.tasks.runForMs(3 * CopyFixture.SETTLE_MS);
+
+        assertThat(broker.store.ids()).hasSize(2);
     }
 }

@@ -195,6 +195,8 @@ class RemovalTest {
         var restarted = new CopyFixture();
         restarted.addForeign(0, 9, 0, COPY_FINISHED);
 
+        restarted.createTopic(0);
+        restarted.deleteTopic();
         restarted.start(ID);
         restarted.run();
 

@@ -170,13 +170,14 @@ class TimestampSearchTest {
 
     /// KAFKA-15802: the objects of an unfinished copy may not exist.
     @Test
-    void skipsUnfinishedCopies() {
+    void neitherReadsNorPassesAnUnfinishedCopy() {
         append(10, 20);
         Copy failed = TestTiering.rollAndCopy(tier.log);
         tier.catalog.add(failed.segment().withState(SegmentState.COPY_STARTED, 1, 0));
         remoteSegment(30);
 
-        assertThat(search(15)).isEqualTo(new Found(2, 30, 0));
+        // The match is among records that cannot be read, so a later one would be wrong.
+        assertThat(search(15)).isEqualTo(new OffsetQuery.Failed(ErrorCode.REPLICA_NOT_AVAILABLE));
         assertThat(reads())
                 .noneMatch(
                         call -> failed.segment().id().equals(requireNonNull(call.segment()).id()));

@@ -2,16 +2,14 @@ package dev.odradek.broker.tier.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.broker.fixture.CapturedLog;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.log.remote.PartitionId;
 import dev.odradek.wire.ErrorCode;
-import java.util.logging.Level;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Checks that consumers cross a gap between remote segments only if current metadata has it too.
+/// Checks that consumers never skip a gap between remote segments.
 class MetadataGapTest extends TieredBrokerFixture {
     private static final PartitionId PARTITION = TieredBroker.id(0);
 
@@ -73,13 +71,11 @@ class MetadataGapTest extends TieredBrokerFixture {
     }
 
     @Test
-    void oneFetchCrossesAConfirmedGapWithAWarning() {
+    void consumerWaitsAtAConfirmedGap() {
         broker.tiered(0, segment(0, 10, 100), segment(20, 10, 100));
 
-        try (var log = new CapturedLog(StreamTasks.class.getName(), Level.WARNING)) {
-            assertThat(broker.consumer().seek(0, 10).fetch().of(0).offsets())
-                    .isEqualTo(range(20, 30));
-            assertThat(log.lines()).singleElement().asString().contains("offsets 10 to 19");
-        }
+        assertThat(broker.consumer().seek(0, 10).fetch().of(0).error())
+                .isEqualTo(ErrorCode.REPLICA_NOT_AVAILABLE);
+        assertThat(broker.consumer().seek(0, 20).fetch().of(0).offsets()).isEqualTo(range(20, 30));
     }
 }

@@ -74,7 +74,9 @@ class CatalogSnapshotTest extends CatalogFixture {
 
         assertThat(awaitLoaded(catalog, orders)).isEmpty();
         assertThat(awaitLoaded(catalog, unknown)).isEmpty();
-        assertThat(catalog.segments(orders)).returns(true, RemoteSegments::hasHistory);
+        assertThat(catalog.segments(orders))
+                .returns(true, RemoteSegments::hasHistory)
+                .returns(expected.getLast().endOffset() + 1, RemoteSegments::deletedUntil);
         assertThat(catalog.segments(unknown)).returns(false, RemoteSegments::hasHistory);
     }
 

@@ -122,7 +122,14 @@ final class FakeMetadataTopic {
     /// Creates a topic with one partition.
     PartitionId createTopic(String name) {
         var id = new Uuid(7, ++nextId);
-        publish(List.of(new TopicRecord().name(name).topicId(id)));
+        publish(
+                List.of(
+                        new TopicRecord().name(name).topicId(id),
+                        new PartitionRecord()
+                                .topicId(id)
+                                .partitionId(0)
+                                .replicas(List.of(0))
+                                .isr(List.of(0))));
         return new PartitionId(id, new TopicPartition(name, 0));
     }
 

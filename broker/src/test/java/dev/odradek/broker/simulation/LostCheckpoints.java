@@ -1,0 +1,35 @@
+package dev.odradek.broker.simulation;
+
+import dev.odradek.base.disk.Disk;
+import dev.odradek.log.checkpoint.EpochCheckpoint;
+import dev.odradek.log.checkpoint.OffsetCheckpoint;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/// Deletes the checkpoints from which a stopped broker would learn of its remote records.
+final class LostCheckpoints {
+    private LostCheckpoints() {}
+
+    /// Deletes each log start offset checkpoint, and each leader epoch checkpoint of a topic that
+    /// is not internal, with a probability of one half.
+    static void deleteSome(Disk disk, List<Path> logDirs, SplittableRandom random) {
+        try {
+            for (Path logDir : logDirs) {
+                if (random.nextBoolean()) {
+                    disk.delete(logDir.resolve(OffsetCheckpoint.LOG_START.fileName()));
+                }
+                for (String name : disk.list(logDir).stream().sorted().toList()) {
+                    Path log = logDir.resolve(name);
+                    if (!name.startsWith("__") && disk.isDirectory(log) && random.nextBoolean()) {
+                        disk.delete(log.resolve(EpochCheckpoint.FILE_NAME));
+                    }
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
