@@ -435,6 +435,40 @@ tests:
               runbook_url: docs/operating/tiered-storage.md#when-the-store-fails
       - {eval_time: 12m, alertname: OdradekRemoteStorageFailing, exp_alerts: []}
 
+  - name: a node cannot find some remote records
+    interval: 1m
+    input_series:
+      - *a1
+      - series: odradek_server_remotestorage_partitionswithgaps{job="kafka", instance="a1"}
+        values: 0 2x5 0
+    alert_rule_test:
+      - {eval_time: 5m, alertname: OdradekRemoteRecordsMissing, exp_alerts: []}
+      - eval_time: 6m
+        alertname: OdradekRemoteRecordsMissing
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster_id: a, node_id: "1", job: kafka, instance: a1}
+            exp_annotations:
+              summary: Node 1 cannot find some remote records, so their consumers wait.
+              runbook_url: docs/operating/tiered-storage.md#when-the-metadata-is-missing
+      - {eval_time: 7m, alertname: OdradekRemoteRecordsMissing, exp_alerts: []}
+
+  - name: a node keeps remote segments that no log refers to
+    interval: 1m
+    input_series:
+      - *a1
+      - series: odradek_server_remotestorage_orphanedsegments{job="kafka", instance="a1"}
+        values: 0 2x5 0
+    alert_rule_test:
+      - {eval_time: 5m, alertname: OdradekRemoteSegmentsOrphaned, exp_alerts: []}
+      - eval_time: 6m
+        alertname: OdradekRemoteSegmentsOrphaned
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster_id: a, node_id: "1", job: kafka, instance: a1}
+            exp_annotations:
+              summary: Node 1 keeps remote segments that no log refers to.
+              runbook_url: docs/operating/tiered-storage.md#orphaned-segments
+      - {eval_time: 7m, alertname: OdradekRemoteSegmentsOrphaned, exp_alerts: []}
+
   - name: a group is behind, and its coordinator moves
     interval: 1m
     input_series:

@@ -227,6 +227,30 @@ groups:
           summary: Node {{ $labels.node_id }} cannot use remote storage, so its disks grow and consumers of remote records wait.
           runbook_url: docs/operating/tiered-storage.md#when-the-store-fails
 
+      - alert: OdradekRemoteRecordsMissing
+        expr: |
+          odradek_server_remotestorage_partitionswithgaps
+          * on (job, instance) group_left (cluster_id, node_id) odradek_node_info
+          > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: Node {{ $labels.node_id }} cannot find some remote records, so their consumers wait.
+          runbook_url: docs/operating/tiered-storage.md#when-the-metadata-is-missing
+
+      - alert: OdradekRemoteSegmentsOrphaned
+        expr: |
+          odradek_server_remotestorage_orphanedsegments
+          * on (job, instance) group_left (cluster_id, node_id) odradek_node_info
+          > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Node {{ $labels.node_id }} keeps remote segments that no log refers to.
+          runbook_url: docs/operating/tiered-storage.md#orphaned-segments
+
   - name: odradek-balancer
     rules:
       # The node's labels are dropped, and the range bridges a change of the active controller.

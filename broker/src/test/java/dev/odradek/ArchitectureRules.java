@@ -388,6 +388,7 @@ record ArchitectureRules(String root) {
                         .and(not(resideIn(List.of("base"))))
                         .and(not(exactly("broker.Main")))
                         .and(not(exactly("broker.check.NodeCheck")))
+                        .and(not(exactly("broker.restore.OrphansTool")))
                         .and(not(exactly("broker.restore.RestoreTool")))
                         .and(not(exactly("broker.storage.StorageTool")))
                         .should()

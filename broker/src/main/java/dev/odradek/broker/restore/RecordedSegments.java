@@ -15,28 +15,29 @@ import dev.odradek.wire.codec.MalformedMessageException;
 import dev.odradek.wire.codec.UnsupportedVersionException;
 import dev.odradek.wire.codec.Uuid;
 import io.netty.buffer.Unpooled;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// The segments of the topics to restore that `__remote_log_metadata` already has, so that a
-/// repeated run writes only the records that are missing.
+/// The segments that `__remote_log_metadata` has for some topics, and the records that change them.
 final class RecordedSegments {
     private final int metadataPartitions;
-    private final Set<Uuid> topicIds;
+    private final Predicate<Uuid> topicIds;
     private final Map<PartitionId, RemoteSegments> partitions = new HashMap<>();
 
-    private RecordedSegments(int metadataPartitions, Set<Uuid> topicIds) {
+    private RecordedSegments(int metadataPartitions, Predicate<Uuid> topicIds) {
         this.metadataPartitions = metadataPartitions;
         this.topicIds = topicIds;
     }
 
-    static RecordedSegments read(RestoreClient client, int metadataPartitions, Set<Uuid> topicIds) {
+    static RecordedSegments read(
+            RestoreClient client, int metadataPartitions, Predicate<Uuid> topicIds) {
         var recorded = new RecordedSegments(metadataPartitions, topicIds);
         client.read(
                 InternalTopics.REMOTE_LOG_METADATA,
@@ -59,18 +60,29 @@ final class RecordedSegments {
                             + ": "
                             + e.getMessage());
         }
-        if (record != null && topicIds.contains(record.partition().topicId())) {
+        if (record != null && topicIds.test(record.partition().topicId())) {
             partitions.put(record.partition(), record.applyTo(of(record.partition())));
         }
     }
 
-    private RemoteSegments of(PartitionId partition) {
+    /// Returns the partitions that have segments, ordered by name.
+    List<PartitionId> partitions() {
+        return partitions.keySet().stream()
+                .filter(each -> !of(each).isEmpty())
+                .sorted(
+                        Comparator.comparing(PartitionId::topicPartition)
+                                .thenComparing(PartitionId::topicId))
+                .toList();
+    }
+
+    RemoteSegments of(PartitionId partition) {
         return partitions.getOrDefault(partition, RemoteSegments.EMPTY);
     }
 
-    boolean hasSegmentsOf(TopicPlan plan) {
+    boolean isDeleting(TopicPlan plan) {
         return plan.partitions().values().stream()
-                .anyMatch(each -> !of(each.partition()).isEmpty());
+                .flatMap(each -> of(each.partition()).unfinished().stream())
+                .anyMatch(each -> each.state() == SegmentState.DELETE_STARTED);
     }
 
     /// Returns the records that bring all segments of a plan to the state COPY_FINISHED.
@@ -101,7 +113,7 @@ final class RecordedSegments {
                 .toList();
     }
 
-    private RestoreClient.Value recordOf(RemoteSegment change) {
+    RestoreClient.Value recordOf(RemoteSegment change) {
         return new RestoreClient.Value(
                 CatalogRecords.partitionOf(change.partition(), metadataPartitions),
                 CatalogRecords.encode(change));

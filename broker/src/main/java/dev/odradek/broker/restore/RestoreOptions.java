@@ -150,7 +150,7 @@ record RestoreOptions(
         }
     }
 
-    private static List<String> list(Namespace values, String name) {
+    static List<String> list(Namespace values, String name) {
         return Objects.requireNonNullElse(values.<String>getList(name), List.of());
     }
 
@@ -163,7 +163,7 @@ record RestoreOptions(
         }
     }
 
-    private static Uuid topicId(String text) {
+    static Uuid topicId(String text) {
         try {
             return Uuid.parse(text);
         } catch (IllegalArgumentException e) {

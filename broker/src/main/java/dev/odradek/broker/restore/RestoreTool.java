@@ -2,7 +2,6 @@ package dev.odradek.broker.restore;
 
 import dev.odradek.base.disk.HandleCache;
 import dev.odradek.base.disk.RealDisk;
-import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.Tasks;
 import dev.odradek.base.task.ThreadTasks;
 import dev.odradek.base.time.Clock;
@@ -11,7 +10,6 @@ import dev.odradek.broker.config.NodeEnvironment;
 import dev.odradek.broker.config.file.ServerProperties;
 import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.logging.NodeLog;
-import dev.odradek.broker.plugin.ClusterClient;
 import dev.odradek.broker.plugin.Plugins;
 import dev.odradek.broker.plugin.RestoreClient;
 import dev.odradek.broker.plugin.TierSelection;
@@ -23,10 +21,7 @@ import dev.odradek.broker.tier.store.StoreException;
 import java.io.PrintStream;
 import java.security.SecureRandom;
 import java.util.List;
-import java.util.TreeMap;
 import net.sourceforge.argparse4j.inf.ArgumentParser;
-import net.sourceforge.argparse4j.inf.ArgumentParserException;
-import net.sourceforge.argparse4j.internal.HelpScreenException;
 import org.jspecify.annotations.Nullable;
 
 /// The main class of `odradek-restore.sh`. It opens the bucket and the cluster for a [Restore].
@@ -35,47 +30,19 @@ public final class RestoreTool {
         NodeLog.install();
     }
 
-    private static final int FAILED = 1;
-    private static final int USAGE_ERROR = 2;
     private static final int DOWNLOAD_THREADS = 32;
 
     private RestoreTool() {}
 
     /// @param args see [RestoreOptions#parser]
-    @SuppressWarnings("SystemOut") // output that the user requested on the command line
     public static void main(String[] args) {
-        // Failures surface as exceptions. The warnings of the clients would only repeat them.
-        NodeLog.toReceiver((_, _) -> {});
-        int status = FAILED;
-        try {
-            status = run(List.of(args), System.out, System.err);
-        } catch (RuntimeException | Error bug) {
-            System.err.println(BugLog.message("restoring topics"));
-            bug.printStackTrace(System.err);
-        }
-        // Client threads and downloads that hang must not keep the process alive.
-        System.exit(status);
-    }
-
-    private static int run(List<String> args, PrintStream out, PrintStream err) {
         ArgumentParser parser = RestoreOptions.parser();
-        try {
-            return run(RestoreOptions.parse(parser, args), out) ? 0 : FAILED;
-        } catch (HelpScreenException _) {
-            // The parser has already printed the help.
-            return 0;
-        } catch (ArgumentParserException e) {
-            err.print(parser.formatUsage());
-            err.println(e.getMessage());
-            return USAGE_ERROR;
-        } catch (InvalidSettingException e) {
-            err.println(e.line());
-        } catch (StoreException e) {
-            err.println("Failed to read the bucket: " + e.getMessage());
-        } catch (ClusterClient.RequestFailedException e) {
-            err.println("Failed to use the cluster: " + e.getMessage());
-        }
-        return FAILED;
+        // Client threads and downloads that hang must not keep the process alive.
+        System.exit(
+                ClusterCommand.run(
+                        "restoring topics",
+                        parser,
+                        out -> run(RestoreOptions.parse(parser, List.of(args)), out)));
     }
 
     private static boolean run(RestoreOptions options, PrintStream out) throws StoreException {
@@ -132,11 +99,6 @@ public final class RestoreTool {
         if (options.bootstrapServers() == null) {
             return null;
         }
-        var settings = new TreeMap<String, String>();
-        if (options.commandConfig() != null) {
-            settings.putAll(ServerProperties.load(options.commandConfig()));
-        }
-        settings.put("bootstrap.servers", options.bootstrapServers());
-        return plugins.restoreClient(settings);
+        return ClusterCommand.connect(options.bootstrapServers(), options.commandConfig(), plugins);
     }
 }

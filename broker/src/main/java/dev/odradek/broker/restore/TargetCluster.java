@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 ///   -> wait for all replicas -> abort open transactions -> delete the TopicRestore
 /// ```
 ///
-/// The topic is created first, because brokers delete the segments of topics that do not exist.
+/// The topic is created first, because brokers report the segments of topics that do not exist.
 /// Methods throw [RequestFailedException] with the reason if they fail.
 final class TargetCluster {
     private static final long POLL_MS = 200;
@@ -102,7 +102,7 @@ final class TargetCluster {
                 client.partitions(topic).isEmpty()
                         ? "the brokers have not created " + InternalTopics.REMOTE_LOG_METADATA
                         : null);
-        return RecordedSegments.read(client, client.partitions(topic).size(), topicIds);
+        return RecordedSegments.read(client, client.partitions(topic).size(), topicIds::contains);
     }
 
     /// Transfers the segments that earlier runs have borrowed, and returns their number.
@@ -134,7 +134,7 @@ final class TargetCluster {
     }
 
     private TopicRestore create(TopicPlan plan, RecordedSegments recorded) {
-        if (recorded.hasSegmentsOf(plan)) {
+        if (recorded.isDeleting(plan)) {
             throw new RequestFailedException(
                     "it was deleted in this cluster, which is deleting its segments");
         }

@@ -48,6 +48,7 @@ final class AlertsCluster implements AutoCloseable {
 
     private static final String NAME = "alerts";
     private static final String TIERED = "tiered";
+    private static final String ARCHIVE = "archive";
     private static final String DISKS = "disks";
     private static final String DAMAGED = "damaged";
     private static final int DISK_COUNT = 3;
@@ -193,6 +194,35 @@ final class AlertsCluster implements AutoCloseable {
     void repairStore() throws IOException {
         Files.delete(store);
         Files.move(files.resolve("store-aside"), store);
+    }
+
+    /// Tiers two partitions on node 4. One then loses its log, and the other has a wrong leader
+    /// epoch for a record that is only remote.
+    void damageTieredLogs() throws Exception {
+        create(ARCHIVE, 2, List.of(4), Map.of("remote.storage.enable", "true"));
+        for (int partition : List.of(0, 1)) {
+            send(ARCHIVE, partition).get();
+            send(ARCHIVE, partition).get();
+            var _ =
+                    Await.until(
+                            "a remote segment",
+                            () -> topics.lastTiered(ARCHIVE, partition),
+                            last -> last >= 0);
+        }
+        node(4).stop();
+        for (Path disk :
+                List.of(failingDisk, stallingDisk.path(), smallDisk.path().resolve("data"))) {
+            Folders.deleteTree(disk.resolve(ARCHIVE + "-0"));
+            Path log = disk.resolve(ARCHIVE + "-1");
+            if (Files.deleteIfExists(log.resolve("%020d.log".formatted(0)))) {
+                Files.writeString(log.resolve("leader-epoch-checkpoint"), "0\n1\n1 0\n");
+            }
+        }
+        node(4).start();
+    }
+
+    void deleteDamagedLogs() {
+        topics.delete(ARCHIVE);
     }
 
     /// Fails a log directory of node 4, with a directory at the path of a partition's next segment.

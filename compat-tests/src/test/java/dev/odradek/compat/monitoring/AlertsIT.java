@@ -44,6 +44,7 @@ class AlertsIT {
             scenario.damagedSegment();
             scenario.simultaneousFaults();
             scenario.lostQuorum();
+            scenario.lostTieredLog();
             scenario.impossibleDrain();
             scenario.overload();
             scenario.awaitNoAlerts();
@@ -145,6 +146,14 @@ class AlertsIT {
             // The restart that the failed disk needs would also reset these.
             awaitCleared("Odradek(LogDirectoryStalled|Disk.*|RemoteStorageFailing|NodeRestarting)");
             cluster.repairDisk();
+        }
+
+        void lostTieredLog() throws Exception {
+            cluster.damageTieredLogs();
+            awaitFiring("OdradekRemoteRecordsMissing", "node_id='4'");
+            awaitFiring("OdradekRemoteSegmentsOrphaned", "node_id='4'");
+            cluster.deleteDamagedLogs();
+            awaitCleared("OdradekRemote.*");
         }
 
         /// Node 3 is still stopped, so node 2 has the only in-sync replica of a partition.

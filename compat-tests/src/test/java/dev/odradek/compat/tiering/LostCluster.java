@@ -31,7 +31,7 @@ final class LostCluster {
 
     private static final String PADDING = "x".repeat(600);
     private static final long MONTH_MS = Duration.ofDays(30).toMillis();
-    private static final Map<String, String> TOPIC_CONFIGS =
+    static final Map<String, String> TOPIC_CONFIGS =
             Map.of(
                     "remote.storage.enable",
                     "true",

@@ -7,12 +7,21 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The requests that restoring a topic needs, sent with Kafka's clients. Each call blocks, has a
+/// The requests of the tools for tiered storage, sent with Kafka's clients. Each call blocks, has a
 /// timeout, and throws [ClusterClient.RequestFailedException] if it fails.
 public interface RestoreClient extends ClusterClient {
     /// A record without a key.
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     record Value(int partition, byte[] bytes) {}
+
+    /// The log of a partition's leader.
+    ///
+    /// @param epochEnds for each requested leader epoch, the offset at which the later ones begin
+    record LeaderLog(
+            long startOffset,
+            long localStartOffset,
+            long endOffset,
+            Map<Integer, Long> epochEnds) {}
 
     /// Returns the IDs of the topics that the client may describe, by name.
     Map<String, Uuid> topicIds();
@@ -45,4 +54,7 @@ public interface RestoreClient extends ClusterClient {
 
     /// Aborts the open transactions of a partition that began before an offset.
     void abortTransactions(String topic, int partition, long beforeOffset);
+
+    /// @param epochs none of them above the current leader epoch
+    LeaderLog leaderLog(String topic, int partition, Set<Integer> epochs);
 }

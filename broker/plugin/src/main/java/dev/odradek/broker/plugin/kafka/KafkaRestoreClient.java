@@ -27,6 +27,8 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.LogTruncationException;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -43,12 +45,16 @@ final class KafkaRestoreClient extends KafkaClusterClient implements RestoreClie
     private static final String CLIENT_ID = "odradek-restore";
     private static final int END_OFFSETS_TIMEOUT_MS = 3_000;
     private static final Duration POLL = Duration.ofSeconds(1);
+    private static final Duration VALIDATION_TIMEOUT = Duration.ofSeconds(15);
     private static final int EMPTY_POLLS_MAX = 60;
 
     private final Map<String, String> settings;
 
     KafkaRestoreClient(Map<String, String> settings) {
-        super(settings, CLIENT_ID, "the permissions that docs/reference/restore.md lists");
+        super(
+                settings,
+                CLIENT_ID,
+                "the permissions that docs/reference/restore.md or orphans.md lists");
         this.settings = settings;
     }
 
@@ -120,8 +126,7 @@ final class KafkaRestoreClient extends KafkaClusterClient implements RestoreClie
         return partitions.stream().map(index -> new TopicPartition(topic, index)).toList();
     }
 
-    @Override
-    public void read(String topic, Set<Integer> partitions, Consumer<byte[]> onValue) {
+    private KafkaConsumer<byte[], byte[]> newConsumer(String offsetReset) {
         var all =
                 settingsWith(
                         Map.of(
@@ -130,13 +135,16 @@ final class KafkaRestoreClient extends KafkaClusterClient implements RestoreClie
                                 ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG,
                                 false,
                                 ConsumerConfig.AUTO_OFFSET_RESET_CONFIG,
-                                "earliest",
+                                offsetReset,
                                 ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG,
                                 0));
-        try (var consumer =
-                Plugin.withPluginClassLoader(() ->
-                        new KafkaConsumer<>(
-                                all, new ByteArrayDeserializer(), new ByteArrayDeserializer()))) {
+        return Plugin.withPluginClassLoader(() ->
+                new KafkaConsumer<>(all, new ByteArrayDeserializer(), new ByteArrayDeserializer()));
+    }
+
+    @Override
+    public void read(String topic, Set<Integer> partitions, Consumer<byte[]> onValue) {
+        try (var consumer = newConsumer("earliest")) {
             consumer.assign(named(topic, partitions));
             Map<TopicPartition, Long> ends = consumer.endOffsets(consumer.assignment());
             int emptyPolls = 0;
@@ -236,5 +244,44 @@ final class KafkaRestoreClient extends KafkaClusterClient implements RestoreClie
                                 .all());
             }
         }
+    }
+
+    @Override
+    public LeaderLog leaderLog(String topic, int partition, Set<Integer> epochs) {
+        var named = new TopicPartition(topic, partition);
+        try (var consumer = newConsumer("none")) {
+            consumer.assign(List.of(named));
+            // This also finds the leader, without which the consumer would not validate a position.
+            long endOffset = Objects.requireNonNull(consumer.endOffsets(List.of(named)).get(named));
+            var ends = new TreeMap<Integer, Long>();
+            epochs.forEach(epoch -> ends.put(epoch, endOfEpoch(consumer, named, epoch)));
+            return new LeaderLog(
+                    offset(named, OffsetSpec.earliest()),
+                    offset(named, OffsetSpec.earliestLocal()),
+                    endOffset,
+                    ends);
+        } catch (KafkaException e) {
+            throw failure(e);
+        }
+    }
+
+    private long offset(TopicPartition partition, OffsetSpec spec) {
+        return get(admin.listOffsets(Map.of(partition, spec)).partitionResult(partition)).offset();
+    }
+
+    /// Kafka's clients send OffsetForLeaderEpoch only to validate a position (KIP-320). One that is
+    /// beyond the end of its epoch is reported as truncated to that end.
+    private static long endOfEpoch(
+            KafkaConsumer<?, ?> consumer, TopicPartition partition, int epoch) {
+        consumer.seek(partition, new OffsetAndMetadata(Long.MAX_VALUE, Optional.of(epoch), ""));
+        try {
+            var _ = consumer.position(partition, VALIDATION_TIMEOUT);
+        } catch (LogTruncationException e) {
+            OffsetAndMetadata end = e.divergentOffsets().get(partition);
+            if (end != null) {
+                return end.offset();
+            }
+        }
+        throw new RequestFailedException("the leader did not report the end of epoch " + epoch);
     }
 }
