@@ -62,7 +62,9 @@ final class Controls {
         this.wallMs = wallMs;
         registrations = new RegistrationControl(settings, sessions, recovery::onUncleanRestart);
         partitions = new PartitionControl(handovers);
-        elections = new RequestedElections(partitions, handovers, balancer.slowBrokers);
+        elections =
+                new RequestedElections(
+                        partitions, handovers, balancer.slowBrokers::onOperatorElections);
         brokers = new BrokerControl(sessions);
         balancer.extendHeartbeats(brokers);
         brokers.extendHeartbeats(PrivateTag.HANDOVER, handovers);

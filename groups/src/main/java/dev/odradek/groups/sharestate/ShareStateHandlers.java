@@ -15,15 +15,12 @@ import dev.odradek.wire.message.WriteShareGroupStateRequest;
 import dev.odradek.wire.message.WriteShareGroupStateResponse;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Handles the share state requests for one share partition: computes the result and the records to
 /// write.
 ///
 /// Source of rules and errors: Kafka 4.4.0 ShareCoordinatorShard.
 final class ShareStateHandlers {
-    private static final Logger log = LoggerFactory.getLogger(ShareStateHandlers.class);
     private static final int NO_EPOCH = -1;
     private static final int UNKNOWN = -1;
 
@@ -204,15 +201,7 @@ final class ShareStateHandlers {
         boolean isComparable =
                 state.hasLeaderEpoch()
                         || (shard.hasProgress(key) && state.endOffset() > history.endOffset());
-        long end = isComparable ? history.endOf(shard.leaderEpochSeen(key)) : Long.MAX_VALUE;
-        if (end < state.endOffset()) {
-            log.warn(
-                    "The state of {} reaches offset {}, but the partition's log was truncated to offset {}, probably by an unclean election. The records from there on will be delivered as new",
-                    key,
-                    state.endOffset(),
-                    end);
-        }
-        return end;
+        return isComparable ? history.endOf(shard.leaderEpochSeen(key)) : Long.MAX_VALUE;
     }
 
     static ReadShareGroupStateSummaryResponse.PartitionResult summarize(

@@ -1,7 +1,6 @@
 package dev.odradek.controller.partition;
 
 import dev.odradek.balance.PartitionId;
-import dev.odradek.controller.balance.slow.SlowBrokers;
 import dev.odradek.controller.decision.ClusterView;
 import dev.odradek.controller.decision.Decision;
 import dev.odradek.wire.message.ElectLeadersRequest;
@@ -12,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /// Handles ElectLeaders. The current leaders first get a short time to hand their partitions over.
 /// After that the elections take place anyway, because the operator may be replacing a leader that
@@ -21,17 +21,20 @@ public final class RequestedElections {
 
     private final PartitionControl partitions;
     private final HandoverControl handovers;
-    private final SlowBrokers slowBrokers;
+    private final UnaryOperator<Decision<ElectLeadersResponse>> observer;
 
+    /// @param observer sees the elections that the operator has requested, and returns them
     public RequestedElections(
-            PartitionControl partitions, HandoverControl handovers, SlowBrokers slowBrokers) {
+            PartitionControl partitions,
+            HandoverControl handovers,
+            UnaryOperator<Decision<ElectLeadersResponse>> observer) {
         this.partitions = partitions;
         this.handovers = handovers;
-        this.slowBrokers = slowBrokers;
+        this.observer = observer;
     }
 
     public Decision<ElectLeadersResponse> elect(ClusterView view, ElectLeadersRequest request) {
-        var immediate = slowBrokers.onOperatorElections(partitions.elect(view, request, Set.of()));
+        var immediate = observer.apply(partitions.elect(view, request, Set.of()));
         var deferred = new HashSet<PartitionId>();
         for (var record : immediate.records()) {
             if (record.message() instanceof PartitionChangeRecord change) {
@@ -61,8 +64,7 @@ public final class RequestedElections {
             @Override
             public Function<ClusterView, Decision<ElectLeadersResponse>> next(
                     Function<ClusterView, Decision<ElectLeadersResponse>> before) {
-                return view ->
-                        slowBrokers.onOperatorElections(partitions.elect(view, request, deferred));
+                return view -> observer.apply(partitions.elect(view, request, deferred));
             }
         };
     }
