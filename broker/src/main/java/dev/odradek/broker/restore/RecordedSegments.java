@@ -31,6 +31,9 @@ final class RecordedSegments {
     private final Predicate<Uuid> topicIds;
     private final Map<PartitionId, RemoteSegments> partitions = new HashMap<>();
 
+    /// The metadata partition with the existing records, which stay there if the topic grows.
+    private final Map<PartitionId, Integer> homes = new HashMap<>();
+
     private RecordedSegments(int metadataPartitions, Predicate<Uuid> topicIds) {
         this.metadataPartitions = metadataPartitions;
         this.topicIds = topicIds;
@@ -46,10 +49,12 @@ final class RecordedSegments {
         return recorded;
     }
 
-    private void apply(byte[] value) {
+    private void apply(RestoreClient.Value value) {
         CatalogRecord record;
         try {
-            record = CatalogRecords.decode(Unpooled.wrappedBuffer(value), UnaryOperator.identity());
+            record =
+                    CatalogRecords.decode(
+                            Unpooled.wrappedBuffer(value.bytes()), UnaryOperator.identity());
         } catch (MalformedMessageException _) {
             // Brokers skip such a record too, and log it.
             return;
@@ -61,6 +66,7 @@ final class RecordedSegments {
                             + e.getMessage());
         }
         if (record != null && topicIds.test(record.partition().topicId())) {
+            homes.put(record.partition(), value.partition());
             partitions.put(record.partition(), record.applyTo(of(record.partition())));
         }
     }
@@ -115,7 +121,9 @@ final class RecordedSegments {
 
     RestoreClient.Value recordOf(RemoteSegment change) {
         return new RestoreClient.Value(
-                CatalogRecords.partitionOf(change.partition(), metadataPartitions),
+                homes.getOrDefault(
+                        change.partition(),
+                        CatalogRecords.partitionOf(change.partition(), metadataPartitions)),
                 CatalogRecords.encode(change));
     }
 }

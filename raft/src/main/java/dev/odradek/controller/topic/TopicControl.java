@@ -514,6 +514,10 @@ public final class TopicControl {
                             + request.count()
                             + " would not be an increase.");
         }
+        ApiError unsafe = InternalTopicChecks.addPartitions(view.image(), topic.name());
+        if (unsafe.isFailure()) {
+            return unsafe;
+        }
         int additional = request.count() - count;
         var assignments = request.assignments();
         if (assignments != null && assignments.size() != additional) {

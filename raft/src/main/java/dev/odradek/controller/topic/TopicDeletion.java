@@ -112,7 +112,8 @@ public final class TopicDeletion {
         var records = new ArrayList<VersionedRecord>();
         MutationQuota quota = quotas.of(context, STRICT_QUOTA_VERSION);
         for (var topic : toDelete.values()) {
-            ApiError error = quota.take(topic.partitions().size());
+            ApiError unsafe = InternalTopicChecks.delete(view.image(), topic.name());
+            ApiError error = unsafe.isFailure() ? unsafe : quota.take(topic.partitions().size());
             if (!error.isFailure()) {
                 records.add(VersionedRecord.of(new RemoveTopicRecord().topicId(topic.id()), 0));
             }

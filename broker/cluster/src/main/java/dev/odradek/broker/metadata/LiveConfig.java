@@ -59,17 +59,45 @@ public final class LiveConfig implements MetadataPublisher.Subscriber {
         return config;
     }
 
-    private static Map<String, String> overrides(ClusterImage image, String topic) {
+    private Map<String, String> overrides(ClusterImage image, String topic) {
         Map<String, String> stored = image.configs().ofTopic(topic);
-        if (!topic.equals(InternalTopics.REMOTE_LOG_METADATA)) {
+        Map<String, String> cleanup = requiredCleanup(topic);
+        if (cleanup.isEmpty()) {
             return stored;
+        }
+        var enforced = new TreeMap<>(stored);
+        enforced.putAll(cleanup);
+        stored.forEach((name, value) -> {
+            if (!value.equals(enforced.get(name))) {
+                warnOnce.warn(
+                        "Ignoring %s=%s of topic %s, because it would delete state that is in use. Kafka brokers apply it, so set it to %s"
+                                .formatted(name, value, topic, enforced.get(name)));
+            }
+        });
+        if (!topic.equals(InternalTopics.REMOTE_LOG_METADATA)) {
+            return enforced;
         }
         // Local segments are deleted once this topic says that they are copied. If its records
         // were not flushed first, a power failure could keep the deletion and lose the record.
-        var enforced = new TreeMap<>(stored);
         enforced.put(TopicSettings.FLUSH_MESSAGES.name(), "1");
         enforced.put(TopicSettings.REMOTE_STORAGE_ENABLE.name(), "false");
         return enforced;
+    }
+
+    /// Returns the configs without which an internal topic would lose state. The broker enforces
+    /// them, because defaults, precreated topics and Kafka controllers bypass any validation.
+    private static Map<String, String> requiredCleanup(String topic) {
+        return switch (topic) {
+            case InternalTopics.GROUP_OFFSETS, InternalTopics.TRANSACTION_STATE ->
+                    Map.of(TopicSettings.CLEANUP_POLICY.name(), "compact");
+            // Their records are changes, so a later one does not replace an earlier one.
+            case InternalTopics.SHARE_GROUP_STATE, InternalTopics.REMOTE_LOG_METADATA ->
+                    Map.of(
+                            TopicSettings.CLEANUP_POLICY.name(), "delete",
+                            TopicSettings.RETENTION_MS.name(), "-1",
+                            TopicSettings.RETENTION_BYTES.name(), "-1");
+            default -> Map.of();
+        };
     }
 
     @Override

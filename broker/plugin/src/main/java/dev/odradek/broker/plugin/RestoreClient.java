@@ -44,7 +44,7 @@ public interface RestoreClient extends ClusterClient {
     void setTopicConfig(String topic, String name, @Nullable String value);
 
     /// Reads some partitions of a topic from their start to their current end.
-    void read(String topic, Set<Integer> partitions, Consumer<byte[]> onValue);
+    void read(String topic, Set<Integer> partitions, Consumer<Value> onValue);
 
     /// Writes records in order, each at most once, and waits until all are committed.
     void write(String topic, Stream<Value> values);

@@ -15,6 +15,7 @@ import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.TopicNames;
 import dev.odradek.wire.message.CreateTopicsRequest;
 import dev.odradek.wire.message.CreateTopicsRequest.CreatableTopic;
@@ -67,7 +68,8 @@ public final class TopicCreation implements TopicAutoCreation, CoordinatorDirect
             CoordinatorType coordinator = CoordinatorType.ofTopic(topic);
             if (coordinator != null) {
                 createTopic(coordinator);
-            } else {
+            } else if (!topic.equals(InternalTopics.REMOTE_LOG_METADATA)) {
+                // Tiered storage creates that topic itself, with more replicas than the default.
                 sendRequest(autoCreatedTopic(topic));
             }
         }

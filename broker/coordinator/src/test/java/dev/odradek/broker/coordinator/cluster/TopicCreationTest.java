@@ -61,6 +61,13 @@ class TopicCreationTest {
     }
 
     @Test
+    void leavesTheRemoteLogMetadataTopicToTieredStorage() {
+        creation.create(Set.of("__remote_log_metadata"));
+
+        assertThat(requests).isEmpty();
+    }
+
+    @Test
     void explicitBrokerDefaultsOverrideControllerDefaults() {
         creation("num.partitions=5", "default.replication.factor=3").create(Set.of("a"));
         assertThat(requests.getLast().topics())

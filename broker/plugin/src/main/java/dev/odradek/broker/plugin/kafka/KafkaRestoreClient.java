@@ -143,7 +143,7 @@ final class KafkaRestoreClient extends KafkaClusterClient implements RestoreClie
     }
 
     @Override
-    public void read(String topic, Set<Integer> partitions, Consumer<byte[]> onValue) {
+    public void read(String topic, Set<Integer> partitions, Consumer<Value> onValue) {
         try (var consumer = newConsumer("earliest")) {
             consumer.assign(named(topic, partitions));
             Map<TopicPartition, Long> ends = consumer.endOffsets(consumer.assignment());
@@ -158,7 +158,7 @@ final class KafkaRestoreClient extends KafkaClusterClient implements RestoreClie
                 }
                 for (var record : records) {
                     if (record.value() != null) {
-                        onValue.accept(record.value());
+                        onValue.accept(new Value(record.partition(), record.value()));
                     }
                 }
             }

@@ -74,7 +74,7 @@ public final class DeleteRecordsHandler
                 new DeleteRecordsPartitionResult()
                         .partitionIndex(requested.partitionIndex())
                         .lowWatermark(-1);
-        if (InternalTopics.isInternal(topic)) {
+        if (InternalTopics.isInternal(topic) || topic.equals(InternalTopics.REMOTE_LOG_METADATA)) {
             return result.errorCode(ErrorCode.INVALID_TOPIC_EXCEPTION.code());
         }
         switch (lookup.find(Uuid.ZERO, topic, requested.partitionIndex(), false)) {

@@ -145,6 +145,8 @@ class LogHandlersTest {
         assertThat(deleteError("none", 0, 0)).isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
         assertThat(deleteError("__consumer_offsets", 0, 0))
                 .isEqualTo(ErrorCode.INVALID_TOPIC_EXCEPTION);
+        assertThat(deleteError("__remote_log_metadata", 0, 0))
+                .isEqualTo(ErrorCode.INVALID_TOPIC_EXCEPTION);
         assertThat(deleteError("compacted", 0, 0)).isEqualTo(ErrorCode.POLICY_VIOLATION);
     }
 

@@ -142,6 +142,7 @@ public record CatalogSettings(
                                 // metadata of live segments.
                                 topicConfig(TopicSettings.RETENTION_BYTES, -1),
                                 topicConfig(TopicSettings.MIN_INSYNC_REPLICAS, minIsr),
+                                topicConfig(TopicSettings.UNCLEAN_LEADER_ELECTION_ENABLE, false),
                                 topicConfig(TopicSettings.REMOTE_STORAGE_ENABLE, false)));
         return topic;
     }

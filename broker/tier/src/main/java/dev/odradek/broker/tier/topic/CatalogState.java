@@ -32,6 +32,7 @@ final class CatalogState {
     private final CatalogContext context;
     private final MetadataPoller poller;
     private final Runnable onActivity;
+    private final Runnable onLocated;
     private final Set<PartitionId> assigned = new LinkedHashSet<>();
     private final Map<PartitionId, RemoteSegments> published = new ConcurrentHashMap<>();
     private final Set<PartitionId> custody = ConcurrentHashMap.newKeySet();
@@ -39,14 +40,17 @@ final class CatalogState {
     /// Empty until the topic exists.
     private final List<MetadataShard> shards = new ArrayList<>();
 
+    private ShardRouter router = new ShardRouter(shards);
     private Uuid topicId = Uuid.ZERO;
     private TopicsImage topics = TopicsImage.EMPTY;
     private Consumer<PartitionId> onChange = _ -> {};
 
     /// @param onActivity called when there may be something to [#trim] or to [#save]
-    CatalogState(CatalogContext context, Runnable onActivity) {
+    /// @param onLocated called when [#isLocated] may have become true for a partition
+    CatalogState(CatalogContext context, Runnable onActivity, Runnable onLocated) {
         this.context = context;
         this.onActivity = onActivity;
+        this.onLocated = onLocated;
         this.poller = new MetadataPoller(context, () -> shards.stream().map(MetadataShard::reader));
     }
 
@@ -70,15 +74,29 @@ final class CatalogState {
 
     /// Returns the shard of a partition. The state must be open.
     MetadataShard shardOf(PartitionId partition) {
-        return shards.get(CatalogRecords.partitionOf(partition, shards.size()));
+        return router.shardOf(partition);
+    }
+
+    /// Whether the shard of a partition is known.
+    boolean isLocated(PartitionId partition) {
+        return isOpen() && router.isLocated(partition);
+    }
+
+    /// Explains why a call has not completed. The state must be open.
+    String problem(PartitionId partition) {
+        return router.awaitedBy(partition).problem();
     }
 
     void assign(PartitionId partition) {
         if (assigned.add(partition) && isOpen()) {
-            MetadataShard shard = shardOf(partition);
-            shard.load(partition);
-            publish(shard, partition);
+            load(partition);
         }
+    }
+
+    private void load(PartitionId partition) {
+        MetadataShard shard = shardOf(partition);
+        shard.load(partition);
+        publish(shard, partition);
     }
 
     void release(PartitionId partition) {
@@ -96,10 +114,15 @@ final class CatalogState {
                         && topic.partitions().size() == shards.size())) {
             return false;
         }
-        log.error(
-                "{} was {}. Remote segments whose metadata was lost with this change cannot be read or deleted",
-                InternalTopics.REMOTE_LOG_METADATA,
-                topic != null && topic.id().equals(topicId) ? "given more partitions" : "deleted");
+        if (topic != null && topic.id().equals(topicId)) {
+            log.error(
+                    "{} was given more partitions. This broker still finds the existing records, but Kafka brokers will not after a restart. Leave remote.log.metadata.topic.num.partitions unchanged",
+                    topic.name());
+        } else {
+            log.error(
+                    "{} was deleted. Remote segments whose metadata was lost with this change cannot be read or deleted",
+                    InternalTopics.REMOTE_LOG_METADATA);
+        }
         close();
         shards.clear();
         published.clear();
@@ -118,6 +141,11 @@ final class CatalogState {
                                 && snapshot.states().size() == count
                         ? snapshot.states()
                         : Collections.nCopies(count, ReplayState.Saved.EMPTY);
+        boolean mayHaveGrown =
+                count != context.settings().partitions()
+                        || topic.id().equals(topicId)
+                        || (snapshot != null && snapshot.states().size() != count);
+        router = new ShardRouter(shards);
         topicId = topic.id();
         topics = all;
         for (int i = 0; i < count; i++) {
@@ -130,6 +158,10 @@ final class CatalogState {
                             partition -> isOrphanOf(shards.get(index), partition),
                             () -> onProgress(shards.get(index))));
         }
+        if (mayHaveGrown) {
+            router.readAll();
+        }
+        shards.forEach(router::onProgress);
         assigned.forEach(partition -> shardOf(partition).load(partition));
         shards.forEach(this::review);
     }
@@ -159,6 +191,10 @@ final class CatalogState {
             return;
         }
         shard.reader().sync();
+        loadOrphans(shard);
+    }
+
+    private void loadOrphans(MetadataShard shard) {
         for (PartitionId partition : shard.state().partitions()) {
             if (isOrphanOf(shard, partition)) {
                 shard.load(partition);
@@ -178,8 +214,12 @@ final class CatalogState {
     }
 
     private void onProgress(MetadataShard shard) {
+        if (router.onProgress(shard)) {
+            // In a later task, because loading may rewind the reader that is reporting.
+            context.queue().tryExecute(this::reroute);
+        }
         for (PartitionId partition : shard.state().takeChanged()) {
-            publish(shard, partition);
+            publish(shardOf(partition), partition);
         }
         poller.include(shard.reader());
         if (shard.state().recordsSinceSaved() > 0) {
@@ -187,8 +227,16 @@ final class CatalogState {
         }
     }
 
+    private void reroute() {
+        if (isOpen()) {
+            assigned.forEach(this::load);
+            shards.forEach(this::loadOrphans);
+            onLocated.run();
+        }
+    }
+
     private void publish(MetadataShard shard, PartitionId partition) {
-        RemoteSegments segments = shard.state().segments(partition);
+        RemoteSegments segments = isLocated(partition) ? shard.state().segments(partition) : null;
         boolean isInCustody =
                 segments != null && !segments.isEmpty() && isOrphanOf(shard, partition);
         if (!isInCustody) {
@@ -215,6 +263,7 @@ final class CatalogState {
                 if (!published.containsKey(partition)
                         && !assigned.contains(partition)
                         && !mayEnterCustody
+                        && !router.isDisplaced(partition)
                         && !isInUse.test(partition)) {
                     shard.state().unfollow(partition);
                 }

@@ -35,6 +35,7 @@ final class ReplayState {
 
     private final Map<PartitionId, Entry> entries = new LinkedHashMap<>();
     private final Set<PartitionId> changed = new LinkedHashSet<>();
+    private final List<PartitionId> discovered = new ArrayList<>();
     private final Set<Entry> loading = new LinkedHashSet<>();
     private final Predicate<PartitionId> followsNew;
     private final BiConsumer<Long, String> onMalformed;
@@ -89,6 +90,7 @@ final class ReplayState {
             entry.segments = partition.segments();
             entry.nextOffset = endOffset;
             entries.put(entry.id, entry);
+            discovered.add(entry.id);
             if (entry.segments != null) {
                 loading.add(entry);
             }
@@ -119,6 +121,18 @@ final class ReplayState {
     /// Returns the partitions that have records or are followed.
     List<PartitionId> partitions() {
         return List.copyOf(entries.keySet());
+    }
+
+    boolean hasRecords(PartitionId partition) {
+        Entry entry = entries.get(partition);
+        return entry != null && entry.firstOffset != NO_OFFSET;
+    }
+
+    /// Returns the partitions whose first record has been seen since the last call.
+    List<PartitionId> takeDiscovered() {
+        List<PartitionId> taken = List.copyOf(discovered);
+        discovered.clear();
+        return taken;
     }
 
     /// Returns the segments of a partition, or null unless it is followed and loaded.
@@ -249,6 +263,7 @@ final class ReplayState {
         }
         if (entry.firstOffset == NO_OFFSET) {
             entry.firstOffset = offset;
+            discovered.add(entry.id);
         }
         return entry;
     }

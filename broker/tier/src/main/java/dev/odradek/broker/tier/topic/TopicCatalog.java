@@ -40,6 +40,7 @@ import org.slf4j.LoggerFactory;
 /// | --- | --- |
 /// | [TopicCatalog] | passes calls to the catalog's queue, and bounds their duration |
 /// | [CatalogState] | decides which partitions are followed, and publishes their segments |
+/// | [ShardRouter] | finds the shard of a partition |
 /// | [MetadataShard] | reads and writes one partition of the topic |
 /// | [CatalogSnapshot] | spares the replay at startup |
 public final class TopicCatalog implements SegmentCatalog {
@@ -69,6 +70,8 @@ public final class TopicCatalog implements SegmentCatalog {
 
     // Owned by the queue.
     private final Set<Call> calls = new LinkedHashSet<>();
+    // The calls that have not begun, because their shard is not known yet.
+    private final Set<Call> waiting = new LinkedHashSet<>();
     private TopicsImage topics = TopicsImage.EMPTY;
     private @Nullable CatalogSnapshot snapshot;
     private boolean isSnapshotPending = true;
@@ -130,7 +133,7 @@ public final class TopicCatalog implements SegmentCatalog {
                         clock,
                         RateLimitedLog.forFailures(log));
         this.file = file;
-        this.state = new CatalogState(context, this::scheduleMaintenance);
+        this.state = new CatalogState(context, this::scheduleMaintenance, this::beginWaiting);
         this.creator = new TopicCreator(context, () -> isClosed || topic() != null);
         ScheduledTask deadline = queue.schedule(SNAPSHOT_WAIT_MS, () -> onSnapshot(null));
         snapshots.execute(() -> {
@@ -179,7 +182,7 @@ public final class TopicCatalog implements SegmentCatalog {
         } else if (!topic.partitions().isEmpty()) {
             state.open(topic, topics, snapshot);
             snapshot = null;
-            List.copyOf(calls).forEach(this::begin);
+            beginWaiting();
             scheduleMaintenance();
         }
     }
@@ -298,16 +301,21 @@ public final class TopicCatalog implements SegmentCatalog {
                             timeout.cancel();
                             queue.tryExecute(() -> {
                                 calls.remove(call);
+                                waiting.remove(call);
                                 scheduleMaintenance();
                             });
                         });
-        if (state.isOpen()) {
-            begin(call);
-        }
+        waiting.add(call);
+        begin(call);
+    }
+
+    private void beginWaiting() {
+        List.copyOf(waiting).forEach(this::begin);
     }
 
     private void begin(Call call) {
-        if (!call.result().isDone()) {
+        if (!call.result().isDone() && state.isLocated(call.partition())) {
+            waiting.remove(call);
             MetadataShard shard = state.shardOf(call.partition());
             shard.state().follow(call.partition());
             call.start().accept(shard);
@@ -317,7 +325,7 @@ public final class TopicCatalog implements SegmentCatalog {
 
     private String problem(PartitionId partition) {
         if (state.isOpen()) {
-            return state.shardOf(partition).problem();
+            return state.problem(partition);
         }
         return isConnected
                 ? InternalTopics.REMOTE_LOG_METADATA + " does not exist: " + creator.problem()

@@ -37,6 +37,7 @@ abstract class CatalogFixture {
     final FakeMetadataTopic topic = new FakeMetadataTopic(tasks.queue("brokers", 1));
     final SimDisk disk = new SimDisk(new Random(1), clock, MetadataOrder.JOURNALLED);
     final List<PartitionId> changes = new ArrayList<>();
+    int configuredPartitions = FakeMetadataTopic.PARTITIONS;
     private long nextSegment;
 
     static BrokerConfig config(Map<String, String> overrides) {
@@ -56,7 +57,11 @@ abstract class CatalogFixture {
         var catalog =
                 new TopicCatalog(
                         brokerId,
-                        CatalogSettings.of(config(Map.of())),
+                        CatalogSettings.of(
+                                config(
+                                        Map.of(
+                                                "rlmm.config.remote.log.metadata.topic.num.partitions",
+                                                Integer.toString(configuredPartitions)))),
                         tasks,
                         clock,
                         new SnapshotFile(disk.mount(), directory),

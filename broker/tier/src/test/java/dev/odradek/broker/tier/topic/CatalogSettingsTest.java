@@ -53,6 +53,8 @@ class CatalogSettingsTest {
                                 "-1",
                                 "min.insync.replicas",
                                 minIsr,
+                                "unclean.leader.election.enable",
+                                "false",
                                 "remote.storage.enable",
                                 "false"));
     }

@@ -150,6 +150,17 @@ final class FakeMetadataTopic {
         publish(records);
     }
 
+    /// Adds partitions, as a Kafka controller permits. [#append] keeps the original count, as a
+    /// running Kafka broker does.
+    void growTo(int count) {
+        var records = new ArrayList<Message>();
+        while (logs.size() < count) {
+            logs.add(new Log());
+            records.add(registration(logs.size() - 1));
+        }
+        publish(records);
+    }
+
     void delete() {
         Uuid deleted = topicId;
         topicId = Uuid.ZERO;

@@ -1,0 +1,45 @@
+package dev.odradek.controller.topic;
+
+import dev.odradek.controller.spi.ApiError;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.TopicImage;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.InternalTopics;
+
+/// Rejects changes to internal topics that would irreversibly cut other data off from its state.
+final class InternalTopicChecks {
+    private InternalTopicChecks() {}
+
+    /// State is found by a hash modulo the partition count, and partitions cannot be removed again.
+    static ApiError addPartitions(ClusterImage image, String topic) {
+        if (InternalTopics.isInternal(topic)) {
+            return new ApiError(
+                    ErrorCode.POLICY_VIOLATION,
+                    "Cannot add partitions to %s: after their next restart, brokers would look for its state in other partitions."
+                            .formatted(topic));
+        }
+        return unlessTiering(image, topic, "add partitions to");
+    }
+
+    /// Deleting a coordinator's topic is permitted, because it deletes only that topic's state.
+    static ApiError delete(ClusterImage image, String topic) {
+        return unlessTiering(image, topic, "delete");
+    }
+
+    private static ApiError unlessTiering(ClusterImage image, String topic, String action) {
+        if (!topic.equals(InternalTopics.REMOTE_LOG_METADATA)) {
+            return ApiError.NONE;
+        }
+        for (TopicImage other : image.topics().byName().values()) {
+            String isTiered =
+                    image.configs().ofTopic(other.name()).getOrDefault("remote.storage.enable", "");
+            if (Boolean.parseBoolean(isTiered.trim())) {
+                return new ApiError(
+                        ErrorCode.POLICY_VIOLATION,
+                        "Cannot %s %s while topic %s is tiered: its remote records would become unreadable."
+                                .formatted(action, topic, other.name()));
+            }
+        }
+        return ApiError.NONE;
+    }
+}

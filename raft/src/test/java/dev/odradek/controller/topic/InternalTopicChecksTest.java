@@ -1,0 +1,67 @@
+package dev.odradek.controller.topic;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.controller.TestCluster;
+import dev.odradek.metadata.ConfigResource;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.InternalTopics;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.CreatePartitionsRequest;
+import dev.odradek.wire.message.CreatePartitionsRequest.CreatePartitionsTopic;
+import dev.odradek.wire.message.DeleteTopicsRequest;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class InternalTopicChecksTest {
+    private static final String METADATA = InternalTopics.REMOTE_LOG_METADATA;
+
+    private final TestCluster cluster = TestCluster.fresh().brokers(1);
+
+    private ErrorCode grow(String name, int count) {
+        var topic = new CreatePartitionsTopic().name(name).count(count).assignments(null);
+        var request = new CreatePartitionsRequest().topics(List.of(topic));
+        return ErrorCode.of(
+                cluster.call(Apis.CREATE_PARTITIONS, request).results().getFirst().errorCode());
+    }
+
+    private ErrorCode delete(String name) {
+        var request =
+                new DeleteTopicsRequest()
+                        .topics(List.of(new DeleteTopicsRequest.DeleteTopicState().name(name)));
+        return ErrorCode.of(
+                cluster.call(Apis.DELETE_TOPICS, request).responses().getFirst().errorCode());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"__consumer_offsets", "__transaction_state", "__share_group_state"})
+    void coordinatorTopicsKeepTheirPartitionCount(String topic) {
+        cluster.create(topic, 1, 1);
+
+        assertThat(grow(topic, 2)).isEqualTo(ErrorCode.POLICY_VIOLATION);
+        assertThat(delete(topic)).isEqualTo(ErrorCode.NONE);
+    }
+
+    @Test
+    void protectsRemoteLogMetadataOnlyWhileATopicIsTiered() {
+        cluster.create(METADATA, 1, 1);
+        cluster.create("orders", 1, 1);
+        assertThat(grow(METADATA, 2)).isEqualTo(ErrorCode.NONE);
+
+        assertThat(
+                        cluster.alterConfig(
+                                ConfigResource.Type.TOPIC,
+                                "orders",
+                                "remote.storage.enable",
+                                0,
+                                "true"))
+                .isZero();
+        assertThat(grow(METADATA, 3)).isEqualTo(ErrorCode.POLICY_VIOLATION);
+        assertThat(delete(METADATA)).isEqualTo(ErrorCode.POLICY_VIOLATION);
+
+        assertThat(delete("orders")).isEqualTo(ErrorCode.NONE);
+        assertThat(delete(METADATA)).isEqualTo(ErrorCode.NONE);
+    }
+}
