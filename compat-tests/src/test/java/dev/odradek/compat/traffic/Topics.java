@@ -140,19 +140,29 @@ public record Topics(String bootstrap) {
     /// Makes a broker the last replica of each partition of the topic, and elects the preferred
     /// leaders.
     public void moveLeadersFrom(String topic, int brokerId) {
-        Map<TopicPartition, Optional<NewPartitionReassignment>> reordered = new HashMap<>();
+        Map<TopicPartition, List<Integer>> reordered = new HashMap<>();
         for (TopicPartitionInfo partition : partitions(topic)) {
             List<Integer> replicas =
                     partition.replicas().stream()
                             .map(Node::id)
                             .sorted(Comparator.comparing(id -> id == brokerId))
                             .toList();
-            reordered.put(
-                    new TopicPartition(topic, partition.partition()),
-                    Optional.of(new NewPartitionReassignment(replicas)));
+            reordered.put(new TopicPartition(topic, partition.partition()), replicas);
         }
-        execute(admin -> admin.alterPartitionReassignments(reordered).all());
+        reassign(reordered);
         electPreferredLeaders(topic);
+    }
+
+    /// Starts reassignments, without waiting for them.
+    public void reassign(Map<TopicPartition, List<Integer>> targets) {
+        Map<TopicPartition, Optional<NewPartitionReassignment>> requested = new HashMap<>();
+        targets.forEach((partition, replicas) ->
+                requested.put(partition, Optional.of(new NewPartitionReassignment(replicas))));
+        execute(admin -> admin.alterPartitionReassignments(requested).all());
+    }
+
+    public boolean isReassigning() {
+        return !execute(admin -> admin.listPartitionReassignments().reassignments()).isEmpty();
     }
 
     /// Returns the IDs of the brokers that lead a partition of the topic.
