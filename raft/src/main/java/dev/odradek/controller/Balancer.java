@@ -10,12 +10,14 @@ import dev.odradek.controller.balance.MetadataWriter;
 import dev.odradek.controller.balance.fence.EarlyFenceControl;
 import dev.odradek.controller.balance.slow.SlowBrokers;
 import dev.odradek.controller.broker.BrokerControl;
+import dev.odradek.controller.broker.BrokerSessions;
 import dev.odradek.controller.decision.ClusterView;
 import dev.odradek.controller.decision.Decision;
 import dev.odradek.controller.spi.ControllerSettings;
 import dev.odradek.controller.spi.Quorum;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.raft.driver.CommittedBatch;
+import dev.odradek.raft.driver.LeaderAndEpoch;
 import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.wire.PrivateTag;
 import java.util.List;
@@ -27,7 +29,7 @@ import java.util.function.Supplier;
 final class Balancer {
     final SlowBrokers slowBrokers = new SlowBrokers();
     final BalanceControl moves;
-    final EarlyFenceControl earlyFences;
+    private final EarlyFenceControl earlyFences;
 
     /// @param newest supplies the state that includes all appended records
     /// @param append appends the records of a decision, unless leadership is lost
@@ -72,6 +74,23 @@ final class Balancer {
     void onSnapshot(ClusterImage committed) {
         earlyFences.onSnapshot(committed);
         moves.onSnapshot(committed);
+    }
+
+    void onAppended(ClusterImage before, List<VersionedRecord> records) {
+        moves.onAppended(before, records);
+    }
+
+    void onLeaderChange(LeaderAndEpoch leader) {
+        earlyFences.onLeaderChange(leader);
+    }
+
+    /// Called before the controller appends its first records.
+    void beforeActivation(BrokerSessions sessions) {
+        earlyFences.activate(sessions);
+    }
+
+    void onActivated() {
+        moves.onActive(true);
     }
 
     void deactivate() {

@@ -310,7 +310,7 @@ public final class Controller implements QuorumListener {
                         records,
                         () -> quorum.append(epoch, records));
         updateSessions(records, last, newest());
-        balancer.moves.onAppended(before, records);
+        balancer.onAppended(before, records);
         recovery.onAppended(records, newest());
     }
 
@@ -419,7 +419,7 @@ public final class Controller implements QuorumListener {
             deactivate();
             knowsLeader |= leader.isKnown();
             leaderId = leader.leaderId();
-            balancer.earlyFences.onLeaderChange(leader);
+            balancer.onLeaderChange(leader);
             if (leader.isKnown()) {
                 meters.recordLeaderChange();
             }
@@ -457,7 +457,7 @@ public final class Controller implements QuorumListener {
         claimedEpoch = epoch;
         recovery.reset(epoch);
         sessions.reset(newest(), clock.monotonicMs());
-        balancer.earlyFences.activate(sessions);
+        balancer.beforeActivation(sessions);
         handovers.activate();
         try {
             appendBatch(
@@ -479,7 +479,7 @@ public final class Controller implements QuorumListener {
             quorum.resign(epoch);
             return;
         }
-        balancer.moves.onActive(true);
+        balancer.onActivated();
         tasks.add(
                 0,
                 this::sessionCheckMs,

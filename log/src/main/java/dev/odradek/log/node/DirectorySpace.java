@@ -22,9 +22,7 @@ public final class DirectorySpace {
     private final Disk disk;
     private final Path path;
     private final TimedWorker worker;
-    private volatile DiskSpace last = DiskSpace.UNKNOWN;
-    private volatile long reservedBytes;
-    private volatile long device = Disk.UNKNOWN_DEVICE;
+    private volatile DiskVolume last = DiskVolume.UNKNOWN;
 
     public DirectorySpace(Disk disk, Tasks tasks, Path path) {
         this.disk = disk;
@@ -37,7 +35,8 @@ public final class DirectorySpace {
         if (!worker.isBlocked()) {
             worker.run(() -> measure(false));
         }
-        return last;
+        DiskVolume volume = last;
+        return new DiskSpace(volume.totalBytes(), volume.usableBytes());
     }
 
     /// Like [#get()], but takes two more system calls, so only the balancer uses it.
@@ -45,22 +44,24 @@ public final class DirectorySpace {
         if (!worker.isBlocked()) {
             worker.run(() -> measure(true));
         }
-        DiskSpace space = last;
-        return space.isKnown()
-                ? new DiskVolume(space.totalBytes(), space.usableBytes(), reservedBytes, device)
-                : DiskVolume.UNKNOWN;
+        return last;
     }
 
     private void measure(boolean includesVolume) {
         try {
-            var space = new DiskSpace(disk.totalBytes(path), disk.usableBytes(path));
-            if (includesVolume) {
-                reservedBytes = Math.max(0, disk.freeBytes(path) - space.usableBytes());
-                device = disk.device(path);
-            }
-            last = space;
+            long totalBytes = disk.totalBytes(path);
+            long usableBytes = disk.usableBytes(path);
+            last =
+                    includesVolume
+                            ? new DiskVolume(
+                                    totalBytes,
+                                    usableBytes,
+                                    Math.max(0, disk.freeBytes(path) - usableBytes),
+                                    disk.device(path))
+                            : new DiskVolume(
+                                    totalBytes, usableBytes, last.reservedBytes(), last.device());
         } catch (IOException e) {
-            last = DiskSpace.UNKNOWN;
+            last = DiskVolume.UNKNOWN;
             failures.warn(() ->
                     "Failed to read the size of the file system of "
                             + path

@@ -156,8 +156,7 @@ public final class ClusterConfigRules implements ConfigRules {
     public @Nullable String defaultValue(ConfigResource.Type type, String name) {
         Setting<?> setting = find(type, name);
         // Kafka's lists ignore the properties file here. For the drain list, adding one broker
-        // would
-        // then silently end the drain of others.
+        // would then silently end the drain of others.
         String inFile = node.get().fileValues().get(name);
         if (inFile != null && OwnBalancerSettings.DRAIN.equals(setting)) {
             return inFile;
