@@ -86,7 +86,7 @@ public final class StorageCompatibility {
         Predicate<String> tiered;
         if (!outline.tieredTopics().isEmpty()) {
             tiered = outline.tieredTopics()::contains;
-        } else if (outline.features().isEmpty() && hasRemoteIndexCache(disk, config)) {
+        } else if (outline.features().isEmpty() && hasUsedTiering(disk, config)) {
             // The metadata directory is new, so the topic configs are not known yet. Assume that
             // any topic may use tiered storage.
             tiered = _ -> true;
@@ -110,9 +110,11 @@ public final class StorageCompatibility {
         }
     }
 
-    private static boolean hasRemoteIndexCache(Disk disk, BrokerConfig config) {
+    private static boolean hasUsedTiering(Disk disk, BrokerConfig config) {
         return config.logDirs().stream()
-                .anyMatch(directory -> disk.exists(directory.resolve(TieredLog.INDEX_CACHE)));
+                .anyMatch(directory ->
+                        disk.exists(directory.resolve(TieredLog.INDEX_CACHE))
+                                || disk.exists(directory.resolve(TieredLog.CATALOG_SNAPSHOT)));
     }
 
     private static StorageException tieringRequired(TieredLog found) {

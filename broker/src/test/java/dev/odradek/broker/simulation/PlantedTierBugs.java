@@ -79,7 +79,7 @@ final class PlantedTierBugs {
                                             "broker.tier.copy.Expirer",
                                             "expiredOrphans",
                                             "expiryMs"))
-                            .foundBy(HealedTier.DELETIONS_DECIDED, 1, LONG),
+                            .foundBy(HealedTier.DELETIONS_DECIDED, 2, LONG),
                     bug(STATE, "REBUILT_WITHOUT_PRODUCERS")
                             .describedAs(
                                     "a follower that starts from the remote tier ignores the producer snapshot")
@@ -174,7 +174,7 @@ final class PlantedTierBugs {
                                     "segments remain if their topic is deleted while its replicas are down")
                             .plantedBy(
                                     dropCall("broker.tier.copy.Sweep", "examine", "afterCatchUp"))
-                            .foundBy(HealedTier.NO_ORPHANS, 5, LONG));
+                            .foundBy(HealedTier.NO_ORPHANS, 34, LONG));
 
     private PlantedTierBugs() {}
 }

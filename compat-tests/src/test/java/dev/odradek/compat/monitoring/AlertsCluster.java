@@ -106,6 +106,8 @@ final class AlertsCluster implements AutoCloseable {
         settings.put("rlmm.config.remote.log.metadata.topic.num.partitions", "1");
         settings.put("remote.log.manager.task.retry.backoff.max.ms", "500");
         if (id == 4) {
+            settings.put("log.initial.task.delay.ms", "0");
+            settings.put("log.retention.check.interval.ms", "500");
             settings.put("metadata.log.dir", files.resolve("metadata").toString());
             settings.put(
                     "log.dirs",
@@ -199,22 +201,26 @@ final class AlertsCluster implements AutoCloseable {
     /// Tiers two partitions on node 4. One then loses its log, and the other has a wrong leader
     /// epoch for a record that is only remote.
     void damageTieredLogs() throws Exception {
-        create(ARCHIVE, 2, List.of(4), Map.of("remote.storage.enable", "true"));
+        create(
+                ARCHIVE,
+                2,
+                List.of(4),
+                Map.of("remote.storage.enable", "true", "local.retention.bytes", "1"));
         for (int partition : List.of(0, 1)) {
             send(ARCHIVE, partition).get();
             send(ARCHIVE, partition).get();
             var _ =
                     Await.until(
-                            "a remote segment",
-                            () -> topics.lastTiered(ARCHIVE, partition),
-                            last -> last >= 0);
+                            "a record that is only remote",
+                            () -> topics.localStart(ARCHIVE, partition),
+                            start -> start > 0);
         }
         node(4).stop();
         for (Path disk :
                 List.of(failingDisk, stallingDisk.path(), smallDisk.path().resolve("data"))) {
             Folders.deleteTree(disk.resolve(ARCHIVE + "-0"));
             Path log = disk.resolve(ARCHIVE + "-1");
-            if (Files.deleteIfExists(log.resolve("%020d.log".formatted(0)))) {
+            if (Files.deleteIfExists(log.resolve("leader-epoch-checkpoint"))) {
                 Files.writeString(log.resolve("leader-epoch-checkpoint"), "0\n1\n1 0\n");
             }
         }

@@ -29,6 +29,9 @@ public record TieredLog(Path directory, long startOffset, long localStartOffset)
     /// The directory that Kafka creates in a log directory when tiered storage is enabled.
     public static final String INDEX_CACHE = "remote-log-index-cache";
 
+    /// The file in which a broker with tiered storage caches the remote log metadata.
+    public static final String CATALOG_SNAPSHOT = ".odradek-remote-segments";
+
     private static final long UNKNOWN = -1;
 
     /// Searches a log directory for a log with remote segments, without changing anything.

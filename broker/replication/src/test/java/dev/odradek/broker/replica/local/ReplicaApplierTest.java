@@ -330,6 +330,10 @@ class ReplicaApplierTest {
 
     @Test
     void givesUpRemoteRecordsOnceTheTopicConfigIsCurrent() {
+        config =
+                config.with(
+                        new TieringConfig(
+                                false, false, /* deleteOnDisable= */ true, -1, -1, 0, -1));
         PartitionLog loaded = logWithRemoteRecordsBelow(10);
         apply(broker(EPOCH - 1), topic("a", FIRST), partition(FIRST, 0, BROKER, 0));
 

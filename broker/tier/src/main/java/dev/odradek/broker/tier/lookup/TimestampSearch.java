@@ -10,6 +10,7 @@ import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.remote.CountedSegment;
 import dev.odradek.log.remote.RemoteSegments;
 import dev.odradek.log.remote.TierCoverage;
+import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.RecordBatchView;
 import dev.odradek.wire.record.RecordCursor;
@@ -92,7 +93,10 @@ final class TimestampSearch {
     }
 
     /// Returns the first of the matches with the largest timestamp, or [OffsetQuery#NO_MATCH].
-    Found largest(Source source, CountedSegment firstCandidate) throws StoreException {
+    OffsetQuery largest(Source source, CountedSegment firstCandidate) throws StoreException {
+        if (hasGapBefore(localStartOffset)) {
+            return new OffsetQuery.Failed(ErrorCode.REPLICA_NOT_AVAILABLE);
+        }
         List<CountedSegment> candidates = new ArrayList<>();
         for (CountedSegment each = firstCandidate; each != null; each = candidateAfter(each)) {
             candidates.add(each);

@@ -2,6 +2,7 @@ package dev.odradek.broker.tier.topic;
 
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.logging.RateLimitedLog;
+import dev.odradek.log.node.TieredLog;
 import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.codec.MalformedMessageException;
 import java.io.IOException;
@@ -15,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /// other effect than a slower start. Methods block on the disk.
 final class SnapshotFile {
     /// Kafka ignores regular files in a log directory.
-    static final String NAME = ".odradek-remote-segments";
+    static final String NAME = TieredLog.CATALOG_SNAPSHOT;
 
     private static final Logger log = LoggerFactory.getLogger(TopicCatalog.class);
     private static final long SIZE_BYTES_MAX = 1L << 30;

@@ -15,6 +15,7 @@ import dev.odradek.broker.tier.store.StoreException;
 import dev.odradek.broker.tier.store.StoreException.Kind;
 import dev.odradek.broker.tier.store.StoreHealth.Operation;
 import dev.odradek.log.MessageConfig;
+import dev.odradek.log.OffsetForTime;
 import dev.odradek.log.remote.IndexType;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.SegmentState;
@@ -372,5 +373,16 @@ class TimestampSearchTest {
         assertThat(searches)
                 .map(CompletableFuture::resultNow)
                 .containsOnly(new Failed(ErrorCode.REPLICA_NOT_AVAILABLE));
+    }
+
+    @Test
+    void largestTimestampIsUnknownWhileTheLogHasAGap() {
+        remoteSegment(10);
+        append(99);
+        var _ = TestTiering.rollAndCopy(tier.log);
+        remoteSegment(30);
+
+        assertThat(search(OffsetForTime.MAX_TIMESTAMP))
+                .isEqualTo(new OffsetQuery.Failed(ErrorCode.REPLICA_NOT_AVAILABLE));
     }
 }
