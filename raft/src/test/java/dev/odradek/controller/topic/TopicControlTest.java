@@ -412,6 +412,9 @@ class TopicControlTest {
         cluster.alterConfig(
                 ConfigResource.Type.TOPIC, "t", "unclean.leader.election.enable", 0, "true");
         assertThat(cluster.reassign("t", null)).isZero();
+        assertThat(cluster.partition("t", 0).leader()).isEqualTo(3);
+
+        cluster.expandIsr(topicId, 0, cluster.partition("t", 0));
         assertThat(cluster.partition("t", 0).replicas()).containsExactly(1);
         assertThat(cluster.partition("t", 0).leader()).isEqualTo(1);
     }
