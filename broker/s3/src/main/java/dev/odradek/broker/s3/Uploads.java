@@ -112,10 +112,16 @@ final class Uploads {
                     calls.run(
                             ABORT_ACTION,
                             key,
-                            s3 ->
-                                    s3.listMultipartUploads(request ->
+                            s3 -> {
+                                try {
+                                    return s3.listMultipartUploads(request ->
                                                     request.bucket(settings.bucket()).prefix(key))
-                                            .uploads());
+                                            .uploads();
+                                } catch (NoSuchUploadException _) {
+                                    // Some servers, such as rclone, report an empty list so.
+                                    return List.of();
+                                }
+                            });
             for (MultipartUpload upload : found) {
                 if (key.equals(upload.key())) {
                     abort(key, upload.uploadId());

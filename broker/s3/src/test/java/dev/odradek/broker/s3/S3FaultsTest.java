@@ -171,6 +171,15 @@ class S3FaultsTest {
     }
 
     @Test
+    void takesNoSuchUploadForAnEmptyListOfUploads() throws Exception {
+        server.script(exchange -> exchange.respondWithError(404, "NoSuchUpload", ""));
+
+        store().abortUploads("a");
+
+        assertThat(warnings).isEmpty();
+    }
+
+    @Test
     void warnsOnceIfUploadsMayNotBeListed() throws Exception {
         server.script(exchange -> exchange.respondWithError(403, "AccessDenied", ""));
         S3Store store = store();
