@@ -63,7 +63,8 @@ public final class RestoreTool {
                         tasks,
                         new HandleCache(new RealDisk(), DOWNLOAD_THREADS),
                         new SecureRandom());
-        try (BucketStore store = BucketStores.open(bucketSettings(config, plugins), environment);
+        try (BucketStore store =
+                        BucketStores.open(bucketSettings(options, config, plugins), environment);
                 RestoreClient client = connect(options, plugins)) {
             TargetCluster cluster =
                     client == null
@@ -84,13 +85,18 @@ public final class RestoreTool {
         }
     }
 
-    private static BucketSettings bucketSettings(BrokerConfig config, Plugins plugins) {
+    private static BucketSettings bucketSettings(
+            RestoreOptions options, BrokerConfig config, Plugins plugins) {
         var selection = new TierSelection(config, plugins);
         if (!selection.store().hasAivenLayout()) {
             throw new InvalidSettingException(
                     "Cannot restore from "
                             + selection.store().description()
                             + ": only the built-in store and Aiven's plug-in keep manifests in the bucket");
+        }
+        if (selection.store().plugin() != null && !options.keyPrefixes().isEmpty()) {
+            throw new InvalidSettingException(
+                    "--key-prefix needs odradek.remote.store=builtin on all brokers, because Aiven's plug-in finds manifests only under its own prefix");
         }
         return BucketSettings.parse(selection.storeSettings());
     }
