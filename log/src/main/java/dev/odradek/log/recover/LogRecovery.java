@@ -357,9 +357,12 @@ public final class LogRecovery {
             return;
         }
         boolean wasFlushed = cut.offset() < request.recoveryPoint();
-        // A crash of the process alone leaves at most the beginning of a batch.
+        // A crash of the process alone leaves at most the beginning of a batch, or space that Kafka
+        // has preallocated.
         boolean mayBeTorn =
-                trust == Trust.FLUSHED || cut.reason().equals(BatchFileScan.End.CUT_OFF.toString());
+                trust == Trust.FLUSHED
+                        || invalidBytes > BatchFileScan.DAMAGE_BYTES_MAX
+                        || cut.reason().equals(BatchFileScan.End.CUT_OFF.toString());
         if (wasFlushed || !mayBeTorn || cut.hasLaterRecords()) {
             keepTail(cut, wasFlushed);
         }

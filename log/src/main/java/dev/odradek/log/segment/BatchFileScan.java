@@ -38,6 +38,10 @@ public final class BatchFileScan implements AutoCloseable {
     /// The largest batch that [#nextWhole] loads into memory.
     public static final int WHOLE_BYTES_MAX = 128 * 1024 * 1024;
 
+    /// The longest damaged range that [#skipDamage] crosses. Without a limit it would read all the
+    /// zeros of a segment that Kafka has preallocated.
+    public static final int DAMAGE_BYTES_MAX = 16 * 1024 * 1024;
+
     /// The reason why the scan ended.
     public enum End {
         NOT_YET,
@@ -150,13 +154,17 @@ public final class BatchFileScan implements AutoCloseable {
     /// @param untilOffset the exclusive upper bound of its base offset
     /// @return false if there is no such batch; otherwise it starts at [#nextPosition]
     public boolean skipDamage(long fromOffset, long untilOffset) throws IOException {
-        for (int at = next + 1; at > 0 && at <= until - HEADER_BYTES; at++) {
+        long last = Math.min(until - HEADER_BYTES, (long) next + DAMAGE_BYTES_MAX);
+        for (int at = next + 1; at > 0 && at <= last; at++) {
             load(at, HEADER_BYTES, Math.min(until - at, window.capacity()));
+            int magicAt = window.indexOf(at - windowAt + MAGIC_AT, windowBytes, MAGIC);
+            if (magicAt < 0) {
+                at = windowAt + windowBytes - MAGIC_AT - 1;
+                continue;
+            }
+            at = windowAt + magicAt - MAGIC_AT;
             long baseOffset = window.getLong(at - windowAt);
-            if (baseOffset >= fromOffset
-                    && baseOffset < untilOffset
-                    && window.getByte(at - windowAt + MAGIC_AT) == MAGIC
-                    && isValidAt(at)) {
+            if (baseOffset >= fromOffset && baseOffset < untilOffset && isValidAt(at)) {
                 next = at;
                 nextOffset = UNKNOWN;
                 end = End.NOT_YET;

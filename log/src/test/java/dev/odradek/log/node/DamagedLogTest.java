@@ -18,6 +18,7 @@ import dev.odradek.wire.record.BatchScanner;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -264,6 +265,16 @@ final class DamagedLogTest {
         Damage.MAGIC_BIT.apply(file(10, Kind.LOG));
         assertThat(node.start().logEndOffset()).isEqualTo(14);
         assertThat(keptFiles()).hasSize(3);
+    }
+
+    @Test
+    void keepsNothingOfSpaceThatKafkaPreallocated() throws IOException {
+        node.kill();
+        try (var active = new RandomAccessFile(file(30, Kind.LOG).toFile(), "rw")) {
+            active.setLength(1 << 30);
+        }
+        assertThat(node.start().logEndOffset()).isEqualTo(40);
+        assertThat(keptFiles()).isEmpty();
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.odradek.broker.fetch;
 
 import dev.odradek.base.disk.NotResidentException;
 import dev.odradek.base.logging.BugLog;
+import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.broker.dispatch.FetchKey;
 import dev.odradek.broker.fetch.FetchContext.PartitionRead;
 import dev.odradek.broker.partition.FollowerFetch;
@@ -39,6 +40,7 @@ import org.slf4j.LoggerFactory;
 final class PartitionReader {
     private static final Logger log = LoggerFactory.getLogger(PartitionReader.class);
     private static final BugLog bugs = new BugLog(log);
+    private static final RateLimitedLog failures = RateLimitedLog.forFailures(log);
 
     private static final Path NO_DIRECTORY = Path.of("");
 
@@ -186,10 +188,12 @@ final class PartitionReader {
                     atLeastOneBatch,
                     isSkipped.test(partition.log().directory()));
         } catch (LogFailureException e) {
-            log.error(
-                    "Failed to read partition {}, returning KAFKA_STORAGE_ERROR: {}",
+            // Clients retry a damaged offset without end.
+            failures.error(
                     partition.topicPartition(),
-                    e.getMessage());
+                    () ->
+                            "Failed to read partition %s, returning KAFKA_STORAGE_ERROR: %s"
+                                    .formatted(partition.topicPartition(), e.getMessage()));
             return failed(requested, ErrorCode.KAFKA_STORAGE_ERROR);
         } catch (NotResidentException e) {
             // The caller repeats the read on a thread that may block.

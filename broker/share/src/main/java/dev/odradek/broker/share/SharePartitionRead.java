@@ -1,6 +1,7 @@
 package dev.odradek.broker.share;
 
 import dev.odradek.base.check.OwnedBy;
+import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.RemoteRead;
 import dev.odradek.broker.partition.RemoteReader;
@@ -35,6 +36,7 @@ import org.slf4j.LoggerFactory;
 final class SharePartitionRead {
     private static final Logger log =
             LoggerFactory.getLogger("dev.odradek.broker.share.SharedRead");
+    private static final RateLimitedLog failures = RateLimitedLog.forFailures(log);
 
     private final PartitionId partitionId;
     private final @Nullable SharePartition source;
@@ -141,10 +143,11 @@ final class SharePartitionRead {
             try {
                 again = !read(shared, turn, turn.offset(), limits, bytesMax, atLeastOneBatch);
             } catch (LogFailureException | IOException e) {
-                log.error(
-                        "Failed to read {} for a share fetch: {}",
+                failures.error(
                         shared.partition().topicPartition(),
-                        e.toString());
+                        () ->
+                                "Failed to read %s for a share fetch: %s"
+                                        .formatted(shared.partition().topicPartition(), e));
                 error = ErrorCode.KAFKA_STORAGE_ERROR;
             }
             if (!shared.isLeader()) {
