@@ -47,7 +47,7 @@ final class PlantedLogBugs {
                                             "forceFiles",
                                             "force",
                                             "dev.odradek.log.checkpoint.PartitionMetadata"))
-                            .foundBy(FLUSHED_LOG_KEPT.name(), 1, BUILD)
+                            .foundBy(FLUSHED_LOG_KEPT.name(), 5, BUILD)
                             .missedByUnitTests(),
                     bug(17, "RECOVERED_RECORDS_NOT_FLUSHED")
                             .describedAs(
@@ -63,7 +63,7 @@ final class PlantedLogBugs {
                                             "log.segment.SegmentIndexes",
                                             "forceWritten",
                                             "forceWritten"))
-                            .foundBy(LOOKUPS_MATCH.name(), 7, BUILD)
+                            .foundBy(LOOKUPS_MATCH.name(), 11, BUILD)
                             .missedByUnitTests(),
                     bug(17, "CHECKPOINT_AHEAD_OF_THE_INDEXES")
                             .describedAs(
@@ -95,7 +95,7 @@ final class PlantedLogBugs {
                                             "write",
                                             "write",
                                             "log.node.PlantedCode#writeWithoutFlush"))
-                            .foundBy(RECOVERY_REPEATABLE.name(), 8, BUILD)
+                            .foundBy(RECOVERY_REPEATABLE.name(), 18, BUILD)
                             .missedByUnitTests(),
                     bug(13, "HIGH_WATERMARK_NOT_FLUSHED")
                             .describedAs(
@@ -116,7 +116,7 @@ final class PlantedLogBugs {
                                             "log.checkpoint.CleanShutdownMarker",
                                             "delete",
                                             "syncDirectory"))
-                            .foundBy(LOOKUPS_MATCH.name(), 20, BUILD)
+                            .foundBy(LOOKUPS_MATCH.name(), 1314, BUILD)
                             .missedByUnitTests(),
                     bug(18, "TRUNCATION_KEEPS_THE_RECOVERY_POINT")
                             .describedAs(
@@ -232,7 +232,7 @@ final class PlantedLogBugs {
                                             "log.LogMaintenance",
                                             "hasUnflushedFromEarlierProcess",
                                             "hasUnflushedFromEarlierProcess"))
-                            .foundBy(FLUSHED_RECORDS_KEPT.name(), 45, BUILD)
+                            .foundBy(FLUSHED_RECORDS_KEPT.name(), 62, BUILD)
                             .missedByUnitTests(),
                     bug(19, "REFUSED_WRITES_NOT_REPEATED")
                             .describedAs(

@@ -52,7 +52,7 @@ final class PlantedTieredLogBugs {
                                     "like KAFKA-9892: a power cut loses the producers of remote records")
                             .plantedBy(
                                     dropCall("log.TieredRetention", "deleteFirst", "makeDurable"))
-                            .foundBy(PRODUCERS_MATCH.name(), 6, BUILD),
+                            .foundBy(PRODUCERS_MATCH.name(), 8, BUILD),
                     bug(17, "LOCAL_DELETION_NOT_SYNCED")
                             .describedAs(
                                     "like KAFKA-3968: a segment reappears without its producer snapshot")
@@ -61,12 +61,12 @@ final class PlantedTieredLogBugs {
                                             "log.RemovedSegments",
                                             "removeAfterRecords",
                                             "syncDirectory"))
-                            .foundBy(PRODUCERS_MATCH.name(), 275, LONG),
+                            .foundBy(PRODUCERS_MATCH.name(), 331, LONG),
                     bug(17, "UNFLUSHED_SEGMENT_COPIED")
                             .describedAs(
                                     "a power cut removes records from the log that are in remote storage")
                             .plantedBy(dropCall("log.CopyCandidates", "next", "flushUpTo"))
-                            .foundBy(FLUSHED_RECORDS_KEPT.name(), 139, LONG),
+                            .foundBy(FLUSHED_RECORDS_KEPT.name(), 143, LONG),
                     bug(16, "RESTART_WITHOUT_DURABLE_EPOCHS")
                             .describedAs(
                                     "like KAFKA-16541: a follower loses the epochs that it took from remote storage")
