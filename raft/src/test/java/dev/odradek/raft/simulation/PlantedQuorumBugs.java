@@ -173,7 +173,10 @@ final class PlantedQuorumBugs {
                     bug(11, "START_NOT_MOVED")
                             .describedAs(
                                     "KAFKA-9491: a full truncation leaves the log's start where it was")
-                            .plantedBy(dropStore("log.LogTrimmer", "begin", "startOffset"))
+                            .plantedBy(
+                                    dropStore("log.LogTrimmer", "begin", "startOffset"),
+                                    dropCall(
+                                            "log.LogState", "truncating", "dropRemoteUnlessTiered"))
                             .foundBy(QuorumWorld.FILES_INTACT, 6, LONG)
                             .missedByUnitTests(),
                     bug(23, "FETCHES_END_ON_AN_ERROR")

@@ -17,6 +17,7 @@ import dev.odradek.sim.SimMachine;
 import dev.odradek.sim.SimNetwork;
 import dev.odradek.sim.SimTasks;
 import dev.odradek.sim.ViolationException;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -123,7 +124,7 @@ final class QuorumWorld {
     /// corresponding invariant.
     private static RuntimeException asViolation(RuntimeException failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof MetadataFileException) {
+            if (cause instanceof MetadataFileException || cause instanceof NoSuchFileException) {
                 return ViolationException.causedBy(FILES_INTACT, cause);
             }
             if (cause instanceof BrokenInvariantException
