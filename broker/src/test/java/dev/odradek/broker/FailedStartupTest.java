@@ -221,8 +221,6 @@ class FailedStartupTest {
     /// Deletes the first segment as Kafka's local retention does in a tiered log, keeping the
     /// leader epochs.
     private void deleteFirstSegment() throws IOException {
-        // A period under Kafka invalidates the manifest.
-        Files.deleteIfExists(node.directory.resolve(".odradek-manifest"));
         for (String extension : List.of(".log", ".index", ".timeindex")) {
             Files.deleteIfExists(node.directory.resolve("t-0").resolve(FIRST_SEGMENT + extension));
         }

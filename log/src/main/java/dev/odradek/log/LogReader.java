@@ -122,9 +122,8 @@ final class LogReader {
                     }
                     int bytes = Math.min(available, Math.max(maxBytes, first.sizeBytes()));
                     // A reader would follow a damaged base offset in the slice. Reading all headers
-                    // is too
-                    // expensive for every fetch, so do it for copies of committed records, and at
-                    // the ends of a segment.
+                    // is too expensive for every fetch, so do it for copies of committed records,
+                    // and at the ends of a segment.
                     boolean isCopy =
                             bound == ReadBound.LOG_END && fromOffset < offsets.highWatermark();
                     if (isCopy

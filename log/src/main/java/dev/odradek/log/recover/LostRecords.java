@@ -66,7 +66,9 @@ final class LostRecords {
                     previous == null
                             ? request.startRule() == StartRule.CHECKPOINT
                             : content(previous).endOffset() > baseOffset;
-            if (!mayBeUnsynced && !mayBeElsewhere) {
+            // Operators free a full disk by deleting all files of the oldest segments.
+            boolean isDeliberate = previous == null && !orphans.contains(baseOffset);
+            if (!mayBeUnsynced && !mayBeElsewhere && !isDeliberate) {
                 mark(baseOffset, baseOffset, next);
                 // Retention falls back on this time.
                 disk.lastModifiedMs(file(baseOffset), disk.lastModifiedMs(file(next)));
@@ -130,7 +132,7 @@ final class LostRecords {
 
     private void mark(long baseOffset, long fromOffset, long untilOffset) throws IOException {
         log.error(
-                "Segment {} is missing or was shortened. Reads of offsets {} to {} fail until the file is restored, the replica is replaced, or the records are deleted",
+                "Segment {} is missing or was shortened. Reads of offsets {} to {} fail until the file is restored, the replica is replaced, or kafka-delete-records.sh deletes all records up to there",
                 file(baseOffset),
                 fromOffset,
                 untilOffset - 1);

@@ -212,6 +212,19 @@ final class DamagedLogTest {
     }
 
     @Test
+    void startsAfterOldestSegmentWhoseFilesWereAllDeleted() throws IOException {
+        node.stop();
+        for (Kind kind : Kind.values()) {
+            Files.deleteIfExists(file(0, kind));
+        }
+
+        log = node.start();
+
+        assertThat(log.logStartOffset()).isEqualTo(10);
+        assertThat(log.isDamaged()).isFalse();
+    }
+
+    @Test
     void doesNotOfferLostSegmentForRemoteStorage() throws IOException {
         node.stop();
         Files.delete(file(10, Kind.LOG));
