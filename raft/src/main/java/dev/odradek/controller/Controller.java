@@ -132,9 +132,7 @@ public final class Controller implements QuorumListener {
         Consumer<Decision<?>> append = decision -> run(_ -> decision, _ -> {}, _ -> {});
         balancer = new Balancer(queue, planner, clock, quorum, settings, this::view, append);
         recovery = new UncleanRecovery(queue, clock, this::view, append);
-        handovers =
-                new HandoverControl(
-                        queue, clock, this::view, decision -> run(_ -> decision, _ -> {}, _ -> {}));
+        handovers = new HandoverControl(queue, clock, this::view, append);
         controls =
                 new Controls(
                         settings,

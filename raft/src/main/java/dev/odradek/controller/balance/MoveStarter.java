@@ -4,6 +4,7 @@ import dev.odradek.balance.Move;
 import dev.odradek.balance.PartitionId;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.controller.decision.ClusterView;
+import dev.odradek.controller.decision.Handovers;
 import dev.odradek.controller.decision.LeaderFitness;
 import dev.odradek.controller.decision.PartitionChange;
 import dev.odradek.controller.partition.ReassignmentControl;
@@ -130,9 +131,7 @@ final class MoveStarter {
                 election(view, id).ifPresent(records::add);
             }
         }
-        if (append(records)) {
-            ledger.countElections(records.size());
-        }
+        append(records);
         return !batch.isEmpty();
     }
 
@@ -142,13 +141,15 @@ final class MoveStarter {
         if (topic == null || partition == null) {
             return Optional.empty();
         }
-        return view.electPreferred(
-                topic,
-                id.index(),
-                partition,
+        Handovers.Condition isWanted =
                 (now, state) ->
                         now.balancer().mode().acts()
-                                && mayLead(now, id, state, state.preferredLeader()));
+                                && mayLead(now, id, state, state.preferredLeader());
+        if (partition.leader() != partition.preferredLeader() && isWanted.test(view, partition)) {
+            // Counted now, because its record may have to wait for a handover.
+            ledger.countElections(1);
+        }
+        return view.electPreferred(topic, id.index(), partition, isWanted);
     }
 
     /// Whether the leadership may be handed to a broker. Such an election is always clean.
