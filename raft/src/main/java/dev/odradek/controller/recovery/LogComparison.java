@@ -77,7 +77,7 @@ final class LogComparison {
                 : new Outcome(NO_LEADER, List.of(best));
     }
 
-    /// Among equal logs, prefers a live replica, and then the nominee.
+    /// Among equal logs, prefers a live replica, then an undamaged one, and then the nominee.
     private int best() {
         int best = ballot.nominee();
         LogEnd bestEnd = ends.get(best);
@@ -88,15 +88,18 @@ final class LogComparison {
             LogEnd end = each.getValue();
             boolean isBetter =
                     isDiverged(best, bestEnd)
-                            || (ballot.isLive().test(best)
-                                    ? end.isAheadOf(bestEnd)
-                                    : !bestEnd.isAheadOf(end));
+                            || end.isAheadOf(bestEnd)
+                            || (!bestEnd.isAheadOf(end) && fitness(each.getKey()) > fitness(best));
             if (isBetter && !isDiverged(each.getKey(), end)) {
                 best = each.getKey();
                 bestEnd = end;
             }
         }
         return best;
+    }
+
+    private int fitness(int replica) {
+        return (ballot.isLive().test(replica) ? 2 : 0) + (hasLostRecords(replica) ? 0 : 1);
     }
 
     private boolean isDiverged(int replica, LogEnd end) {

@@ -72,6 +72,7 @@ class LogComparisonTest {
     @Test
     void electsTheLogThatEndsLastByEpochAndThenByOffset() {
         assertThat(winner(at(5), at(5), at(5))).isEqualTo(1);
+        assertThat(winner(damagedAt(5), at(5), at(5))).isEqualTo(2);
         assertThat(winner(at(5), at(9), at(7))).isEqualTo(2);
         assertThat(winner(at(5), at(9), withLaterEpoch(6, 7, 0))).isEqualTo(3);
     }
