@@ -133,8 +133,8 @@ final class MoveLedger {
         dropped += moves;
     }
 
-    void countElections(int count) {
-        elections += count;
+    void countElection() {
+        elections++;
     }
 
     BalancerStatus.Counters counters() {

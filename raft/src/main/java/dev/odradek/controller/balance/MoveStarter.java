@@ -147,7 +147,7 @@ final class MoveStarter {
                                 && mayLead(now, id, state, state.preferredLeader());
         if (partition.leader() != partition.preferredLeader() && isWanted.test(view, partition)) {
             // Counted now, because its record may have to wait for a handover.
-            ledger.countElections(1);
+            ledger.countElection();
         }
         return view.electPreferred(topic, id.index(), partition, isWanted);
     }
