@@ -20,7 +20,9 @@ class ReleasedDirectoryIT {
         "e1932b7,  false, false",
         "e1932b7,  false, true",
         "8c46a880, true,  false",
-        "8c46a880, true,  true"
+        "8c46a880, true,  true",
+        "f928a4b0, true,  false",
+        "f928a4b0, true,  true"
     })
     void servesAllDataOfReleasedVersion(String release, boolean hasTransactions, boolean isKilled) {
         Path home = Home.released(release);
