@@ -50,7 +50,7 @@ public final class PlantedSharePartitionBugs {
                             .describedAs("KAFKA-18084: acquisition locks never expire")
                             .plantedBy(
                                     dropCall("broker.share.SharePartition", "acquire", "expireAt"))
-                            .foundBy(ShareInvariant.NOTHING_SKIPPED.toString(), 24, BUILD),
+                            .foundBy(ShareInvariant.NOTHING_SKIPPED.toString(), 26, BUILD),
                     bug(47, "START_OFFSET_NOT_STORED")
                             .describedAs(
                                     "the start offset is not persisted before the first delivery")
@@ -69,7 +69,7 @@ public final class PlantedSharePartitionBugs {
                                             "broker.share.InFlightRecords",
                                             "onLogStart",
                                             "skipUnknownGaps"))
-                            .foundBy(ShareInvariant.NOTHING_SKIPPED.toString(), 54, BUILD),
+                            .foundBy(ShareInvariant.NOTHING_SKIPPED.toString(), 63, BUILD),
                     bug(46, "ARCHIVED_AFTER_FAILED_PRODUCE")
                             .describedAs(
                                     "Kafka 4.4: a record is archived although its dead-letter record was not written")
@@ -88,7 +88,7 @@ public final class PlantedSharePartitionBugs {
                                             "broker.share.Archiver",
                                             "onLoaded",
                                             "onArchivingStored"))
-                            .foundBy(DeadLetterHistory.ARCHIVING_ENDS, 4, BUILD),
+                            .foundBy(DeadLetterHistory.ARCHIVING_ENDS, 15, BUILD),
                     bug(46, "PRODUCED_BEFORE_ARCHIVING_IS_STORED")
                             .describedAs(
                                     "a dead-letter record is written while the rejection can still be rolled back")
