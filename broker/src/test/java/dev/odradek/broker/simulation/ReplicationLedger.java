@@ -216,7 +216,18 @@ final class ReplicationLedger {
             if (eligible.contains(node.id) && !node.lacksRecords()) {
                 for (Partition copy : node.partitions()) {
                     if (isReplicaOf(copy, partition) && !isLater(copy, leading)) {
-                        checkReplica(node, copy, !seen.logsOpened, leading, committed);
+                        // An earlier process may have flushed these records after its checkpoint.
+                        boolean wasCommittedEarlier =
+                                partition.log().highWatermark() == seen.highWatermark
+                                        && copy.log()
+                                                .maintenance()
+                                                .hasUnflushedFromEarlierProcess();
+                        checkReplica(
+                                node,
+                                copy,
+                                !seen.logsOpened && !wasCommittedEarlier,
+                                leading,
+                                committed);
                     }
                 }
             }
