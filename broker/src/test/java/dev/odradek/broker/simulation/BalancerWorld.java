@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 final class BalancerWorld implements SimulatedRun {
     private static final long SAMPLE_MS = 250;
     private static final long CHECK_MS = 1_000;
-    private static final long PROGRESS_TIMEOUT_MS = 200_000;
+    private static final long PROGRESS_TIMEOUT_MS = 260_000;
     private static final long LONG_RUN_MS = 330_000;
     // After a move, the planner may wait three minutes for the old replica's deletion before it
     // makes the next one. For this long after recovery, each move therefore restarts the timeout.

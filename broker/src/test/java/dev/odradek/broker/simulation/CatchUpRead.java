@@ -6,6 +6,7 @@ import dev.odradek.broker.simulation.CommittedLog.Status;
 import dev.odradek.broker.simulation.TierEvents.Event;
 import dev.odradek.broker.simulation.TierLedger.Replica;
 import dev.odradek.log.remote.PartitionId;
+import dev.odradek.sim.Exemption;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.BufferedRecords;
@@ -200,11 +201,13 @@ final class CatchUpRead {
                             error == ErrorCode.OFFSET_OUT_OF_RANGE ? partition.retainedFrom() : 0);
             return;
         }
-        // The broker may have lost its copy since, and is then out of range until it has caught up.
+
         boolean isInRange =
                 cursor.replica.isCurrent() && cursor.offset <= cursor.replica.log().logEndOffset();
         ViolationException.check(
-                error == ErrorCode.OFFSET_OUT_OF_RANGE ? !isInRange : error.retriable(),
+                error == ErrorCode.OFFSET_OUT_OF_RANGE
+                        ? Exemption.READ_FROM_LOST_COPY.appliesIf(!isInRange)
+                        : error.retriable(),
                 ObservedPartition.COMMITTED_READABLE,
                 "a fetch of %s returned %s",
                 cursor,
