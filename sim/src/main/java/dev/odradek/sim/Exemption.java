@@ -14,6 +14,36 @@ public enum Exemption {
 
     // Replication and durability
 
+    PERMITTED_LOSS(
+            "LeaderCompleteness, HighWatermarkMonotone, CommittedEpochsAgree, DeletedRecordsStayDeleted, AcknowledgedRecordsKept, OffsetsAgree, WrittenOnce, OrderKept, SequencesGapless, NoTruncationSeen",
+            "the offsets that an unclean election has dropped, or that min.insync.replicas replicas have lost",
+            "durability.md permits this loss, and later records reuse the offsets"),
+
+    DELETED_RECORDS(
+            "AcknowledgedRecordsKept, WrittenOnce, OrderKept, SequencesGapless, NoTruncationSeen",
+            "records that retention or a request has deleted",
+            "A reader may come too late, and as in Kafka, a replica that never saw a batch cannot recognize its retry"),
+
+    ACKS_ONE_FAILOVER(
+            "AcknowledgedRecordsKept",
+            "a record with acks=1 that the successor lacked in a leader change without a handover",
+            "durability.md and planned-moves.md permit this loss"),
+
+    IMPAIRED_REPLICA(
+            "CommittedOnAllInSync, CommittedIsFlushed",
+            "a replica that has lost unflushed records or files, until it is in sync again",
+            "The controller learns of the loss only when the broker registers"),
+
+    DELETION_MISSED(
+            "DeletedRecordsStayDeleted",
+            "a leader that was outside the ISR during the request, or has lost its checkpoint since",
+            "As in Kafka, DeleteRecords waits only for live replicas"),
+
+    EMPTY_LOG_RESTARTS(
+            "HighWatermarkMonotone",
+            "an empty follower whose high watermark covers no record",
+            "If the leader's log starts inside a batch, the follower restarts at that batch's base offset"),
+
     // Producers and transactions
 
     // Groups and share groups

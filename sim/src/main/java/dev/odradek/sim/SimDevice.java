@@ -62,4 +62,8 @@ public final class SimDevice {
             tasks.block(task, () -> false, meanNanos / 2 + random.nextLong(meanNanos));
         }
     }
+
+    boolean isStalled() {
+        return isStalled;
+    }
 }

@@ -71,4 +71,9 @@ final class SimDevices {
         }
         return innermost == null ? null : byDirectory.get(innermost);
     }
+
+    boolean isAnyStalled() {
+        return !byDirectory.isEmpty()
+                && byDirectory.values().stream().anyMatch(SimDevice::isStalled);
+    }
 }

@@ -59,6 +59,7 @@ public final class SimDisk {
     private Runnable onCrash = () -> {};
     private BiConsumer<DiskCall, Path> onCall = (_, _) -> {};
     private boolean probeBroken;
+    private boolean hasFailedOrStalled;
     private long waits;
     // Null for a disk without a machine, whose calls never block.
     private @Nullable SimDevices devices;
@@ -147,6 +148,7 @@ public final class SimDisk {
     private void endProcess(String how) {
         note(how, 0);
         mount.dead = true;
+        hasFailedOrStalled = false;
         mount = new SimMount(this);
         crashAtCall = UNLIMITED;
         crashAfterCall = false;
@@ -299,6 +301,18 @@ public final class SimDisk {
 
     // --- Inspection ------------------------------------------------------------------------------
 
+    /// Whether a call of the current process has failed or stalled, or the file system of `path`
+    /// can be full or is broken.
+    public synchronized boolean hasHadTrouble(Path path) {
+        SimVolume volume = volumeOf(path);
+        return hasFailedOrStalled || volume.isBroken() || volume.capacityBytes() != UNLIMITED;
+    }
+
+    /// Returns the number of power cuts so far.
+    public synchronized int powerCuts() {
+        return powerCuts;
+    }
+
     /// Returns the number of calls so far.
     public synchronized long calls() {
         return calls;
@@ -366,6 +380,7 @@ public final class SimDisk {
     /// object's monitor.
     void beforeAccess(DiskCall call, Path path) {
         if (devices != null) {
+            hasFailedOrStalled |= devices.isAnyStalled();
             devices.beforeAccess(call, path);
         }
     }
@@ -427,6 +442,7 @@ public final class SimDisk {
         for (Fault fault : faults) {
             if (fault.call == call && fault.where.test(path) && --fault.nth == 0) {
                 faults.remove(fault);
+                hasFailedOrStalled = true;
                 note("fails: " + fault.error, 0);
                 return fault.error;
             }

@@ -16,6 +16,7 @@ public final class SimProcess implements Tasks {
     private boolean paused;
     private boolean ended;
     private boolean mayBlock;
+    private long steps;
 
     SimProcess(SimTasks scheduler) {
         this.scheduler = scheduler;
@@ -122,6 +123,15 @@ public final class SimProcess implements Tasks {
 
     boolean mayBlock() {
         return mayBlock;
+    }
+
+    /// Returns the number of steps that this process has run. Its state changes only in a step.
+    public long steps() {
+        return steps;
+    }
+
+    void countStep() {
+        steps++;
     }
 
     public boolean isPaused() {

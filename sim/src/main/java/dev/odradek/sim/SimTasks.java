@@ -120,6 +120,7 @@ public final class SimTasks implements Tasks {
     /// Runs the next task of a lane, or continues one that was blocked.
     void run(SimLane lane) {
         steps++;
+        lane.process.countStep();
         runner.step(lane);
     }
 

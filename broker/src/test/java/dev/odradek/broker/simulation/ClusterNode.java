@@ -60,8 +60,7 @@ final class ClusterNode {
     private final SplittableRandom random;
     private final Consumer<Throwable> onFailure;
     private final TaskQueue operator;
-    private final boolean flushes;
-    private final Map<Partition, ReplicationLedger.ReplicaObservation> seen = new HashMap<>();
+
     private final Map<Path, Uuid> directoryIds = new HashMap<>();
     private @Nullable EmbeddedNode node;
     private ReleaseProfile release = ReleaseProfile.REFERENCE;
@@ -75,11 +74,8 @@ final class ClusterNode {
     private boolean isShuttingDown;
     // The latest process that has begun to close after its controlled shutdown.
     private @Nullable SimProcess closing;
-    // True from the time the node may have lost unflushed records until all replicas have caught
-    // up.
-    private boolean lacksRecords;
-    // True from the replacement of the log directories until all replicas have caught up.
-    private boolean hasEmptyDisk;
+    private long shutdownMs;
+    private int diskReplacements;
 
     /// @param operator the queue that starts and stops nodes
     /// @param flushes whether records are acknowledged only after they are flushed
@@ -93,7 +89,7 @@ final class ClusterNode {
             boolean flushes,
             Consumer<Throwable> onFailure) {
         this.operator = operator;
-        this.flushes = flushes;
+
         this.onFailure = onFailure;
         this.id = id;
         this.machine = machine;
@@ -183,7 +179,7 @@ final class ClusterNode {
     /// Replaces the log directories of the stopped node with empty, formatted ones. The metadata
     /// log must be elsewhere.
     void replaceLogDirs() {
-        hasEmptyDisk = true;
+        diskReplacements++;
         Disk disk = machine.disk().mount();
         try {
             for (Path directory : config.logDirs()) {
@@ -260,11 +256,11 @@ final class ClusterNode {
         release = installed;
         startedMs = machine.clock().monotonicMs();
         node = null;
-        seen.clear();
+
         memory = new RequestMemory(machine.clock());
         serving = false;
         isShuttingDown = false;
-        lacksRecords = !flushes;
+
         SimProcess process = machine.start();
         process.queue("main", 10).execute(() -> boot(process));
     }
@@ -344,6 +340,7 @@ final class ClusterNode {
             return;
         }
         isShuttingDown = true;
+        shutdownMs = machine.clock().monotonicMs();
         serving = false;
         SimProcess process = machine.process();
         TaskQueue shutdown = process.queue("shutdown", Integer.MAX_VALUE);
@@ -416,18 +413,36 @@ final class ClusterNode {
         return true;
     }
 
-    ReplicationLedger.ReplicaObservation seen(Partition partition) {
-        return seen.computeIfAbsent(partition, _ -> new ReplicationLedger.ReplicaObservation());
+    /// Returns the partitions of the latest process, even if it has ended.
+    Collection<Partition> lastPartitions() {
+        return node == null ? List.of() : node.partitions();
     }
 
-    boolean lacksRecords() {
-        return lacksRecords || hasEmptyDisk;
+    /// Returns the metadata image of the latest process, even if it has ended.
+    ClusterImage lastImage() {
+        return node == null ? ClusterImage.EMPTY : node.image();
     }
 
-    /// Records that all replicas have caught up.
-    void markCaughtUp() {
-        lacksRecords = false;
-        hasEmptyDisk = false;
+    int diskReplacements() {
+        return diskReplacements;
+    }
+
+    /// Returns the monotonic time at which the latest controlled shutdown began.
+    long shutdownMs() {
+        return shutdownMs;
+    }
+
+    /// Whether the disk of `directory` may have been stalled, full or failing since the process
+    /// started.
+    boolean hasHadDiskTrouble(Path directory) {
+        return machine.disk().hasHadTrouble(directory);
+    }
+
+    /// Whether the balancer may take leaderships away from this broker because it seems slow.
+    boolean mayBeDemoted() {
+        String mode = "odradek.balancer.mode";
+        return config.fileValues().containsKey(mode)
+                || lastImage().configs().value(ConfigResource.ALL_BROKERS, mode) != null;
     }
 
     /// Returns the monotonic time at which the latest process started.

@@ -33,14 +33,9 @@ record ClusterState(List<ClusterNode> nodes) implements FaultSwarm.Nodes {
 
     @Override
     public boolean isFullyReplicated() {
-        boolean whole =
-                isServing()
-                        && isInSync()
-                        && partitions().allMatch(partition -> partition.replicas().size() > 1);
-        if (whole) {
-            nodes.forEach(ClusterNode::markCaughtUp);
-        }
-        return whole;
+        return isServing()
+                && isInSync()
+                && partitions().allMatch(partition -> partition.replicas().size() > 1);
     }
 
     private ClusterNode node(SimMachine machine) {

@@ -1,10 +1,17 @@
 package dev.odradek.broker.simulation;
 
+import dev.odradek.sim.Exemption;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.TopicPartition;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /// Records the acknowledgments and reads of clients, and checks the log invariants. Every value is
@@ -19,25 +26,43 @@ final class History implements PartitionReader.Sink {
     private static final int NUMBER_BITS = 40;
 
     private final Map<TopicPartition, Partition> partitions = new TreeMap<>();
-    private final ToLongFunction<TopicPartition> retainedFrom;
+    private final Set<Long> unorderedProducers = new HashSet<>();
+    private final MissingRecords missing;
     private long acknowledged;
 
+    /// @param offset negative if the response had none
+    /// @param isCommitted false for `acks=1`
+    private record Acknowledgment(long value, long offset, boolean isCommitted) {}
+
     private static final class Partition {
+        // The committed records according to all responses, to producers and to consumers.
         final TreeMap<Long, Long> valueAt = new TreeMap<>();
         final Map<Long, Long> offsetOf = new HashMap<>();
-        final Map<Long, Long> acknowledged = new HashMap<>();
+        final List<Acknowledgment> acknowledgments = new ArrayList<>();
+        final Set<Long> valuesRead = new HashSet<>();
+        // By value: the number of losses before it was first sent.
+        final Map<Long, Integer> earlierLosses = new HashMap<>();
         long readTo;
     }
 
-    /// Creates the history of partitions whose records never expire.
+    /// Creates the history of partitions that keep all their records.
     History() {
-        this(_ -> 0);
+        this(MissingRecords.NONE);
     }
 
-    /// @param retainedFrom returns the offset before which records have expired. A replica that
-    ///   never saw a record cannot recognize its retry, so such a value may be written again
+    History(MissingRecords missing) {
+        this.missing = missing;
+    }
+
+    /// @param retainedFrom see [MissingRecords#retainedFrom]
     History(ToLongFunction<TopicPartition> retainedFrom) {
-        this.retainedFrom = retainedFrom;
+        this(
+                new MissingRecords() {
+                    @Override
+                    public long retainedFrom(TopicPartition partition) {
+                        return retainedFrom.applyAsLong(partition);
+                    }
+                });
     }
 
     static long value(int producer, long number) {
@@ -48,28 +73,52 @@ final class History implements PartitionReader.Sink {
         return partitions.computeIfAbsent(partition, _ -> new Partition());
     }
 
-    /// Records that a value was acknowledged to a producer.
+    MissingRecords missing() {
+        return missing;
+    }
+
+    /// Records that a producer is not idempotent, so that a request that has timed out can follow a
+    /// later one.
+    void allowReordering(int producer) {
+        unorderedProducers.add((long) producer);
+    }
+
+    /// Records that a value is about to be sent, so that no earlier loss excuses it.
+    void sending(TopicPartition partition, long value) {
+        int losses = missing.losses(partition);
+        if (losses > 0) {
+            of(partition).earlierLosses.put(value, losses);
+        }
+    }
+
+    /// Records that a value was acknowledged with `acks=all`.
     ///
     /// @param offset negative if the response had no offset
     void acknowledged(TopicPartition partition, long value, long offset) {
         acknowledged++;
-        of(partition).acknowledged.put(value, offset);
+        of(partition).acknowledgments.add(new Acknowledgment(value, offset, true));
         if (offset >= 0) {
             place(partition, value, offset);
         }
     }
 
+    /// Records that a value was acknowledged with `acks=1`.
+    void acknowledgedByLeader(TopicPartition partition, long value, long offset) {
+        acknowledged++;
+        of(partition).acknowledgments.add(new Acknowledgment(value, offset, false));
+    }
+
     /// Records that a consumer read a value.
     @Override
     public void read(TopicPartition partition, long value, long offset) {
+        of(partition).valuesRead.add(value);
         place(partition, value, offset);
     }
 
-    /// Records that a consumer has read everything before `offset`.
+    /// Records that a consumer has read everything before `offset`. After a loss it starts again.
     @Override
     public void readTo(TopicPartition partition, long offset) {
-        Partition known = of(partition);
-        known.readTo = Math.max(known.readTo, offset);
+        of(partition).readTo = offset;
     }
 
     /// Returns the offset before which a consumer has read everything.
@@ -79,31 +128,54 @@ final class History implements PartitionReader.Sink {
 
     /// Whether a partition has expired records, and with them possibly the state of a producer.
     boolean hasExpiredRecords(TopicPartition partition) {
-        return retainedFrom.applyAsLong(partition) > 0;
+        return missing.retainedFrom(partition) > 0;
+    }
+
+    /// Whether a committed value may be deleted or lost.
+    ///
+    /// @param offset negative if unknown
+    boolean mayBeMissing(TopicPartition partition, long value, long offset) {
+        return Exemption.DELETED_RECORDS.appliesIf(
+                        Math.max(0, offset) < missing.retainedFrom(partition))
+                || isLost(partition, value, offset);
+    }
+
+    private boolean isLost(TopicPartition partition, long value, long offset) {
+        int earlier = of(partition).earlierLosses.getOrDefault(value, 0);
+        return Exemption.PERMITTED_LOSS.appliesIf(
+                offset < 0
+                        ? missing.losses(partition) > earlier
+                        : missing.isLost(partition, offset, earlier));
     }
 
     private void place(TopicPartition partition, long value, long offset) {
         Partition known = of(partition);
-        Long other = known.valueAt.putIfAbsent(offset, value);
-        ViolationException.check(
-                other == null || other == value,
-                OFFSETS_AGREE,
-                "%s offset %d has value %x for one client and %x for another",
-                partition,
-                offset,
-                other,
-                value);
-        Long elsewhere = known.offsetOf.putIfAbsent(value, offset);
-        ViolationException.check(
-                elsewhere == null
-                        || elsewhere == offset
-                        || Math.min(elsewhere, offset) < retainedFrom.applyAsLong(partition),
-                WRITTEN_ONCE,
-                "%s has value %x at offsets %d and %d",
-                partition,
-                value,
-                elsewhere,
-                offset);
+        Long other = known.valueAt.get(offset);
+        if (other == null || other == value || isLost(partition, other, offset)) {
+            known.valueAt.put(offset, value);
+        } else {
+            ViolationException.check(
+                    isLost(partition, value, offset),
+                    OFFSETS_AGREE,
+                    "%s offset %d has value %x for one client and %x for another",
+                    partition,
+                    offset,
+                    other,
+                    value);
+        }
+        Long elsewhere = known.offsetOf.get(value);
+        if (elsewhere == null || elsewhere == offset || mayBeMissing(partition, value, elsewhere)) {
+            known.offsetOf.put(value, offset);
+        } else {
+            ViolationException.check(
+                    mayBeMissing(partition, value, offset),
+                    WRITTEN_ONCE,
+                    "%s has value %x at offsets %d and %d",
+                    partition,
+                    value,
+                    elsewhere,
+                    offset);
+        }
     }
 
     /// Returns the number of values acknowledged so far.
@@ -113,52 +185,100 @@ final class History implements PartitionReader.Sink {
 
     /// Whether every value known to be in the log has been read.
     boolean isAllRead() {
-        return partitions.values().stream()
-                .allMatch(p -> p.valueAt.isEmpty() || p.valueAt.lastKey() < p.readTo);
+        return partitions.keySet().stream().allMatch(each -> endsBefore(each, readTo(each)));
     }
 
     /// Whether another reader has read every value known to be in the log.
     ///
     /// @param readTo the offsets before which that reader has read everything
     boolean isReadBy(Map<TopicPartition, Long> readTo) {
-        return partitions.entrySet().stream()
-                .allMatch(each -> {
-                    TreeMap<Long, Long> valueAt = each.getValue().valueAt;
-                    return valueAt.isEmpty()
-                            || valueAt.lastKey() < readTo.getOrDefault(each.getKey(), 0L);
-                });
+        return partitions.keySet().stream()
+                .allMatch(each -> endsBefore(each, readTo.getOrDefault(each, 0L)));
+    }
+
+    private boolean endsBefore(TopicPartition partition, long offset) {
+        for (Map.Entry<Long, Long> each : of(partition).valueAt.tailMap(offset).entrySet()) {
+            if (!mayBeMissing(partition, each.getValue(), each.getKey())) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /// Checks the complete history. All partitions must have been read from start to end.
     void check() {
         partitions.forEach((partition, known) -> {
-            known.acknowledged.forEach((value, offset) ->
-                    ViolationException.check(
-                            known.offsetOf.containsKey(value),
-                            ACKNOWLEDGED_KEPT,
-                            "%s is missing value %x, acknowledged at offset %d",
-                            partition,
-                            value,
-                            offset));
+            checkAcknowledged(
+                    partition,
+                    "the consumers",
+                    each -> !each.isCommitted || known.valuesRead.contains(each.value));
             checkOrder(partition, known);
         });
     }
 
+    /// Checks that one replica of the recovered cluster has everything that was acknowledged or
+    /// read.
+    ///
+    /// @param values all values of the replica by offset
+    void checkReplica(TopicPartition partition, String replica, Map<Long, Long> values) {
+        if (!partitions.containsKey(partition)) {
+            return;
+        }
+        checkAcknowledged(
+                partition,
+                replica,
+                each ->
+                        each.offset < 0
+                                ? values.containsValue(each.value)
+                                : Objects.equals(values.get(each.offset), each.value));
+        values.forEach((offset, value) -> place(partition, value, offset));
+        of(partition)
+                .valueAt
+                .forEach((offset, value) ->
+                        ViolationException.check(
+                                values.containsKey(offset)
+                                        || mayBeMissing(partition, value, offset),
+                                PartitionReader.NO_TRUNCATION_SEEN,
+                                "%s on %s lacks offset %d, which a consumer has read",
+                                partition,
+                                replica,
+                                offset));
+    }
+
+    private void checkAcknowledged(
+            TopicPartition partition, String source, Predicate<Acknowledgment> isFound) {
+        for (Acknowledgment each : of(partition).acknowledgments) {
+            ViolationException.check(
+                    isFound.test(each)
+                            || mayBeMissing(partition, each.value, each.offset)
+                            || Exemption.ACKS_ONE_FAILOVER.appliesIf(
+                                    !each.isCommitted
+                                            && missing.isLostInFailover(partition, each.offset)),
+                    ACKNOWLEDGED_KEPT,
+                    "%s is missing value %x on %s, acknowledged at offset %d with acks=%s",
+                    partition,
+                    each.value,
+                    source,
+                    each.offset,
+                    each.isCommitted ? "all" : "1");
+        }
+    }
+
     private void checkOrder(TopicPartition partition, Partition known) {
-        long expiredBefore = retainedFrom.applyAsLong(partition);
-        Map<Long, Map.Entry<Long, Long>> last = new HashMap<>();
-        for (Map.Entry<Long, Long> each : known.valueAt.entrySet()) {
-            Map.Entry<Long, Long> before = last.put(each.getValue() >>> NUMBER_BITS, each);
-            if (before != null && before.getKey() >= expiredBefore) {
+        Map<Long, Long> last = new HashMap<>();
+        known.valueAt.forEach((offset, value) -> {
+            long producer = value >>> NUMBER_BITS;
+            if (!unorderedProducers.contains(producer) && !mayBeMissing(partition, value, offset)) {
+                Long before = last.put(producer, value);
                 ViolationException.check(
-                        before.getValue() < each.getValue(),
+                        before == null || before < value,
                         ORDER_KEPT,
                         "%s has value %x at offset %d after %x",
                         partition,
-                        each.getValue(),
-                        each.getKey(),
-                        before.getValue());
+                        value,
+                        offset,
+                        before);
             }
-        }
+        });
     }
 }

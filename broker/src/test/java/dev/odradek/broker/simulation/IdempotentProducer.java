@@ -11,6 +11,7 @@ import dev.odradek.wire.message.InitProducerIdRequest;
 import dev.odradek.wire.message.InitProducerIdResponse;
 import dev.odradek.wire.message.ProduceRequest;
 import dev.odradek.wire.message.ProduceResponse;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 /// batches are complete. Unlike Kafka's producer, it sends nothing to a new leader while the old
 /// one may still respond. Otherwise the first batch that the new leader sees from an unknown
 /// producer might not be that producer's first batch.
+///
+/// If the leader no longer has the producer's last batch, the producer fails the batches that it
+/// has sent, and continues in a new epoch (KIP-360).
 final class IdempotentProducer {
     static final String SEQUENCES_GAPLESS = "SequencesGapless";
 
@@ -125,6 +129,10 @@ final class IdempotentProducer {
         private long nextNumber;
         private int inFlight;
         private @Nullable PeerAddress sentTo;
+        private int epochBumps;
+        private boolean needsNewEpoch;
+        // The offset of each acknowledged value, or -1.
+        private final TreeMap<Long, Long> offsets = new TreeMap<>();
 
         PartitionQueue(TopicPartition partition) {
             this.partition = partition;
@@ -138,16 +146,36 @@ final class IdempotentProducer {
         }
 
         void write(int count) {
-            unfinished.put(nextSequence, new Batch(nextSequence, nextNumber, count));
-            nextSequence += count;
+            for (int i = 0; i < count; i++) {
+                history.sending(partition, History.value(number, nextNumber + i));
+            }
+            enqueue(nextNumber, count);
             nextNumber += count;
             drain();
         }
 
+        private void enqueue(long firstNumber, int count) {
+            unfinished.put(nextSequence, new Batch(nextSequence, firstNumber, count));
+            nextSequence += count;
+        }
+
+        private void bumpEpoch() {
+            List<Batch> unsent =
+                    unfinished.values().stream().filter(batch -> !batch.tried).toList();
+            unfinished.clear();
+            nextSequence = 0;
+            epochBumps++;
+            needsNewEpoch = false;
+            unsent.forEach(batch -> enqueue(batch.firstNumber, batch.count));
+        }
+
         void drain() {
             ClusterClient.Leader leader = client.leader(partition);
-            if (id < 0) {
+            if (id < 0 || (needsNewEpoch && inFlight > 0)) {
                 return;
+            }
+            if (needsNewEpoch) {
+                bumpEpoch();
             }
             if (leader == null) {
                 client.refresh();
@@ -165,6 +193,14 @@ final class IdempotentProducer {
                 }
                 send(batch, leader);
             }
+        }
+
+        private boolean mayLackPredecessor(Batch batch) {
+            long value = History.value(number, batch.firstNumber);
+            Map.Entry<Long, Long> previous = offsets.lowerEntry(value);
+            return previous == null
+                    ? history.mayBeMissing(partition, value, -1)
+                    : history.mayBeMissing(partition, previous.getKey(), previous.getValue());
         }
 
         private void drainLater() {
@@ -199,7 +235,7 @@ final class IdempotentProducer {
             return new ClientBatch(
                             null,
                             id,
-                            epoch,
+                            (short) (epoch + epochBumps),
                             batch.sequence,
                             History.value(number, batch.firstNumber),
                             batch.count)
@@ -219,10 +255,10 @@ final class IdempotentProducer {
             switch (error) {
                 case NONE, DUPLICATE_SEQUENCE_NUMBER -> {
                     for (int i = 0; i < batch.count; i++) {
-                        history.acknowledged(
-                                partition,
-                                History.value(number, batch.firstNumber + i),
-                                error == ErrorCode.NONE ? result.baseOffset() + i : -1);
+                        long value = History.value(number, batch.firstNumber + i);
+                        long offset = error == ErrorCode.NONE ? result.baseOffset() + i : -1;
+                        history.acknowledged(partition, value, offset);
+                        offsets.put(value, offset);
                     }
                     unfinished.remove(batch.sequence);
                     drain();
@@ -230,9 +266,12 @@ final class IdempotentProducer {
                 case OUT_OF_ORDER_SEQUENCE_NUMBER, UNKNOWN_PRODUCER_ID -> {
                     // A leader that does not yet know of its successor lacks the successor's
                     // batches.
+                    boolean isGap =
+                            unfinished.firstKey() == batch.sequence
+                                    && leaders.isNewest(broker, partition);
+                    needsNewEpoch |= isGap;
                     ViolationException.check(
-                            unfinished.firstKey() < batch.sequence
-                                    || !leaders.isNewest(broker, partition),
+                            !isGap || mayLackPredecessor(batch),
                             SEQUENCES_GAPLESS,
                             "%s returned to producer %d the error %s for sequence %d, although"
                                     + " all earlier batches were acknowledged",

@@ -1,6 +1,7 @@
 package dev.odradek.broker.simulation;
 
 import dev.odradek.broker.peer.PeerOutcome;
+import dev.odradek.sim.Exemption;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
@@ -13,10 +14,12 @@ import dev.odradek.wire.record.RecordBatchView;
 import dev.odradek.wire.record.RecordCursor;
 import java.util.List;
 
-/// Reads a partition from the beginning, and reports a violation if records that it has read are
-/// truncated.
+/// Reads a partition from the beginning, and reports a violation if offsets are skipped, or records
+/// that it has read are truncated. It continues at the log start after a deletion or a permitted
+/// loss, so its sink may then receive records again.
 final class PartitionReader {
     static final String NO_TRUNCATION_SEEN = "NoTruncationSeen";
+    static final String NO_OFFSET_SKIPPED = "NoOffsetSkipped";
 
     private static final byte READ_COMMITTED = 1;
     private static final int WAIT_MS = 500;
@@ -26,6 +29,7 @@ final class PartitionReader {
     private final ClusterClient client;
     private final RecordSink sink;
     private final boolean committedOnly;
+    private final MissingRecords missing;
     private final RecordCursor cursor = new RecordCursor(BYTES_MAX);
     private long position;
     private int lastEpoch = -1;
@@ -49,12 +53,23 @@ final class PartitionReader {
         }
     }
 
-    /// @param committedOnly whether to use the `read_committed` isolation level
+    /// Creates a reader of a partition that keeps all its records.
     PartitionReader(
             TopicPartition partition,
             ClusterClient client,
             RecordSink sink,
             boolean committedOnly) {
+        this(partition, client, sink, committedOnly, MissingRecords.NONE);
+    }
+
+    /// @param committedOnly whether to use the `read_committed` isolation level
+    PartitionReader(
+            TopicPartition partition,
+            ClusterClient client,
+            RecordSink sink,
+            boolean committedOnly,
+            MissingRecords missing) {
+        this.missing = missing;
         this.partition = partition;
         this.client = client;
         this.sink = sink;
@@ -105,6 +120,15 @@ final class PartitionReader {
         }
         var data = responded.response().responses().getFirst().partitions().getFirst();
         ErrorCode error = ErrorCode.of(data.errorCode());
+        if ((error == ErrorCode.OFFSET_OUT_OF_RANGE || data.divergingEpoch().epoch() >= 0)
+                && mayBeOutsideLog()) {
+            position = Math.min(missing.logStart(partition), missing.retainedFrom(partition));
+            lastEpoch = -1;
+            sink.readTo(partition, position);
+            client.refresh();
+            readLater();
+            return;
+        }
         if (error != ErrorCode.NONE) {
             ViolationException.check(
                     error.retriable() && error != ErrorCode.OFFSET_OUT_OF_RANGE,
@@ -132,9 +156,23 @@ final class PartitionReader {
         read();
     }
 
+    /// A stale leader may not have reached the log start of the newest one.
+    private boolean mayBeOutsideLog() {
+        long retainedFrom = missing.retainedFrom(partition);
+        return Exemption.DELETED_RECORDS.appliesIf(retainedFrom > 0 && position <= retainedFrom)
+                || Exemption.PERMITTED_LOSS.appliesIf(missing.isLost(partition, position - 1));
+    }
+
     private void readBatches(BatchScanner scanner, AbortFilter filter) {
         while (scanner.next()) {
             RecordBatchView batch = scanner.batch();
+            ViolationException.check(
+                    batch.baseOffset() <= position || missing.isCompacted(partition),
+                    NO_OFFSET_SKIPPED,
+                    "%s continues at offset %d instead of %d",
+                    partition,
+                    batch.baseOffset(),
+                    position);
             if (filter.isVisible(batch)) {
                 read(batch);
             }

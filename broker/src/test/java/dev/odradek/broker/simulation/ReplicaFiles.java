@@ -3,17 +3,23 @@ package dev.odradek.broker.simulation;
 import static java.util.Objects.requireNonNull;
 
 import dev.odradek.log.PartitionLog;
+import dev.odradek.log.segment.PartitionDirectoryName;
 import dev.odradek.sim.SimDisk;
+import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.record.BatchScanner;
 import dev.odradek.wire.record.RecordBatchView;
 import io.netty.buffer.Unpooled;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongToIntFunction;
+import org.jspecify.annotations.Nullable;
 
 /// Reads the segment files of a replica behind its broker's back, so that no fault is triggered and
 /// the run stays the same.
 final class ReplicaFiles {
+    private static final byte MAGIC = 2;
     private static final String SUFFIX = ".log";
     private static final String DELETED_SUFFIX = ".log.deleted";
 
@@ -50,6 +56,61 @@ final class ReplicaFiles {
                 }
             }
         }
+    }
+
+    /// Returns the directory of a replica, or null if the node has none.
+    static @Nullable Path directory(ClusterNode node, TopicPartition partition) {
+        String name = PartitionDirectoryName.name(partition);
+        return node.logDirs().stream()
+                .filter(logDir -> node.machine.disk().peekNames(logDir).contains(name))
+                .map(logDir -> logDir.resolve(name))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /// Returns the segment files of a log, in order.
+    static List<Path> segments(SimDisk disk, Path directory) {
+        return disk.peekNames(directory).stream()
+                .filter(name -> name.endsWith(SUFFIX))
+                .map(directory::resolve)
+                .toList();
+    }
+
+    /// Returns the offset at which a replica's files end, have a gap between segments, or have a
+    /// batch that is invalid or not the expected one.
+    ///
+    /// @param epochs returns the expected leader epoch at an offset
+    static long intactEnd(ClusterNode node, TopicPartition partition, LongToIntFunction epochs) {
+        SimDisk disk = node.machine.disk();
+        Path directory = directory(node, partition);
+        List<Path> segments = directory == null ? List.of() : segments(disk, directory);
+        long end = segments.isEmpty() ? 0 : baseOffset(segments.getFirst());
+        for (Path segment : segments) {
+            if (baseOffset(segment) > end) {
+                break;
+            }
+            var scanner =
+                    new BatchScanner()
+                            .over(Unpooled.wrappedBuffer(requireNonNull(disk.peek(segment))));
+            while (scanner.next()) {
+                RecordBatchView batch = scanner.batch();
+                if (batch.magic() != MAGIC
+                        || !batch.isCrcValid()
+                        || batch.baseOffset() < end
+                        || batch.partitionLeaderEpoch() != epochs.applyAsInt(batch.baseOffset())) {
+                    return end;
+                }
+                end = batch.nextOffset();
+            }
+            if (scanner.end() != BatchScanner.End.COMPLETE) {
+                break;
+            }
+        }
+        return end;
+    }
+
+    static long baseOffset(Path segment) {
+        return baseOffset(String.valueOf(segment.getFileName()));
     }
 
     private static long baseOffset(String fileName) {

@@ -1,9 +1,11 @@
 package dev.odradek.broker.simulation;
 
+import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.codec.Uuid;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -34,5 +36,12 @@ final class Replicas {
 
     static List<Integer> without(List<Integer> all, List<Integer> some) {
         return all.stream().filter(id -> !some.contains(id)).toList();
+    }
+
+    /// Whether a replica is in an online directory of a registered broker.
+    static boolean isOnline(ClusterImage image, PartitionRegistration partition, int brokerId) {
+        return image.broker(brokerId) instanceof BrokerRegistration broker
+                && partition.directory(brokerId) instanceof Uuid directory
+                && broker.hasOnlineDirectory(directory);
     }
 }

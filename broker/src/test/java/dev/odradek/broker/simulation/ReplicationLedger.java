@@ -1,21 +1,27 @@
 package dev.odradek.broker.simulation;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.odradek.broker.partition.Leadership;
 import dev.odradek.broker.partition.Leadership.Leading;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.sim.Exemption;
+import dev.odradek.sim.SimProcess;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.codec.Uuid;
-import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Tracks the observed state of each partition and checks the replication invariants. After each
-/// event it inspects the next broker in turn, and fully checks only the replicas that have changed.
+/// Checks the replication invariants. After each step it inspects the node that has run, and fully
+/// checks only the replicas that have changed. After a loss that [Durability] permits, it continues
+/// from the records that are left.
 final class ReplicationLedger {
     static final String LOG_REACHES_HIGH_WATERMARK = "LogReachesHighWatermark";
     static final String HIGH_WATERMARK_MONOTONE = "HighWatermarkMonotone";
@@ -25,23 +31,27 @@ final class ReplicationLedger {
     static final String COMMITTED_ON_ALL_IN_SYNC = "CommittedOnAllInSync";
     static final String COMMITTED_IS_FLUSHED = "CommittedIsFlushed";
 
+    private static final int NOT_COMMITTED = Integer.MIN_VALUE;
+
     private final List<ClusterNode> nodes;
-    private final Map<PartitionKey, PartitionFacts> facts = new HashMap<>();
-    private int turn;
+    private final Durability durability;
+    private final Map<ClusterNode, NodeObservation> observations = new IdentityHashMap<>();
 
-    private record PartitionKey(Uuid topicId, int partition) {}
-
-    /// The state of a partition, combined from all its replicas.
-    private static final class PartitionFacts {
-        private long committed;
-        private int newestEpoch = -1;
-        private final Map<Integer, Integer> leaders = new HashMap<>();
-        // The leader epoch of the last record below each high watermark.
-        private final Map<Long, Integer> epochBefore = new HashMap<>();
+    /// The state of a node at its last inspection.
+    private static final class NodeObservation {
+        private final Map<Partition, ReplicaObservation> replicas = new IdentityHashMap<>();
+        private @Nullable SimProcess process;
+        private long steps;
+        private int powerCuts;
+        private int diskReplacements;
+        private boolean hasEnded;
     }
 
     /// The state of a replica at its last inspection.
-    static final class ReplicaObservation {
+    private static final class ReplicaObservation {
+        private final PartitionDurability known;
+        private long logStart;
+        private long logEnd;
         private long highWatermark;
         // The highest high watermark so far, and whether the log was empty when it last had it.
         private long peak;
@@ -53,33 +63,97 @@ final class ReplicationLedger {
         // Logs may have been reopened since, and a reopened log does not know of all earlier
         // flushes.
         private boolean logsOpened;
+
+        ReplicaObservation(PartitionDurability known) {
+            this.known = known;
+        }
     }
 
     ReplicationLedger(List<ClusterNode> nodes) {
         this.nodes = nodes;
+        this.durability = new Durability(nodes);
     }
 
-    /// Returns the highest high watermark that any replica has now or had at an earlier inspection.
+    Durability durability() {
+        return durability;
+    }
+
+    /// See [Durability#committed].
     long committed(Uuid topicId, int partition) {
-        PartitionFacts known = facts.get(new PartitionKey(topicId, partition));
-        long committed = known == null ? 0 : known.committed;
-        for (ClusterNode node : nodes) {
-            for (Partition each : node.partitions()) {
-                if (each.topicId().equals(topicId)
-                        && each.topicPartition().partition() == partition) {
-                    committed = Math.max(committed, each.log().highWatermark());
-                }
-            }
-        }
-        return committed;
+        return durability.committed(topicId, partition);
     }
 
-    /// Inspects the next broker.
+    /// Must be called after each step.
     ///
     /// @throws ViolationException if an invariant does not hold
     void inspect() {
-        turn = turn + 1 < nodes.size() ? turn + 1 : 0;
-        ClusterNode node = nodes.get(turn);
+        for (ClusterNode node : nodes) {
+            NodeObservation seen = observations.computeIfAbsent(node, _ -> new NodeObservation());
+            inspectProcess(node, seen);
+            if (seen.powerCuts != node.machine.disk().powerCuts()) {
+                seen.powerCuts = node.machine.disk().powerCuts();
+                durability.onPowerCut(node);
+            }
+            if (seen.diskReplacements != node.diskReplacements()) {
+                seen.diskReplacements = node.diskReplacements();
+                durability.onDiskReplaced(node);
+            }
+        }
+    }
+
+    private void inspectProcess(ClusterNode node, NodeObservation seen) {
+        SimProcess process = node.machine.process();
+        if (!process.equals(seen.process)) {
+            seen.process = process;
+            seen.replicas.clear();
+        } else if (seen.hasEnded || (seen.steps == process.steps() && !process.hasEnded())) {
+            return;
+        }
+        seen.steps = process.steps();
+        seen.hasEnded = process.hasEnded();
+        durability.onImage(node.lastImage());
+        if (seen.hasEnded) {
+            // A leader may have responded to clients in the step in which it crashed.
+            node.lastPartitions()
+                    .forEach(partition ->
+                            followLeader(node, partition, observation(seen, partition)));
+        } else {
+            inspectReplicas(node, seen);
+        }
+    }
+
+    private ReplicaObservation observation(NodeObservation node, Partition partition) {
+        ReplicaObservation seen = node.replicas.get(partition);
+        if (seen == null) {
+            seen = new ReplicaObservation(durability.of(partition));
+            node.replicas.put(partition, seen);
+        }
+        return seen;
+    }
+
+    private void followLeader(ClusterNode node, Partition partition, ReplicaObservation seen) {
+        PartitionLog log = partition.log();
+        if (partition.leadership() instanceof Leading leading
+                && (seen.logEnd != log.logEndOffset()
+                        || seen.highWatermark != log.highWatermark()
+                        || seen.logStart != log.logStartOffset()
+                        || !Objects.equals(leading, seen.leadership))) {
+            seen.logStart = log.logStartOffset();
+            seen.logEnd = log.logEndOffset();
+            if (seen.known.lineage.term(leading.epoch()) instanceof Lineage.Term term
+                    && term.leaderId != node.id) {
+                check(
+                        false,
+                        ONE_LEADER_PER_EPOCH,
+                        node,
+                        partition,
+                        "node " + term.leaderId + " is the leader in the same epoch");
+            }
+            durability.onLeader(seen.known, node, log, leading);
+        }
+    }
+
+    private void inspectReplicas(ClusterNode node, NodeObservation observed) {
         // A replica that is eligible to lead may come back without the records committed in the
         // meantime.
         int copies = 0;
@@ -87,7 +161,8 @@ final class ReplicationLedger {
             copies += each.partitions().size();
         }
         for (Partition partition : node.partitions()) {
-            ReplicaObservation seen = node.seen(partition);
+            ReplicaObservation seen = observation(observed, partition);
+            followLeader(node, partition, seen);
             PartitionLog log = partition.log();
             long highWatermark = log.highWatermark();
             // Runs after every step, so the message is built only for a violation.
@@ -101,7 +176,8 @@ final class ReplicationLedger {
             }
             Leadership leadership = partition.leadership();
             boolean changed =
-                    highWatermark != seen.highWatermark || !leadership.equals(seen.leadership);
+                    highWatermark != seen.highWatermark
+                            || !Objects.equals(leadership, seen.leadership);
             if (changed || otherReplicasChanged(node, partition, seen, copies)) {
                 seen.lacksEligible = false;
                 seen.logsOpened = !changed || seen.copies != copies;
@@ -138,62 +214,51 @@ final class ReplicationLedger {
 
     private void inspect(
             ClusterNode node, Partition partition, ReplicaObservation seen, long highWatermark) {
-        PartitionFacts known =
-                facts.computeIfAbsent(
-                        new PartitionKey(
-                                partition.topicId(), partition.topicPartition().partition()),
-                        _ -> new PartitionFacts());
+        PartitionDurability known = seen.known;
         PartitionLog log = partition.log();
+        if (highWatermark < seen.peak
+                && Exemption.PERMITTED_LOSS.appliesIf(known.isLost(seen.peak - 1, 0))) {
+            seen.peak = highWatermark;
+        }
         check(
-                highWatermark >= seen.peak || isRestartingEmptyLog(partition, seen),
+                highWatermark >= seen.peak
+                        || Exemption.EMPTY_LOG_RESTARTS.appliesIf(
+                                isRestartingEmptyLog(partition, seen)),
                 HIGH_WATERMARK_MONOTONE,
                 node,
                 partition,
                 "the high watermark fell from " + seen.peak + " to " + highWatermark);
-        if (partition.leadership() instanceof Leading leading) {
-            Integer leader = known.leaders.putIfAbsent(leading.epoch(), node.id);
-            check(
-                    leader == null || leader == node.id,
-                    ONE_LEADER_PER_EPOCH,
-                    node,
-                    partition,
-                    "node " + leader + " is the leader in the same epoch");
-            if (leading.epoch() > known.newestEpoch) {
-                known.newestEpoch = leading.epoch();
-                check(
-                        log.logEndOffset() >= known.committed,
-                        LEADER_COMPLETENESS,
-                        node,
-                        partition,
-                        "records are committed up to offset " + known.committed);
-            }
-            if (seen.leadership instanceof Leading) {
-                if (leading.epoch() == known.newestEpoch) {
-                    long committed = Math.max(known.committed, highWatermark);
-                    checkInSync(node, partition, seen, leading, committed);
-                } else if (highWatermark > seen.highWatermark) {
-                    checkInSync(node, partition, seen, leading, highWatermark);
-                }
+        if (partition.leadership() instanceof Leading leading
+                && seen.leadership instanceof Leading) {
+            if (leading.epoch() == requireNonNull(known.lineage.newest()).epoch) {
+                checkInSync(node, partition, seen, leading, known.lineage.committed());
+            } else if (highWatermark > seen.highWatermark) {
+                checkInSync(node, partition, seen, leading, highWatermark);
             }
         }
-        known.committed = Math.max(known.committed, highWatermark);
         // A tiered log that crashes while it restarts may claim remote records without epochs.
         if (highWatermark > log.localStartOffset()) {
             int epoch = log.epochs().epochForOffset(highWatermark - 1);
-            Integer elsewhere = known.epochBefore.putIfAbsent(highWatermark, epoch);
-            check(
-                    elsewhere == null || elsewhere == epoch,
-                    COMMITTED_EPOCHS_AGREE,
-                    node,
-                    partition,
-                    "the record before offset "
-                            + highWatermark
-                            + " has epoch "
-                            + epoch
-                            + " in "
-                            + log.epochs()
-                            + ", but on another replica it has epoch "
-                            + elsewhere);
+            int expected =
+                    highWatermark <= known.lineage.committed()
+                            ? known.lineage.epochAt(highWatermark - 1)
+                            : NOT_COMMITTED;
+            if (epoch != expected
+                    && !Exemption.PERMITTED_LOSS.appliesIf(known.isLost(highWatermark - 1, 0))) {
+                check(
+                        false,
+                        COMMITTED_EPOCHS_AGREE,
+                        node,
+                        partition,
+                        "the record before its high watermark %d has epoch %d in %s, but %s"
+                                .formatted(
+                                        highWatermark,
+                                        epoch,
+                                        log.epochs(),
+                                        expected == NOT_COMMITTED
+                                                ? "no leader has committed it"
+                                                : "it was committed in epoch " + expected));
+            }
         }
     }
 
@@ -213,7 +278,9 @@ final class ReplicationLedger {
             eligible.addAll(registration.elr());
         }
         for (ClusterNode node : nodes) {
-            if (eligible.contains(node.id) && !node.lacksRecords()) {
+            if (eligible.contains(node.id)
+                    && !Exemption.IMPAIRED_REPLICA.appliesIf(
+                            seen.known.exposure.isImpaired(node.id))) {
                 for (Partition copy : node.partitions()) {
                     if (isReplicaOf(copy, partition) && !isLater(copy, leading)) {
                         // An earlier process may have flushed these records after its checkpoint.

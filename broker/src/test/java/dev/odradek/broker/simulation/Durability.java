@@ -1,0 +1,184 @@
+package dev.odradek.broker.simulation;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.odradek.balance.PartitionId;
+import dev.odradek.broker.partition.Leadership.Leading;
+import dev.odradek.broker.partition.Partition;
+import dev.odradek.log.PartitionLog;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.codec.Uuid;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Decides which records a cluster may lose, by the rules of `docs/operating/durability.md`, and
+/// knows those that it has lost. It judges by the settings, the operator's requests and the content
+/// of the disks after each fault, and ignores what a broker reports about its own losses.
+///
+/// [ReplicationLedger] feeds it after every step, so it knows a loss before any client can see it.
+/// A name refers to the latest topic that had it.
+final class Durability implements MissingRecords {
+    private final List<ClusterNode> nodes;
+    private final Map<PartitionId, PartitionDurability> byId = new HashMap<>();
+    private final Map<TopicPartition, PartitionDurability> byName = new TreeMap<>();
+    private final List<LossListener> listeners = new ArrayList<>();
+    private ClusterImage image = ClusterImage.EMPTY;
+
+    interface LossListener {
+        /// Reports a permitted loss of committed records. It is repeated while a replaced leader
+        /// commits further ones.
+        void onLoss(TopicPartition partition, long fromOffset);
+    }
+
+    /// @param nodes a live view
+    Durability(List<ClusterNode> nodes) {
+        this.nodes = nodes;
+    }
+
+    void onLoss(LossListener listener) {
+        listeners.add(listener);
+    }
+
+    /// Whether the partition has lost committed records, as permitted.
+    boolean hasLost(TopicPartition partition) {
+        return losses(partition) > 0;
+    }
+
+    boolean hasLostIn(String topic) {
+        return byName.values().stream()
+                .anyMatch(each -> !each.losses.isEmpty() && each.name.topic().equals(topic));
+    }
+
+    @Override
+    public int losses(TopicPartition partition) {
+        return of(partition).map(each -> each.losses.size()).orElse(0);
+    }
+
+    @Override
+    public boolean isLost(TopicPartition partition, long offset, int earlierLosses) {
+        return of(partition).map(each -> each.isLost(offset, earlierLosses)).orElse(false);
+    }
+
+    @Override
+    public boolean isLostInFailover(TopicPartition partition, long offset) {
+        return of(partition).map(each -> each.isLostInFailover(offset)).orElse(false);
+    }
+
+    @Override
+    public long retainedFrom(TopicPartition partition) {
+        return of(partition).map(each -> each.deleted.retainedFrom()).orElse(0L);
+    }
+
+    @Override
+    public long logStart(TopicPartition partition) {
+        return of(partition)
+                .map(each -> each.lineage.newest())
+                .map(term -> term.logStart)
+                .orElse(0L);
+    }
+
+    @Override
+    public boolean isCompacted(TopicPartition partition) {
+        return of(partition).map(PartitionDurability::isCompacted).orElse(false);
+    }
+
+    /// Notes a DeleteRecords request before it is sent.
+    ///
+    /// @return the action to run if the request succeeds
+    @CanIgnoreReturnValue
+    Runnable onDeleteRecords(TopicPartition partition, long offset) {
+        of(partition).ifPresent(each -> each.deleted.onRequested(offset));
+        PartitionRegistration before = registration(image, partition);
+        boolean isAgreed =
+                nodes.stream()
+                        .filter(node -> node.machine.isRunning())
+                        .allMatch(node ->
+                                Objects.equals(before, registration(node.image(), partition)));
+        return () -> {
+            if (isAgreed && before != null && before.equals(registration(image, partition))) {
+                of(partition).ifPresent(each -> each.deleted.onAcknowledged(offset, before.isr()));
+            }
+        };
+    }
+
+    private static @Nullable PartitionRegistration registration(
+            ClusterImage image, TopicPartition partition) {
+        return image.topics().partition(partition.topic(), partition.partition());
+    }
+
+    /// Notes a request for a preferred election before it is sent.
+    void onPreferredElection(TopicPartition partition) {
+        of(partition)
+                .ifPresent(each ->
+                        each.onPreferredElectionRequested(
+                                nodes.getFirst().machine.clock().monotonicMs()));
+    }
+
+    /// Returns nothing until a broker has created a replica.
+    Optional<PartitionDurability> of(TopicPartition partition) {
+        return Optional.ofNullable(byName.get(partition));
+    }
+
+    PartitionDurability of(Partition replica) {
+        return byId.computeIfAbsent(
+                new PartitionId(replica.topicId(), replica.topicPartition().partition()),
+                _ -> {
+                    var created = new PartitionDurability(replica, this::node);
+                    created.onImage(image);
+                    // A broker with old metadata may still create a replica of a deleted topic.
+                    if (image.topics().topic(created.topicId) != null
+                            || !byName.containsKey(created.name)) {
+                        byName.put(created.name, created);
+                    }
+                    return created;
+                });
+    }
+
+    /// Returns the offset before which the records of the newest leader are committed.
+    long committed(Uuid topicId, int partition) {
+        PartitionDurability known = byId.get(new PartitionId(topicId, partition));
+        return known == null ? 0 : known.lineage.committed();
+    }
+
+    private @Nullable ClusterNode node(int id) {
+        for (ClusterNode node : nodes) {
+            if (node.id == id) {
+                return node;
+            }
+        }
+        return null;
+    }
+
+    /// Takes the image of any node.
+    void onImage(ClusterImage other) {
+        if (other.provenance().offset() > image.provenance().offset()) {
+            image = other;
+            byId.values().forEach(each -> each.onImage(other));
+        }
+    }
+
+    void onPowerCut(ClusterNode node) {
+        byName.values().forEach(each -> each.onPowerCut(node));
+    }
+
+    void onDiskReplaced(ClusterNode node) {
+        byName.values().forEach(each -> each.onDiskReplaced(node));
+    }
+
+    /// See [PartitionDurability#onLeader].
+    void onLeader(
+            PartitionDurability partition, ClusterNode node, PartitionLog log, Leading leading) {
+        int known = partition.losses.size();
+        partition.onLeader(node, log, leading);
+        for (Lineage.Loss loss : partition.losses.subList(known, partition.losses.size())) {
+            listeners.forEach(listener -> listener.onLoss(partition.name, loss.from()));
+        }
+    }
+}
