@@ -10,7 +10,7 @@ import java.util.TreeSet;
 /// lists and their dependencies. The module `broker` itself may use all of them.
 enum BrokerModule {
     CONFIG(List.of("config")),
-    RPC(List.of("dispatch", "peer")),
+    RPC(List.of("dispatch", "pipeline", "peer")),
     SECURITY(List.of("security"), CONFIG, RPC),
     NET(List.of("net"), SECURITY),
     CLUSTER(List.of("metadata", "forward", "liveness", "node", "balancer"), CONFIG, RPC),

@@ -23,7 +23,7 @@ public final class FrameCutter implements AutoCloseable {
     public FrameCutter(Consumer<ByteBuf> onFrame) {
         var clock = Clock.system();
         var budget = new FrameBudget(Long.MAX_VALUE);
-        var gate = new ReadGate(channel, clock, _ -> {});
+        var gate = new ChannelReadGate(channel, clock, _ -> {});
         var sink =
                 new FrameSink() {
                     @Override

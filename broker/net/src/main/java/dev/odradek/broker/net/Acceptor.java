@@ -4,9 +4,10 @@ import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.CloseReason;
-import dev.odradek.broker.net.frame.ReadGate;
+import dev.odradek.broker.net.frame.ChannelReadGate;
 import dev.odradek.broker.net.listener.ConnectionAdmission;
 import dev.odradek.broker.net.listener.ListenerBinding;
+import dev.odradek.broker.pipeline.ReadGate;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -59,7 +60,7 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
         this.closeLog = closeLog;
         this.failures = ConnectionLogs.limited(log, clock);
         this.onClosed = onClosed;
-        this.gate = new ReadGate(server, clock, _ -> {});
+        this.gate = new ChannelReadGate(server, clock, _ -> {});
     }
 
     ListenerBinding listener() {

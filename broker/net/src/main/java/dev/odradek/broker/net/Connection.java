@@ -5,9 +5,11 @@ import dev.odradek.broker.dispatch.ClientSoftware;
 import dev.odradek.broker.dispatch.CloseReason;
 import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.net.frame.FrameAssembler;
-import dev.odradek.broker.net.frame.ReadGate;
 import dev.odradek.broker.net.listener.ListenerBinding;
 import dev.odradek.broker.net.loop.EventLoopChooser;
+import dev.odradek.broker.net.response.ResponseStream;
+import dev.odradek.broker.pipeline.ReadGate;
+import dev.odradek.broker.pipeline.RequestPipeline;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOutboundBuffer;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +27,8 @@ final class Connection {
     private final EventLoopChooser.Assignment assignment;
     private final ReadGate gate;
     private final FrameAssembler assembler;
-    private final RequestFlow flow;
+    private final RequestPipeline<?> pipeline;
+    private final ResponseStream responses;
     private long unsentBefore;
     private volatile long lastActivityNanos;
 
@@ -36,14 +39,16 @@ final class Connection {
             EventLoopChooser.Assignment assignment,
             ReadGate gate,
             FrameAssembler assembler,
-            RequestFlow flow) {
+            RequestPipeline<?> pipeline,
+            ResponseStream responses) {
         this.channel = channel;
         this.state = state;
         this.listener = listener;
         this.assignment = assignment;
         this.gate = gate;
         this.assembler = assembler;
-        this.flow = flow;
+        this.pipeline = pipeline;
+        this.responses = responses;
         this.lastActivityNanos = assembler.lastReadNanos();
     }
 
@@ -93,7 +98,7 @@ final class Connection {
 
     /// Closes the connection immediately.
     void close(CloseReason reason, String detail) {
-        flow.close(reason, detail);
+        pipeline.close(reason, detail);
     }
 
     /// Stops reading requests, so that the connection can be closed once the pending responses are
@@ -104,14 +109,14 @@ final class Connection {
 
     /// Whether every request has completed and every response has been sent.
     boolean isDrained() {
-        return !flow.isWaiting() && flow.isWritten() && unsentBytes() == 0;
+        return !pipeline.isWaiting() && responses.isEmpty() && unsentBytes() == 0;
     }
 
     /// Whether the connection holds memory that other connections need. This includes the memory of
     /// a partly read request: the broker stops reading from a client that does not read its
     /// responses, so such a request cannot complete.
     private boolean holdsScarceMemory() {
-        return flow.holdsScarceMemory()
+        return responses.holdsScarceMemory()
                 || (gate.isHeld(ReadGate.Hold.UNSENT)
                         && assembler.holdsMemory()
                         && assembler.isMemoryExhausted());
@@ -120,7 +125,7 @@ final class Connection {
     /// Whether the connection is waiting for the broker. Requests queued behind an unread response
     /// are waiting for the client instead.
     private boolean waitsForBroker() {
-        return (flow.isWaiting() || gate.isHeld(ReadGate.Hold.MEMORY))
+        return (pipeline.isWaiting() || gate.isHeld(ReadGate.Hold.MEMORY))
                 && !gate.isHeld(ReadGate.Hold.UNSENT);
     }
 
@@ -144,6 +149,6 @@ final class Connection {
                 buffer == null || buffer.isEmpty()
                         ? 0
                         : buffer.totalPendingWriteBytes() - buffer.currentProgress();
-        return pending + flow.unwrittenBytes();
+        return pending + responses.remainingBytes();
     }
 }

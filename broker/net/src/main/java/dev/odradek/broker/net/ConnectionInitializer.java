@@ -8,15 +8,20 @@ import dev.odradek.broker.dispatch.Authenticator;
 import dev.odradek.broker.dispatch.CloseReason;
 import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.dispatch.RequestDispatcher;
+import dev.odradek.broker.net.frame.ChannelReadGate;
 import dev.odradek.broker.net.frame.FrameAssembler;
 import dev.odradek.broker.net.frame.FrameBudget;
 import dev.odradek.broker.net.frame.FrameBufferAllocator;
 import dev.odradek.broker.net.frame.FrameClass;
-import dev.odradek.broker.net.frame.ReadGate;
 import dev.odradek.broker.net.listener.ListenerBinding;
 import dev.odradek.broker.net.loop.EventLoopChooser;
+import dev.odradek.broker.net.response.ChannelSocket;
 import dev.odradek.broker.net.response.ResponseBudget;
+import dev.odradek.broker.net.response.ResponseStream;
+import dev.odradek.broker.net.response.SendWindow;
 import dev.odradek.broker.net.tls.TlsEngines;
+import dev.odradek.broker.pipeline.ReadGate;
+import dev.odradek.broker.pipeline.RequestPipeline;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -33,9 +38,9 @@ import java.util.function.Function;
 /// Builds the channel pipeline of a connection.
 ///
 /// ```
-/// socket -> RequestFlow (marks a loop iteration) -> FrameAssembler -> frames -> RequestFlow
-///   any exception from these -> ExceptionHandler -> RequestFlow
-/// socket <- ResponseStream <- RequestFlow
+/// socket -> PipelineAdapter (marks a read) -> FrameAssembler -> frames -> RequestPipeline
+///   any exception from these -> ExceptionHandler -> PipelineAdapter
+/// socket <- ChannelSocket <- ResponseStream <- RequestPipeline
 /// ```
 ///
 /// On a TLS listener, [TlsAuthenticator] adds the TLS handler next to the socket.
@@ -88,8 +93,8 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
         EventLoop loop = channel.eventLoop();
         EventLoopChooser.Assignment assignment = shared.assignments().apply(loop);
         channel.closeFuture().addListener(_ -> assignment.end());
-        // The gate, assembler and flow refer to each other, so the first two get callbacks that are
-        // resolved later.
+        // The gate, assembler and pipeline refer to each other, so the first two get callbacks that
+        // are resolved later.
         var bindings = new LateBindings();
         FrameBudget.Share share =
                 shared.budget()
@@ -100,29 +105,38 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
                                                 loop,
                                                 () -> bindings.gate().lift(ReadGate.Hold.MEMORY)));
         var gate =
-                new ReadGate(
+                new ChannelReadGate(
                         channel,
                         shared.clock(),
                         heldNanos -> bindings.assembler().resume(channel.alloc(), heldNanos));
         ConnectionState state = state(channel);
-        WindowedCounters<ConnectionTraffic> traffic =
-                meters.traffic().get(shared.requestRecorders().apply(loop).loop());
+        RequestRecorder requests = shared.requestRecorders().apply(loop);
+        WindowedCounters<ConnectionTraffic> traffic = meters.traffic().get(requests.loop());
         traffic.add(ConnectionTraffic.OPENED, 1);
-        var flow =
-                new RequestFlow(
-                        new RequestFlow.Parts(
+        var socket = new ChannelSocket(channel, listener.tls() == null);
+        var responses =
+                new ResponseStream(
+                        shared.allocator(),
+                        socket,
+                        new SendWindow(shared.responses()),
+                        shared.coldReads(),
+                        state::onLoop,
+                        shared.clock()::nanoTime);
+        var recorder =
+                new ConnectionRecorder(
+                        channel, state, responses, requests, traffic, shared.closeLog());
+        var pipeline =
+                new RequestPipeline<>(
+                        new RequestPipeline.Parts<>(
                                 state,
                                 shared.dispatcher(),
-                                loop,
-                                shared.responses(),
+                                shared.clock(),
                                 share,
                                 gate,
-                                shared.allocator(),
-                                listener.tls() == null,
-                                shared.coldReads(),
-                                shared.closeLog(),
-                                shared.requestRecorders().apply(loop),
-                                traffic));
+                                socket,
+                                responses,
+                                recorder));
+        var adapter = new PipelineAdapter(pipeline, recorder);
         Authenticator.Factory authenticators = shared.dispatcher().authenticators(listener.name());
         int requestBytesMax = shared.requestBytesMax();
         var assembler =
@@ -130,11 +144,14 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
                         shared.clock(),
                         share,
                         gate,
-                        flow,
+                        adapter,
                         authenticators == null ? requestBytesMax : authenticators.frameBytesMax(),
                         FrameAssembler.MAX_PREALLOCATED_BYTES);
         if (authenticators != null) {
-            flow.authenticate(authenticators, () -> assembler.frameBytesMax(requestBytesMax));
+            pipeline.authenticate(
+                    authenticators,
+                    recorder.authentications(),
+                    () -> assembler.frameBytesMax(requestBytesMax));
         }
         bindings.gate = gate;
         bindings.assembler = assembler;
@@ -146,11 +163,12 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
                     channel, tls, state, shared.closeLog(), traffic, authenticators == null);
         }
         channel.pipeline()
-                .addLast("flow", flow)
+                .addLast("adapter", adapter)
                 .addLast("frames", assembler)
-                .addLast("failures", new ExceptionHandler(flow));
+                .addLast("failures", new ExceptionHandler(adapter));
         var connection =
-                new Connection(channel, state, listener, assignment, gate, assembler, flow);
+                new Connection(
+                        channel, state, listener, assignment, gate, assembler, pipeline, responses);
         shared.table().add(connection);
         channel.closeFuture()
                 .addListener(_ -> {
@@ -200,15 +218,15 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
 
     /// The last handler in the pipeline. It receives the exceptions of all earlier handlers.
     private static final class ExceptionHandler extends ChannelInboundHandlerAdapter {
-        private final RequestFlow flow;
+        private final PipelineAdapter adapter;
 
-        ExceptionHandler(RequestFlow flow) {
-            this.flow = flow;
+        ExceptionHandler(PipelineAdapter adapter) {
+            this.adapter = adapter;
         }
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            flow.failed(cause);
+            adapter.failed(cause);
         }
     }
 

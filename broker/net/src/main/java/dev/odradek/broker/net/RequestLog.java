@@ -83,11 +83,11 @@ final class RequestLog {
         response = json.toString();
     }
 
-    void write(PendingResponse completed, long nowNanos) {
+    void write(MeteredRequest completed, long nowNanos) {
         log.debug("Completed request:{}", line(completed, nowNanos));
     }
 
-    private JsonText line(PendingResponse completed, long nowNanos) {
+    private JsonText line(MeteredRequest completed, long nowNanos) {
         ConnectionState connection = context.connection();
         var line = new JsonText().open().field("isForwarded", connection.isForwarded());
         line.name("requestHeader")

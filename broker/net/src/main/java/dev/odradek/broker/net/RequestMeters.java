@@ -76,7 +76,7 @@ public final class RequestMeters {
     /// Records a completed request.
     ///
     /// @param loop the index of the calling event loop
-    void count(PendingResponse completed, int loop, long nowNanos) {
+    void count(MeteredRequest completed, int loop, long nowNanos) {
         int kind = completed.kind();
         KindMeters kindMeters = of(kind);
         kindMeters.requests(completed.version()).mark(1, nowNanos);
@@ -249,7 +249,7 @@ public final class RequestMeters {
             }
         }
 
-        synchronized void record(PendingResponse completed, long nowNanos) {
+        synchronized void record(MeteredRequest completed, long nowNanos) {
             recordValue(Value.REQUEST_BYTES, completed.frameBytes(), nowNanos);
             recordValue(Value.THROTTLE_TIME, completed.throttledMs() * 1_000L, nowNanos);
             recordTime(Value.REQUEST_QUEUE_TIME, completed.queuedNanos(), nowNanos);

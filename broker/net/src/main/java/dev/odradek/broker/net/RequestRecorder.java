@@ -45,7 +45,7 @@ final class RequestRecorder {
     }
 
     /// Records that the response is encoded and is being written to the channel.
-    void onResponse(PendingResponse request, OutgoingResponse response) {
+    void onResponse(MeteredRequest request, OutgoingResponse response) {
         if (request.hasBegun()) {
             meters.countErrors(request.kind(), response.innermost(), request.writtenNanos());
         }
@@ -56,7 +56,7 @@ final class RequestRecorder {
     }
 
     /// Records that the response has been sent, or that the request completed without one.
-    void onCompleted(PendingResponse request, long nowNanos) {
+    void onCompleted(MeteredRequest request, long nowNanos) {
         RequestContext context = request.context();
         if (context == null) {
             return; // The request never reached a handler.

@@ -29,7 +29,7 @@ final class SlowRequestLog {
         limitNanos = TimeUnit.MILLISECONDS.toNanos(ms);
     }
 
-    void check(PendingResponse completed, RequestContext context, long nowNanos) {
+    void check(MeteredRequest completed, RequestContext context, long nowNanos) {
         long limit = limitNanos;
         long totalNanos = nowNanos - completed.receivedNanos();
         if (limit > 0
@@ -39,7 +39,7 @@ final class SlowRequestLog {
         }
     }
 
-    private void report(PendingResponse completed, RequestContext context, long nowNanos) {
+    private void report(MeteredRequest completed, RequestContext context, long nowNanos) {
         ApiKey key = ApiKey.of(completed.api());
         if (key == null) {
             return;

@@ -4,7 +4,7 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.broker.dispatch.OutgoingResponse;
 import dev.odradek.broker.net.response.ResponseStream;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelOutboundBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 final class UnsentResponses {
     private final RequestRecorder recorder;
     private final ResponseStream responseStream;
-    private @Nullable PendingResponse first;
-    private @Nullable PendingResponse last;
+    private @Nullable MeteredRequest first;
+    private @Nullable MeteredRequest last;
     private boolean awaitsWrite;
 
     UnsentResponses(RequestRecorder recorder, ResponseStream responseStream) {
@@ -25,9 +25,9 @@ final class UnsentResponses {
     }
 
     /// @param response the response that was most recently added to the stream
-    void add(PendingResponse request, OutgoingResponse response) {
+    void add(MeteredRequest request, OutgoingResponse response) {
         recorder.onResponse(request, response);
-        request.written(request.writtenNanos(), responseStream.added());
+        request.responseEnd(responseStream.added());
         request.diskNanos(-responseStream.diskNanos());
         if (last == null) {
             first = request;
@@ -38,21 +38,21 @@ final class UnsentResponses {
     }
 
     /// Called after the channel was flushed.
-    void flushed(ChannelHandlerContext context) {
+    void flushed(Channel channel) {
         if (first == null || awaitsWrite) {
             return;
         }
-        ChannelOutboundBuffer buffer = context.channel().unsafe().outboundBuffer();
+        ChannelOutboundBuffer buffer = channel.unsafe().outboundBuffer();
         long written = responseStream.written();
         if (buffer == null || buffer.isEmpty()) {
             completeUpTo(written);
         } else if (first.responseEnd() <= written) {
             awaitsWrite = true;
-            context.writeAndFlush(Unpooled.EMPTY_BUFFER)
+            channel.writeAndFlush(Unpooled.EMPTY_BUFFER)
                     .addListener(_ -> {
                         awaitsWrite = false;
                         completeUpTo(written);
-                        flushed(context);
+                        flushed(channel);
                     });
         }
     }
@@ -68,7 +68,7 @@ final class UnsentResponses {
         }
         long nowNanos = recorder.nanoTime();
         while (first != null && first.responseEnd() <= written) {
-            PendingResponse sent = first;
+            MeteredRequest sent = first;
             first = sent.next();
             sent.diskNanos(sent.diskNanos() + responseStream.diskNanos());
             recorder.onCompleted(sent, nowNanos);

@@ -1,6 +1,6 @@
-/// The network layer of a node: listeners, connections, response ordering and back-pressure. Bytes
-/// are assembled into frames here, and frames are parsed into requests in `broker.dispatch`. Start
-/// with `NetworkServer`, which implements `NodeNetwork`; `RequestFlow` orders the requests of one
+/// The network layer of a node: listeners, connections and their memory. Bytes are assembled into
+/// frames here, ordered in `broker.pipeline`, and parsed into requests in `broker.dispatch`. Start
+/// with `NetworkServer`, which implements `NodeNetwork`; `ConnectionInitializer` assembles one
 /// connection.
 ///
 /// | sub-package | content |

@@ -10,6 +10,7 @@ import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.net.frame.DirectMemory;
+import dev.odradek.broker.pipeline.RequestPipeline;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.BufferedRecords;
@@ -205,16 +206,16 @@ class PipelineTest {
     @Test
     void limitsOutstandingRequests() throws IOException {
         RawClient client = node.client();
-        int sent = 3 * RequestFlow.MAX_OUTSTANDING;
+        int sent = 3 * RequestPipeline.MAX_OUTSTANDING;
         for (int id = 0; id < sent; id++) {
             client.send(Apis.METADATA, 9, id, new MetadataRequest());
         }
         TestNode.await(
                 "the maximum number of requests is outstanding",
-                () -> waiting.size() == RequestFlow.MAX_OUTSTANDING);
+                () -> waiting.size() == RequestPipeline.MAX_OUTSTANDING);
         node.server.sweep();
         node.server.sweep();
-        assertThat(waiting).hasSize(RequestFlow.MAX_OUTSTANDING);
+        assertThat(waiting).hasSize(RequestPipeline.MAX_OUTSTANDING);
 
         for (int id = 0; id < sent; id++) {
             int next = id;
@@ -265,7 +266,7 @@ class PipelineTest {
     /// when it closes.
     @Test
     void requestsOfDisconnectedClientStillStartInOrder() throws IOException {
-        int count = 2 * RequestFlow.MAX_OUTSTANDING;
+        int count = 2 * RequestPipeline.MAX_OUTSTANDING;
         var frames = new ByteArrayOutputStream();
         for (int id = 0; id < count; id++) {
             frames.write(RawClient.frame(Apis.PRODUCE, 9, id, produceRequest(0, bytes(10, id))));

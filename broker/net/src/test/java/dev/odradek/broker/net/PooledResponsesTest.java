@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.disk.ColdReads;
 import dev.odradek.broker.dispatch.OutgoingResponse;
+import dev.odradek.broker.net.response.ChannelSocket;
 import dev.odradek.broker.net.response.ResponseBudget;
 import dev.odradek.broker.net.response.ResponseStream;
 import dev.odradek.broker.net.response.SendWindow;
@@ -18,6 +19,7 @@ import dev.odradek.wire.message.FetchResponse.PartitionData;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
 import java.util.List;
 import java.util.Random;
@@ -81,7 +83,7 @@ class PooledResponsesTest {
         var stream =
                 new ResponseStream(
                         ByteBufAllocator.DEFAULT,
-                        false,
+                        new ChannelSocket(new EmbeddedChannel(), false),
                         new SendWindow(ResponseBudget.forThisJvm()),
                         new ColdReads(
                                 new SimTasks(new SimClock(), new Random(1)).pool("cold-read", 1),

@@ -129,6 +129,19 @@ public final class ConnectionState {
         return loop;
     }
 
+    /// Runs `task` on the connection's event loop, immediately if already on it. If the loop has
+    /// shut down, runs the task on the calling thread, because the loop no longer accesses the
+    /// connection.
+    public void onLoop(Runnable task) {
+        if (loop.isOwner()) {
+            task.run();
+        } else if (!loop.tryExecute(task)) {
+            synchronized (this) {
+                task.run();
+            }
+        }
+    }
+
     public Principal principal() {
         return principal;
     }

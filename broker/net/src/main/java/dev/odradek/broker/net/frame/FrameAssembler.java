@@ -4,6 +4,7 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.CloseReason;
 import dev.odradek.broker.net.frame.FrameBudget.Reservation;
+import dev.odradek.broker.pipeline.ReadGate;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelHandlerContext;

@@ -1,6 +1,7 @@
 package dev.odradek.broker.net.frame;
 
 import dev.odradek.base.check.Invariant;
+import dev.odradek.broker.pipeline.RequestBudget;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -26,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe. The counters are atomic. The monitor guards the queues; it is a leaf lock, and is
 /// only taken while a request is waiting.
 public final class FrameBudget {
-    /// Buffers up to this size never wait. Most requests other than Produce fit.
-    public static final int FREE_BYTES = 4 * 1024;
+    /// Buffers up to this size never wait.
+    public static final int FREE_BYTES = RequestBudget.FREE_BYTES;
 
     private static final int PARTIAL_DIVISOR = 4;
 
@@ -227,7 +228,7 @@ public final class FrameBudget {
     }
 
     /// One connection's access to the budget. Its methods are called on the connection's loop.
-    public final class Share {
+    public final class Share implements RequestBudget {
         private final FrameClass.Origin origin;
         private final Runnable onGranted;
         private @Nullable Waiter waiter;
@@ -296,15 +297,13 @@ public final class FrameBudget {
             FrameBudget.this.release(reservation);
         }
 
-        /// Charges a received request, regardless of the limit, until [#release(long)] is called.
+        @Override
         public void forceAcquire(long frameBytes) {
             heldBytes += frameBytes;
             wholeBytes(frameBytes).addAndGet(DirectMemory.footprint(frameBytes));
         }
 
-        /// Releases the charge of one request.
-        ///
-        /// @param frameBytes the value that was passed to [#forceAcquire]
+        @Override
         public void release(long frameBytes) {
             heldBytes -= frameBytes;
             Invariant.check(heldBytes >= 0, "a connection released more memory than it took");

@@ -8,11 +8,12 @@ import dev.odradek.base.net.PeerEvents;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.CloseReason;
+import dev.odradek.broker.net.frame.ChannelReadGate;
 import dev.odradek.broker.net.frame.FrameAssembler;
 import dev.odradek.broker.net.frame.FrameBudget;
 import dev.odradek.broker.net.frame.FrameClass;
 import dev.odradek.broker.net.frame.FrameSink;
-import dev.odradek.broker.net.frame.ReadGate;
+import dev.odradek.broker.pipeline.ReadGate;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -118,7 +119,7 @@ final class SocketConnection implements PeerConnection, FrameSink {
 
     /// Returns the assembler that splits the bytes of `newChannel` into frames.
     FrameAssembler assembler(Channel newChannel) {
-        var reads = new ReadGate(newChannel, clock, _ -> {});
+        var reads = new ChannelReadGate(newChannel, clock, _ -> {});
         gate = reads;
         // The budget is unlimited, because only requested responses arrive and the requester bounds
         // their size.

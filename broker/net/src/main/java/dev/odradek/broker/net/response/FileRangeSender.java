@@ -77,11 +77,10 @@ public final class FileRangeSender {
         return (int) Math.min(CHUNK_BYTES, end - nextPosition);
     }
 
-    /// Whether chunks are copied into buffers instead of being sent from the file.
-    ///
-    /// @param supportsZeroCopy whether the channel supports zero-copy transfer from files
-    boolean isCopied(boolean supportsZeroCopy) {
-        return isShort || !supportsZeroCopy || records.lease().file().channel() == null;
+    /// Whether chunks are copied into buffers instead of being sent from the file, even if the
+    /// channel supports that.
+    boolean isCopied() {
+        return isShort || records.lease().file().channel() == null;
     }
 
     /// Reads the next `bytes` bytes. Returns null if that would block on the disk.

@@ -18,7 +18,7 @@ public final class ResponseBudget {
     private final AtomicLong usedBytes = new AtomicLong();
 
     /// @param parkedBytesMax the limit of [ParkedResponses]
-    ResponseBudget(long limitBytes, long parkedBytesMax) {
+    public ResponseBudget(long limitBytes, long parkedBytesMax) {
         this.limitBytes = limitBytes;
         this.parked = new ParkedResponses(parkedBytesMax);
     }

@@ -3,15 +3,14 @@ package dev.odradek.broker.net.response;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.disk.ColdReads;
 import dev.odradek.broker.dispatch.OutgoingResponse;
+import dev.odradek.broker.pipeline.ResponseQueue;
 import dev.odradek.log.FileRecords;
 import dev.odradek.log.PooledRecords;
 import dev.odradek.wire.codec.FramePart;
 import dev.odradek.wire.codec.RecordBytes;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.Channel;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -32,13 +31,13 @@ import org.jspecify.annotations.Nullable;
 ///                                    worker -+  +-- not resident: wait
 /// ```
 @OwnedBy("the connection's event loop")
-public final class ResponseStream {
+public final class ResponseStream implements ResponseQueue {
     /// The number of bytes that a worker thread loads from disk at once. It is larger than a chunk,
     /// so that the next chunks are being read while the current one is sent.
     private static final long LOAD_BYTES = 1024 * 1024;
 
     private final ByteBufAllocator allocator;
-    private final boolean supportsZeroCopy;
+    private final ResponseSocket socket;
     private final SendWindow window;
     private final ColdReads coldReads;
     private final Consumer<Runnable> loop;
@@ -58,26 +57,24 @@ public final class ResponseStream {
 
     private long diskNanos;
 
-    /// @param supportsZeroCopy whether the channel supports zero-copy transfer from files, which
-    ///   TLS does not
     /// @param loop runs a task on the connection's event loop, even after the loop has shut down
     /// @param nanoTime the clock
     public ResponseStream(
             ByteBufAllocator allocator,
-            boolean supportsZeroCopy,
+            ResponseSocket socket,
             SendWindow window,
             ColdReads coldReads,
             Consumer<Runnable> loop,
             LongSupplier nanoTime) {
         this.allocator = allocator;
-        this.supportsZeroCopy = supportsZeroCopy;
+        this.socket = socket;
         this.window = window;
         this.coldReads = coldReads;
         this.loop = loop;
         this.nanoTime = nanoTime;
     }
 
-    /// Appends a response to the queue. [#pump] writes it.
+    @Override
     public void add(OutgoingResponse response) {
         if (closed) {
             discard(response);
@@ -109,17 +106,17 @@ public final class ResponseStream {
         return written;
     }
 
-    /// Runs `task` once everything that was added has been written.
+    @Override
     public void whenWritten(Runnable task) {
         onAllWritten = task;
     }
 
-    /// Releases the resources of `response`.
+    @Override
     public void discard(OutgoingResponse response) {
         response.discard(allocator);
     }
 
-    /// Whether everything that was added has been written.
+    @Override
     public boolean isEmpty() {
         return waiting.isEmpty() && range == null;
     }
@@ -145,18 +142,12 @@ public final class ResponseStream {
         return window.holdsScarceMemory();
     }
 
-    /// Writes as much as possible now, without flushing.
-    ///
-    /// @param onReady called on the event loop after a wait for the disk, with the read failure or
-    ///   with null on success
-    /// @throws IOException if records cannot be read; part of the frame may have been written, so
-    ///   the connection must be closed
-    public void pump(ChannelHandlerContext context, Consumer<@Nullable IOException> onReady)
-            throws IOException {
+    @Override
+    public void pump(Consumer<@Nullable IOException> onReady) throws IOException {
         boolean hasRoom = true;
-        while (hasRoom && mayWrite(context) && !isEmpty()) {
+        while (hasRoom && mayWrite() && !isEmpty()) {
             FileRangeSender file = range;
-            hasRoom = file == null ? sendNextPart(context) : send(context, file, onReady);
+            hasRoom = file == null ? sendNextPart() : send(file, onReady);
         }
         if (isEmpty()) {
             window.onQueueEmpty();
@@ -168,48 +159,39 @@ public final class ResponseStream {
         }
     }
 
-    /// Called after the channel was flushed. Ends the current write batch (see [SendWindow]) now if
-    /// the socket has accepted all of it, and otherwise once it has.
-    ///
-    /// @param onReady called when the next write batch can begin
-    public void flushed(ChannelHandlerContext context, Consumer<@Nullable IOException> onReady) {
-        ChannelOutboundBuffer buffer = context.channel().unsafe().outboundBuffer();
-        if (closed || awaitsDrain || buffer == null) {
+    /// Ends the current write batch (see [SendWindow]) now if the socket has accepted all of it,
+    /// and otherwise once it has.
+    @Override
+    public void flushed(Consumer<@Nullable IOException> onReady) {
+        if (closed || awaitsDrain) {
             return;
         }
-        if (buffer.totalPendingWriteBytes() == 0) {
-            onDrained(context, 0, onReady);
+        if (socket.isDrained()) {
+            onDrained(0, onReady);
         } else if (window.needsDrain()) {
             awaitsDrain = true;
             long sinceNanos = nanoTime.getAsLong();
-            context.writeAndFlush(Unpooled.EMPTY_BUFFER)
-                    .addListener(write -> {
-                        // After a failed write the channel is closed, which releases the
-                        // SendWindow's memory.
-                        if (write.isSuccess()) {
-                            awaitsDrain = false;
-                            onDrained(context, nanoTime.getAsLong() - sinceNanos, onReady);
-                        }
-                    });
+            socket.whenDrained(() -> {
+                awaitsDrain = false;
+                onDrained(nanoTime.getAsLong() - sinceNanos, onReady);
+            });
         }
     }
 
-    private void onDrained(
-            ChannelHandlerContext context,
-            long waitedNanos,
-            Consumer<@Nullable IOException> onReady) {
+    private void onDrained(long waitedNanos, Consumer<@Nullable IOException> onReady) {
+
         window.onDrained(waitedNanos);
-        if (!isEmpty() && mayWrite(context)) {
+        if (!isEmpty() && mayWrite()) {
             onReady.accept(null);
         }
     }
 
-    private boolean mayWrite(ChannelHandlerContext context) {
-        return !closed && !loading && !awaitsDrain && context.channel().isWritable();
+    private boolean mayWrite() {
+        return !closed && !loading && !awaitsDrain && socket.isWritable();
     }
 
     /// @return false if the write batch is full
-    private boolean sendNextPart(ChannelHandlerContext context) {
+    private boolean sendNextPart() {
         switch (waiting.element()) {
             case FramePart.Bytes(ByteBuf bytes) -> {
                 int room = window.reserve(bytes.readableBytes());
@@ -217,15 +199,15 @@ public final class ResponseStream {
                 if (room == bytes.readableBytes()) {
                     waiting.remove();
                     written++;
-                    write(context, bytes);
+                    socket.write(bytes);
                 } else if (room > 0) {
-                    write(context, bytes.readRetainedSlice(room));
+                    socket.write(bytes.readRetainedSlice(room));
                 } else {
                     return false;
                 }
             }
             case FramePart.Records(PooledRecords records) -> {
-                return send(context, records);
+                return send(records);
             }
             case FramePart.Records(RecordBytes records) -> {
                 waiting.remove();
@@ -238,7 +220,7 @@ public final class ResponseStream {
     /// Writes the next chunk of the first waiting part.
     ///
     /// @return false if the write batch is full
-    private boolean send(ChannelHandlerContext context, PooledRecords records) {
+    private boolean send(PooledRecords records) {
         if (pooled == null) {
             pooled = new PooledSender(records);
         }
@@ -254,7 +236,7 @@ public final class ResponseStream {
             written++;
             records.release();
         }
-        write(context, chunk);
+        socket.write(chunk);
         return true;
     }
 
@@ -267,7 +249,7 @@ public final class ResponseStream {
         throw new IllegalArgumentException("Cannot send records of type " + records.getClass());
     }
 
-    /// Releases everything, after the connection has closed.
+    @Override
     public void close() {
         closed = true;
         waiting.forEach(OutgoingResponse::release);
@@ -280,32 +262,22 @@ public final class ResponseStream {
     }
 
     /// @return false if the write batch is full
-    private boolean send(
-            ChannelHandlerContext context,
-            FileRangeSender file,
-            Consumer<@Nullable IOException> onReady)
+    private boolean send(FileRangeSender file, Consumer<@Nullable IOException> onReady)
             throws IOException {
         if (file.remainingBytes() == 0) {
             releaseRange();
             written++;
             return true;
         }
-        boolean isCopied = file.isCopied(supportsZeroCopy);
-        int bytes = isCopied ? window.reserve(file.nextBytes()) : file.nextBytes();
-        if (bytes == 0) {
-            return false;
-        }
-        Object chunk = isCopied ? file.nextCopy(allocator, bytes) : file.nextRegion();
-        if (chunk == null) {
-            load(file, onReady);
-            return true;
-        }
-        if (isCopied) {
-            window.written(bytes);
-            write(context, chunk);
+        Channel channel = socket.zeroCopyChannel();
+        if (channel == null || file.isCopied()) {
+            int bytes = window.reserve(Math.min(file.nextBytes(), socket.copyBytesMax()));
+            if (bytes == 0) {
+                return false;
+            }
+            copy(file, bytes, onReady);
         } else {
-            context.write(chunk)
-                    .addListener(write -> onTransferred(context, file, write.cause(), onReady));
+            transfer(channel, file, onReady);
         }
         if (file.remainingBytes() == 0 && file.isLong()) {
             coldReads.prefetch(file.lease(), file.nextPosition());
@@ -313,17 +285,40 @@ public final class ResponseStream {
         return true;
     }
 
+    private void copy(FileRangeSender file, int bytes, Consumer<@Nullable IOException> onReady)
+            throws IOException {
+        ByteBuf chunk = file.nextCopy(allocator, bytes);
+        if (chunk == null) {
+            load(file, onReady);
+        } else {
+            window.written(bytes);
+            socket.write(chunk);
+        }
+    }
+
+    private void transfer(
+            Channel channel, FileRangeSender file, Consumer<@Nullable IOException> onReady)
+            throws IOException {
+        RecordsRegion chunk = file.nextRegion();
+        if (chunk == null) {
+            load(file, onReady);
+        } else {
+            channel.write(chunk)
+                    .addListener(write -> onTransferred(channel, file, write.cause(), onReady));
+        }
+    }
+
     /// Runs before any later byte is sent, so a response whose file changed during a transfer stays
     /// incomplete.
     private static void onTransferred(
-            ChannelHandlerContext context,
+            Channel channel,
             FileRangeSender file,
             @Nullable Throwable failure,
             Consumer<@Nullable IOException> onReady) {
         if (file.isTruncated()) {
             onReady.accept(file.truncation());
         } else if (failure != null) {
-            context.pipeline().fireExceptionCaught(failure);
+            channel.pipeline().fireExceptionCaught(failure);
         }
     }
 
@@ -356,9 +351,5 @@ public final class ResponseStream {
         if (released != null) {
             released.release();
         }
-    }
-
-    private static void write(ChannelHandlerContext context, Object message) {
-        var _ = context.write(message, context.voidPromise());
     }
 }

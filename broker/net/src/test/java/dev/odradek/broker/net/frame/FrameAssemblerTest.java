@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.dispatch.CloseReason;
 import dev.odradek.broker.fixture.ManualClock;
+import dev.odradek.broker.pipeline.ReadGate;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -28,7 +29,7 @@ class FrameAssemblerTest {
     private final ManualClock clock = new ManualClock();
     private final FrameBudget budget = new FrameBudget(10 * MAX);
     private final EmbeddedChannel channel = new EmbeddedChannel();
-    private final ReadGate gate = new ReadGate(channel, clock, this::resume);
+    private final ReadGate gate = new ChannelReadGate(channel, clock, this::resume);
     private final List<byte[]> frames = new ArrayList<>();
     private @Nullable String fatalError;
     private final FrameAssembler assembler =

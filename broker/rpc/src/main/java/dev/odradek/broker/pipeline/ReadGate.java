@@ -1,12 +1,11 @@
-package dev.odradek.broker.net.frame;
+package dev.odradek.broker.pipeline;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.time.Clock;
-import io.netty.channel.Channel;
 
-/// Controls whether a channel reads. Each reason to pause is held and lifted independently.
-@OwnedBy("the channel's event loop")
-public final class ReadGate {
+/// Controls whether a socket is read. Each reason to pause is held and lifted independently.
+@OwnedBy("the socket's event loop")
+public abstract class ReadGate {
     /// A reason why reading is paused.
     public enum Hold {
         /// The request memory budget is exhausted.
@@ -29,7 +28,6 @@ public final class ReadGate {
         STOPPED
     }
 
-    private final Channel channel;
     private final Clock clock;
     private final OnOpen onOpen;
     private int holds;
@@ -44,13 +42,18 @@ public final class ReadGate {
         void run(long heldNanos);
     }
 
-    public ReadGate(Channel channel, Clock clock, OnOpen onOpen) {
-        this.channel = channel;
+    protected ReadGate(Clock clock, OnOpen onOpen) {
         this.clock = clock;
         this.onOpen = onOpen;
     }
 
-    boolean isOpen() {
+    /// Starts or stops reading from the socket.
+    protected abstract void setReading(boolean isReading);
+
+    /// Submits a task to the socket's event loop.
+    protected abstract void execute(Runnable task);
+
+    public boolean isOpen() {
         return holds == 0;
     }
 
@@ -60,7 +63,7 @@ public final class ReadGate {
 
     public void hold(Hold reason) {
         if (holds == 0) {
-            channel.config().setAutoRead(false);
+            setReading(false);
             if (!opening) {
                 heldSinceNanos = clock.nanoTime();
             }
@@ -75,7 +78,7 @@ public final class ReadGate {
         holds &= ~bit(reason);
         if (holds == 0 && !opening) {
             opening = true;
-            channel.eventLoop().execute(this::open);
+            execute(this::open);
         }
     }
 
@@ -85,7 +88,7 @@ public final class ReadGate {
             onOpen.run(clock.nanoTime() - heldSinceNanos);
         }
         if (holds == 0) {
-            channel.config().setAutoRead(true);
+            setReading(true);
         }
     }
 

@@ -1,4 +1,4 @@
-package dev.odradek.broker.net;
+package dev.odradek.broker.pipeline;
 
 import dev.odradek.base.check.OwnedBy;
 import java.util.ArrayDeque;

@@ -1,20 +1,19 @@
-package dev.odradek.broker.net;
+package dev.odradek.broker.pipeline;
 
 import static java.util.Objects.requireNonNull;
 
 import dev.odradek.broker.dispatch.CloseReason;
 import dev.odradek.broker.dispatch.OutgoingResponse;
-import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.ResponseSlot;
-import dev.odradek.wire.codec.Message;
 import io.netty.buffer.ByteBuf;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// A request's slot in the response queue of its connection, together with the request's frame. The
 /// outcome is set once, on any thread, and is then handed to the connection's event loop. All other
 /// state is modified on that event loop.
-final class PendingResponse implements ResponseSlot {
+///
+/// A [PipelineObserver] adds its own data in a subclass.
+public abstract class PendingResponse implements ResponseSlot {
     /// How a slot was completed.
     sealed interface Outcome {
         record Responded(OutgoingResponse response) implements Outcome {}
@@ -25,23 +24,15 @@ final class PendingResponse implements ResponseSlot {
     }
 
     private static final Outcome NO_RESPONSE = new Outcome.NoResponse();
-    private static final int NO_KIND = -1;
 
-    private final RequestFlow flow;
+    private final RequestPipeline<?> pipeline;
     private final int frameBytes;
     private @Nullable ByteBuf frame;
     private @Nullable Outcome outcome;
     private @Nullable Runnable onNext;
     private boolean hasStarted;
     private boolean isCharged;
-
-    // Request details for metrics and the request log. They are unset until the handler starts.
-    private @Nullable RequestContext context;
-    private int kind = NO_KIND;
     private int throttledMs;
-    private int requestedWaitMs;
-    private WaitReason waitReason = WaitReason.OTHERS;
-    private @Nullable RequestLog log;
 
     // Timestamps of the request's phases. They are set on the event loop, except for
     // `respondedNanos`, which is set by the thread that completes the request.
@@ -52,36 +43,20 @@ final class PendingResponse implements ResponseSlot {
     private long respondedNanos;
     private long writtenNanos;
 
-    /// The end position of the response in the connection's stream, as counted by
-    /// [dev.odradek.broker.net.response.ResponseStream#added()].
-    private long responseEnd;
-
-    private long diskNanos;
-
-    private @Nullable PendingResponse next;
-
     /// @param receivedNanos when the frame was completely received
     /// @param startedNanos when processing of the request starts
-    PendingResponse(RequestFlow flow, ByteBuf frame, long receivedNanos, long startedNanos) {
-        this.flow = flow;
+    protected PendingResponse(
+            RequestPipeline<?> pipeline, ByteBuf frame, long receivedNanos, long startedNanos) {
+        this.pipeline = pipeline;
         this.frame = frame;
         this.frameBytes = frame.readableBytes();
         this.receivedNanos = receivedNanos;
         this.startedNanos = startedNanos;
     }
 
-    @Override
-    public void onRequestStart(RequestContext requestContext, Message request) {
-        context = requestContext;
-        kind = RequestKind.of(request.apiKey(), requestContext.apiVersion(), request);
-        waitReason = WaitReason.of(request);
-        requestedWaitMs = WaitReason.expectedWaitMs(request);
-        log = RequestLog.isEnabled() ? RequestLog.begin(requestContext, request) : null;
-    }
-
     /// Records that the request starts now, after waiting for the previous request.
     void markLateStart() {
-        startedNanos = flow.nanoTime();
+        startedNanos = pipeline.nanoTime();
     }
 
     /// Marks the request as started, and returns its frame.
@@ -94,7 +69,7 @@ final class PendingResponse implements ResponseSlot {
         return hasStarted;
     }
 
-    boolean holdsFrame() {
+    public boolean holdsFrame() {
         return frame != null;
     }
 
@@ -112,35 +87,6 @@ final class PendingResponse implements ResponseSlot {
         return bytes;
     }
 
-    /// Returns the context that was passed to the handler, or null if the handler has not started.
-    @Nullable RequestContext context() {
-        return context;
-    }
-
-    /// Returns the request's entry in the request log, or null if request logging is disabled.
-    @Nullable RequestLog log() {
-        return log;
-    }
-
-    /// Whether the request reached a handler. Only such requests are counted in metrics.
-    boolean hasBegun() {
-        return kind != NO_KIND;
-    }
-
-    /// Returns the request's kind, as defined by [RequestKind].
-    int kind() {
-        return kind;
-    }
-
-    /// Returns the request's API key.
-    int api() {
-        return RequestKind.api(kind);
-    }
-
-    int version() {
-        return context == null ? 0 : context.apiVersion();
-    }
-
     /// Records that the handler has returned without a response.
     void outlivesHandler(long nowNanos) {
         outlivesHandler = true;
@@ -151,79 +97,40 @@ final class PendingResponse implements ResponseSlot {
         return respondedNanos;
     }
 
-    /// Records that the response is being written to the channel.
-    void written(long nowNanos, long end) {
-        writtenNanos = nowNanos;
-        responseEnd = end;
-    }
-
-    long responseEnd() {
-        return responseEnd;
-    }
-
-    /// Returns the request whose response is sent after this one.
-    @Nullable PendingResponse next() {
-        return next;
-    }
-
-    void next(@Nullable PendingResponse later) {
-        next = later;
-    }
-
-    long receivedNanos() {
+    public long receivedNanos() {
         return receivedNanos;
     }
 
-    long writtenNanos() {
+    public long writtenNanos() {
         return writtenNanos;
     }
 
     /// Returns the time that the request waited for its handler.
-    long queuedNanos() {
+    public long queuedNanos() {
         return startedNanos - receivedNanos;
     }
 
     /// Returns the time that the handler ran on the event loop.
-    long localNanos() {
+    public long localNanos() {
         boolean respondedLater = outlivesHandler && respondedNanos - handledNanos > 0;
         return (respondedLater ? handledNanos : respondedNanos) - startedNanos;
     }
 
     /// Returns the time between the handler's return and the response.
-    long remoteNanos() {
+    public long remoteNanos() {
         return outlivesHandler ? Math.max(0, respondedNanos - handledNanos) : 0;
     }
 
-    /// Returns what this kind of request may wait for.
-    WaitReason waitReason() {
-        return waitReason;
-    }
-
-    /// Returns the time that the client asked the broker to wait, such as a fetch's max wait time.
-    /// The slow request log does not count this time.
-    long requestedWaitNanos() {
-        return TimeUnit.MILLISECONDS.toNanos(requestedWaitMs);
-    }
-
-    /// Returns the time spent waiting for the response's records to be read from disk.
-    long diskNanos() {
-        return diskNanos;
-    }
-
-    void diskNanos(long nanos) {
-        diskNanos = nanos;
-    }
-
     /// Returns the time that the response waited to be written.
-    long responseQueueNanos() {
+    public long responseQueueNanos() {
         return writtenNanos - respondedNanos;
     }
 
-    int throttledMs() {
+    public int throttledMs() {
         return throttledMs;
     }
 
-    int frameBytes() {
+    public int frameBytes() {
         return frameBytes;
     }
 
@@ -236,14 +143,14 @@ final class PendingResponse implements ResponseSlot {
     public void releaseFrame() {
         if (frame != null) {
             dropFrame();
-            flow.onFrameReleased(this);
+            pipeline.onFrameReleased(this);
         }
     }
 
     @Override
     public void pauseReading() {
         if (frame != null) {
-            flow.awaitDisk();
+            pipeline.awaitDisk();
         }
     }
 
@@ -257,14 +164,14 @@ final class PendingResponse implements ResponseSlot {
     @Override
     public void throttle(int timeMs) {
         throttledMs = timeMs;
-        flow.onLoop(() -> flow.throttle(timeMs));
+        pipeline.onLoop(() -> pipeline.throttle(timeMs));
     }
 
     @Override
     public void whenNext(Runnable task) {
-        flow.onLoop(() -> {
+        pipeline.onLoop(() -> {
             onNext = task;
-            flow.beginNextResponse();
+            pipeline.beginNextResponse();
         });
     }
 
@@ -279,10 +186,13 @@ final class PendingResponse implements ResponseSlot {
         task.run();
     }
 
-    /// Drops the reference to the response once it is encoded, because the response objects use
-    /// more memory than the encoded bytes, and the client may be slow to read them.
-    void releaseResponse() {
+    /// Returns the outcome for delivery, and drops the reference to the response, because its
+    /// objects use more memory than the encoded bytes, and the client may be slow to read them.
+    Outcome takeOutcome(long nowNanos) {
+        Outcome taken = requireNonNull(outcome);
         outcome = NO_RESPONSE;
+        writtenNanos = nowNanos;
+        return taken;
     }
 
     @Override
@@ -301,11 +211,11 @@ final class PendingResponse implements ResponseSlot {
     }
 
     private void complete(Outcome result) {
-        respondedNanos = flow.nanoTime();
-        flow.onLoop(() -> {
+        respondedNanos = pipeline.nanoTime();
+        pipeline.onLoop(() -> {
             outcome = result;
             dropFrame();
-            flow.onOutcome(this);
+            pipeline.onOutcome(this);
         });
     }
 }

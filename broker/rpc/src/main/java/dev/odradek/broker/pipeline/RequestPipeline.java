@@ -1,0 +1,351 @@
+package dev.odradek.broker.pipeline;
+
+import dev.odradek.base.check.OwnedBy;
+import dev.odradek.base.time.Clock;
+import dev.odradek.broker.dispatch.Authenticator;
+import dev.odradek.broker.dispatch.CloseReason;
+import dev.odradek.broker.dispatch.ConnectionState;
+import dev.odradek.broker.dispatch.OutgoingResponse;
+import dev.odradek.broker.dispatch.RequestDispatcher;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import org.jspecify.annotations.Nullable;
+
+/// The request pipeline of one connection. Starts requests in order, and sends their responses in
+/// that order, whichever completes first.
+///
+/// ```
+/// frame -> OutstandingRequests -> RequestStarter -> AuthenticationStage -> RequestDispatcher
+///                   |                                                             |
+///                   | the first request has completed  <------- any thread -------+
+///                   v
+///            ResponseWriter -> ResponseQueue -> Transport
+/// ```
+///
+/// An adapter calls the public `on` methods, and passes frames only while the [ReadGate] is open.
+@OwnedBy("the connection's event loop")
+public final class RequestPipeline<R extends PendingResponse> {
+    /// The maximum number of outstanding requests per connection.
+    public static final int MAX_OUTSTANDING = 100;
+
+    private final ConnectionState connection;
+    private final RequestDispatcher dispatcher;
+    private final Clock clock;
+    private final ReadGate gate;
+    private final Transport transport;
+    private final PipelineObserver<R> observer;
+    private final OutstandingRequests<R> outstanding;
+    private final RequestStarter starter = new RequestStarter(this::mayStart, this::start);
+    private final ThrottleTimer throttleTimer;
+    private final ResponseWriter<R> writer;
+    private final FlushScheduler flushes;
+
+    private @Nullable AuthenticationStage authentication;
+    private @Nullable PendingResponse dispatching;
+    private long lastReceivedNanos;
+    private boolean isClosing;
+
+    /// The dependencies of a pipeline.
+    ///
+    /// @param responses writes to `transport`
+    public record Parts<R extends PendingResponse>(
+            ConnectionState connection,
+            RequestDispatcher dispatcher,
+            Clock clock,
+            RequestBudget budget,
+            ReadGate gate,
+            Transport transport,
+            ResponseQueue responses,
+            PipelineObserver<R> observer) {}
+
+    public RequestPipeline(Parts<R> parts) {
+        this.connection = parts.connection();
+        this.dispatcher = parts.dispatcher();
+        this.clock = parts.clock();
+        this.gate = parts.gate();
+        this.transport = parts.transport();
+        this.observer = parts.observer();
+        this.outstanding = new OutstandingRequests<>(parts.budget(), gate);
+        this.throttleTimer =
+                new ThrottleTimer(
+                        connection.loop(), clock, () -> resumeAndStart(ReadGate.Hold.THROTTLED));
+        this.writer = new ResponseWriter<>(this, parts);
+        this.flushes = writer.flushes();
+    }
+
+    /// Requires the client to authenticate before any other request.
+    ///
+    /// @param onAuthenticated run after each successful authentication
+    public void authenticate(
+            Authenticator.Factory authenticators,
+            AuthenticationObserver outcomes,
+            Runnable onAuthenticated) {
+        authentication =
+                new AuthenticationStage(
+                        this, connection, authenticators, outcomes, onAuthenticated);
+    }
+
+    /// Whether the client is waiting for the node. This is false while the next response is waiting
+    /// for the client to read.
+    public boolean isWaiting() {
+        R first = outstanding.first();
+        return first != null && !first.isDeferred();
+    }
+
+    long nanoTime() {
+        return clock.nanoTime();
+    }
+
+    void onLoop(Runnable task) {
+        connection.onLoop(task);
+    }
+
+    // --- Starting requests -----------------------------------------------------------------------
+
+    /// Called before the frames of a socket read. Their responses are flushed together, by
+    /// [#onReadComplete].
+    public void onReadStarted() {
+        flushes.onReadStarted();
+    }
+
+    public void onReadComplete() {
+        flushes.onReadComplete();
+    }
+
+    /// Accepts a request.
+    ///
+    /// @param frame its readable bytes are the header and body; the pipeline releases it
+    /// @param receivedNanos the time when its last byte was read
+    public void onFrame(ByteBuf frame, long receivedNanos) {
+        R request = observer.newRequest(this, frame, receivedNanos, startNanos(receivedNanos));
+        observer.onReceived(request);
+        outstanding.add(request);
+        starter.add(request);
+        if (!isClosing) {
+            outstanding.pauseIfAtLimit();
+        }
+    }
+
+    /// Returns the start time of a request. The first frame of a socket read starts when it was
+    /// received, so the clock is read only for a frame that has waited for earlier frames or for
+    /// the [ReadGate].
+    private long startNanos(long receivedNanos) {
+        boolean isFirstOfRead = flushes.isReading() && receivedNanos != lastReceivedNanos;
+        lastReceivedNanos = receivedNanos;
+        return isFirstOfRead ? receivedNanos : nanoTime();
+    }
+
+    /// Whether the next request may start. While the connection is closing, throttling and unsent
+    /// responses no longer delay requests: they must still be processed, because a producer with
+    /// acks=0 considers its records written even if it has disconnected.
+    private boolean mayStart() {
+        return !gate.isHeld(ReadGate.Hold.AUTHENTICATION)
+                && (isClosing
+                        || !(gate.isHeld(ReadGate.Hold.THROTTLED)
+                                || gate.isHeld(ReadGate.Hold.UNSENT)));
+    }
+
+    private void start(PendingResponse request) {
+        ByteBuf frame = request.start();
+        if (authentication == null || !authentication.intercept(frame, request)) {
+            dispatching = request;
+            dispatcher.dispatch(connection, frame, request.receivedNanos(), request);
+            dispatching = null;
+            if (request.outcome() == null && !request.holdsFrame()) {
+                request.outlivesHandler(nanoTime());
+            }
+        } else if (request.outcome() == null) {
+            gate.hold(ReadGate.Hold.AUTHENTICATION);
+        }
+    }
+
+    /// Pauses reading while the current request waits for disk I/O.
+    void awaitDisk() {
+        if (!isClosing) {
+            gate.hold(ReadGate.Hold.DISK);
+        }
+    }
+
+    /// Neither reads nor starts requests for the given time.
+    void throttle(int timeMs) {
+        if (!isClosing) {
+            gate.hold(ReadGate.Hold.THROTTLED);
+            throttleTimer.extend(timeMs);
+        }
+    }
+
+    private void resumeAndStart(ReadGate.Hold hold) {
+        if (gate.isHeld(hold)) {
+            gate.lift(hold);
+            if (!starter.isIdle()) {
+                connection.loop().tryExecute(starter::startWaiting);
+            }
+        }
+    }
+
+    /// Called when a request releases its frame before it has a response. If this happens while the
+    /// request is being started, its handler has copied the data, so the request remains charged
+    /// for the memory of the copy.
+    void onFrameReleased(PendingResponse request) {
+        released(request);
+        if (!starter.isStarting()) {
+            request.outlivesHandler(nanoTime());
+            outstanding.uncharge(request);
+            resume();
+        }
+    }
+
+    /// @return whether it was the current request, which queued requests wait for
+    private boolean released(PendingResponse request) {
+        boolean wasCurrent = starter.released(request);
+        if (wasCurrent) {
+            gate.lift(ReadGate.Hold.DISK);
+        }
+        return wasCurrent;
+    }
+
+    /// Called when the appends of a request have finished. Starts the queued requests, and flushes
+    /// ready responses unless more appends follow in this loop iteration.
+    private void resume() {
+        starter.startWaiting();
+        outstanding.resumeIfBelowLimits();
+        flushes.settle(!starter.isIdle());
+    }
+
+    // --- Sending responses -----------------------------------------------------------------------
+
+    /// Called when a request has completed.
+    void onOutcome(PendingResponse completed) {
+        outstanding.uncharge(completed);
+        if (released(completed) && !starter.isStarting()) {
+            flushes.suspend(true);
+            deliverReady();
+            flushes.suspend(false);
+            resume();
+        } else {
+            deliverReady();
+        }
+    }
+
+    /// Sends the responses that are ready, up to the first request that has not completed.
+    private void deliverReady() {
+        R first = outstanding.first();
+        if (first != null && first.outcome() != null) {
+            // If the handler has just produced the first response in the queue synchronously, that
+            // response has not waited, so its timestamp can be reused instead of reading the clock.
+            long nowNanos = first.equals(dispatching) ? first.respondedNanos() : nanoTime();
+            while (first != null && first.outcome() != null) {
+                outstanding.removeFirst();
+                deliver(first, nowNanos);
+                first = outstanding.first();
+            }
+        }
+        if (first == null || !first.hasStarted()) {
+            resumeAndStart(ReadGate.Hold.AUTHENTICATION);
+        }
+        outstanding.resumeIfBelowLimits();
+        beginNextResponse();
+    }
+
+    private void deliver(R request, long nowNanos) {
+        switch (request.takeOutcome(nowNanos)) {
+            case PendingResponse.Outcome.Responded(OutgoingResponse response) -> {
+                if (isClosing) {
+                    writer.discard(request, response);
+                } else {
+                    writer.send(request, response);
+                }
+            }
+            case PendingResponse.Outcome.NoResponse _ -> observer.onNoResponse(request);
+            case PendingResponse.Outcome.Closed(CloseReason reason, String detail) -> {
+                observer.onNoResponse(request);
+                if (!isClosing) {
+                    stop(reason, detail);
+                    writer.finish();
+                }
+            }
+        }
+    }
+
+    /// Builds a large response whose construction was deferred, if it is first in the queue and the
+    /// transport has room for it.
+    void beginNextResponse() {
+        R first = outstanding.first();
+        if (first != null
+                && first.isDeferred()
+                && (isClosing || !gate.isHeld(ReadGate.Hold.UNSENT))) {
+            first.runDeferred();
+        }
+    }
+
+    /// Called when [Transport#isWritable] has changed.
+    public void onWritabilityChanged() {
+        if (transport.isWritable()) {
+            writer.pump();
+        } else {
+            onBackPressure();
+        }
+    }
+
+    void onBackPressure() {
+        gate.hold(ReadGate.Hold.UNSENT);
+    }
+
+    void onAllWritten() {
+        resumeAndStart(ReadGate.Hold.UNSENT);
+        beginNextResponse();
+    }
+
+    // --- Closing ---------------------------------------------------------------------------------
+
+    /// Stops reading, and closes the connection after the responses to all requests so far.
+    public void closeAfterResponses(CloseReason reason, String detail) {
+        long nowNanos = nanoTime();
+        R last = observer.newRequest(this, Unpooled.EMPTY_BUFFER, nowNanos, nowNanos);
+        outstanding.add(last);
+        gate.hold(ReadGate.Hold.STOPPED);
+        last.close(reason, detail);
+    }
+
+    /// Closes the connection after a failed authentication. No further request starts.
+    void rejectClient(String detail) {
+        closeAfterResponses(CloseReason.AUTHENTICATION, detail);
+        starter.dropWaiting();
+    }
+
+    /// Closes the connection immediately, discarding unsent responses.
+    public void close(CloseReason reason, String detail) {
+        if (transport.isOpen()) {
+            stop(reason, detail);
+            transport.close();
+        }
+    }
+
+    private void stop(CloseReason reason, String detail) {
+        if (isClosing) {
+            return;
+        }
+        isClosing = true;
+        gate.hold(ReadGate.Hold.STOPPED);
+        observer.onClosing(reason, detail);
+        // Queued requests are kept if the connection was lost. A client that closes its socket with
+        // unread responses causes a connection reset, but its requests must still be processed; see
+        // mayStart().
+        if (reason != CloseReason.LOST) {
+            starter.dropWaiting();
+        }
+    }
+
+    /// Called when either side has closed the connection. The adapter then passes the frames that
+    /// it still has, while the gate is open.
+    public void onClosed() {
+        isClosing = true;
+        throttleTimer.cancel();
+        writer.onClosed();
+        connection.closed();
+        gate.lift(ReadGate.Hold.OUTSTANDING);
+        gate.lift(ReadGate.Hold.DISK);
+        starter.startWaiting();
+        beginNextResponse();
+    }
+}
