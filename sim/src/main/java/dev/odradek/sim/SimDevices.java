@@ -30,7 +30,7 @@ final class SimDevices {
 
     void beforeAccess(DiskCall call, Path path) {
         StartedTask task = tasks.runner().running();
-        if (task == null || task.skipsWaits) {
+        if (task == null) {
             return;
         }
         boolean isForbidden = task.ownsLoop() || (task.isDetached && call.isFlush());

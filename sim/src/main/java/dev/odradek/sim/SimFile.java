@@ -108,6 +108,8 @@ final class SimFile extends SimNode {
         live = ensureCapacity(live, change.position + bytes.length);
         System.arraycopy(bytes, 0, live, change.position, bytes.length);
         liveBytes = Math.max(liveBytes, change.position + bytes.length);
+        // A write goes through the page cache.
+        load(position, bytes.length);
     }
 
     void truncate(long sizeBytes) {

@@ -75,10 +75,8 @@ public final class SimHost {
         readDelayMs = delayMs;
     }
 
-    /// Returns how long a server must hold each response before the peer of `connection` reads it.
-    public static long peerReadDelayMs(PeerConnection connection) {
-        SimHost peer = connection instanceof SimSocket socket ? socket.peerHost() : null;
-        return peer == null ? 0 : peer.readDelayMs;
+    long readDelayMs() {
+        return readDelayMs;
     }
 
     /// Frees the ports of a process that has exited and resets its connections.

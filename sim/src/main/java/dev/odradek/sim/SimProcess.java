@@ -44,18 +44,6 @@ public final class SimProcess implements Tasks {
         return loop;
     }
 
-    /// Runs part of the current task without disk delays, as a stand-in for production code that
-    /// would block on another thread.
-    public void withoutBlocking(Runnable part) {
-        StartedTask task = Objects.requireNonNull(scheduler.runner().running(), "not in a task");
-        task.skipsWaits = true;
-        try {
-            part.run();
-        } finally {
-            task.skipsWaits = false;
-        }
-    }
-
     /// Blocks the current task in virtual time, as a call to an external service does. Only workers
     /// of a pool may do this, after [SimMachine#allowBlocking].
     ///

@@ -41,7 +41,7 @@ final class SimSocket implements PeerConnection {
         out().send(new Packet.Connect());
     }
 
-    private void join(SimSocket other) {
+    void join(SimSocket other) {
         this.other = other;
         this.out = host.network().stream(host, other.host, other);
     }
@@ -64,6 +64,18 @@ final class SimSocket implements PeerConnection {
     /// Returns the host at the other end, or null if the socket is not connected yet.
     @Nullable SimHost peerHost() {
         return other == null ? null : other.host;
+    }
+
+    long peerReadDelayMs() {
+        return other == null ? 0 : other.host.readDelayMs();
+    }
+
+    /// Whether the connection is open, but its other end is paused or cannot be reached.
+    boolean isPeerStalled() {
+        SimProcess reader = other == null ? null : other.process;
+        return !ended
+                && (out().isBlocked()
+                        || (reader != null && reader.isPaused() && !reader.hasEnded()));
     }
 
     // --- Owner side ------------------------------------------------------------------------------

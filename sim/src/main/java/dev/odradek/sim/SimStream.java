@@ -33,6 +33,10 @@ final class SimStream {
         this.target = target;
     }
 
+    boolean isBlocked() {
+        return link.isBlocked();
+    }
+
     void send(Packet packet) {
         if (cut) {
             return;

@@ -12,8 +12,6 @@ final class StartedTask {
     boolean occupiesLane;
     // Whether the task is inside a detached call of an event loop.
     boolean isDetached;
-    // Whether the task is inside SimProcess.withoutBlocking.
-    boolean skipsWaits;
     // Whether the task is waiting for a wake-up by the simulation.
     boolean isAsleep;
     @Nullable Throwable failure;
@@ -24,7 +22,7 @@ final class StartedTask {
     }
 
     boolean canBlock() {
-        return thread != null && !skipsWaits;
+        return thread != null;
     }
 
     /// Returns whether the task occupies an event loop, so that all its connections wait.

@@ -1,50 +1,36 @@
 package dev.odradek.broker.simulation;
 
 import dev.odradek.base.time.Clock;
+import dev.odradek.broker.pipeline.PendingResponse;
 import dev.odradek.wire.codec.Message;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
-/// The request frames that one process holds. Frames are released as in production, so a handler
-/// that reads one too late fails.
+/// The frames of the started requests of one process, until nothing references them.
 final class RequestMemory {
     private final Clock clock;
-    private final Set<Frame> held = new LinkedHashSet<>();
-    // Released by their requests while a write still had a reference.
-    private final List<ByteBuf> retained = new ArrayList<>();
+    private final List<Frame> frames = new ArrayList<>();
 
     /// The frame of a request that has started.
     final class Frame {
+        private final PendingResponse owner;
         private final ByteBuf bytes;
+        private final Message request;
         private final long startMs = clock.monotonicMs();
-        private @Nullable Message request;
 
-        private Frame(ByteBuf bytes) {
+        private Frame(PendingResponse owner, ByteBuf bytes, Message request) {
+            this.owner = owner;
             this.bytes = bytes;
+            this.request = request;
         }
 
-        void parsed(Message message) {
-            request = message;
-        }
-
-        @Nullable Message request() {
+        Message request() {
             return request;
         }
 
         long heldMs() {
             return clock.monotonicMs() - startMs;
-        }
-
-        /// Releases the frame. Later calls do nothing.
-        void release() {
-            if (held.remove(this) && !bytes.release()) {
-                retained.removeIf(each -> each.refCnt() == 0);
-                retained.add(bytes);
-            }
         }
     }
 
@@ -52,18 +38,19 @@ final class RequestMemory {
         this.clock = clock;
     }
 
-    Frame hold(ByteBuf bytes) {
-        var frame = new Frame(bytes);
-        held.add(frame);
-        return frame;
+    void hold(PendingResponse owner, ByteBuf bytes, Message request) {
+        frames.removeIf(each -> each.bytes.refCnt() == 0);
+        frames.add(new Frame(owner, bytes, request));
     }
 
-    Iterable<Frame> held() {
-        return held;
+    /// Returns the frames that their requests have not released.
+    List<Frame> held() {
+        return frames.stream().filter(each -> each.owner.holdsFrame()).toList();
     }
 
     /// Whether anything still references a frame that its request has released.
     boolean hasRetainedFrames() {
-        return retained.stream().anyMatch(each -> each.refCnt() > 0);
+        return frames.stream()
+                .anyMatch(each -> !each.owner.holdsFrame() && each.bytes.refCnt() > 0);
     }
 }

@@ -4,51 +4,46 @@ import dev.odradek.base.net.PeerConnection;
 import dev.odradek.base.net.PeerEvents;
 import dev.odradek.base.net.Peers;
 import dev.odradek.base.task.TaskQueue;
-import dev.odradek.base.time.Clock;
+import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.dispatch.ListenerRole;
-import dev.odradek.broker.dispatch.RequestDispatcher;
 import dev.odradek.broker.net.NodeNetwork;
 import dev.odradek.broker.net.listener.ConnectionLimits;
 import dev.odradek.broker.net.listener.ListenerBinding;
 import dev.odradek.sim.SimAcceptor;
 import dev.odradek.sim.SimMachine;
 import dev.odradek.sim.SimProcess;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 
-/// A node's listeners on a simulated machine. Requests go to the node's real dispatcher.
+/// A node's listeners on a simulated machine. Each connection runs the production request pipeline.
 final class SimNodeNetwork implements NodeNetwork {
     private static final int LOOPS = 2;
+    private static final InetAddress CLIENT = InetAddress.ofLiteral("10.0.0.1");
 
     private final SimMachine machine;
-    private final RequestMemory memory;
     private final Function<ListenerRole, FrameFilter> filters;
     private final List<ListenerBinding> listeners;
-    private final RequestDispatcher dispatcher;
-    private final Clock clock;
+    private final SimConnection.Shared shared;
     private final List<TaskQueue> loops = new ArrayList<>();
     private final Peers peers;
     private final Set<ListenerRole> served = EnumSet.noneOf(ListenerRole.class);
-    private final List<SimRequestFlow> connections = new ArrayList<>();
+    private final List<SimConnection> connections = new ArrayList<>();
     private int loopsAssigned;
     private int connectionsAccepted;
 
     private SimNodeNetwork(
             SimMachine machine,
-            RequestMemory memory,
             Function<ListenerRole, FrameFilter> filters,
             List<ListenerBinding> listeners,
-            RequestDispatcher dispatcher,
-            Clock clock) {
+            SimConnection.Shared shared) {
         this.machine = machine;
-        this.memory = memory;
         this.filters = filters;
         this.listeners = listeners;
-        this.dispatcher = dispatcher;
-        this.clock = clock;
+        this.shared = shared;
         SimProcess process = machine.process();
         for (int i = 0; i < LOOPS; i++) {
             loops.add(process.loop(machine + "-loop-" + i));
@@ -64,8 +59,12 @@ final class SimNodeNetwork implements NodeNetwork {
     /// @param filters creates the filter of each connection
     static Opener on(
             SimMachine machine, RequestMemory memory, Function<ListenerRole, FrameFilter> filters) {
-        return (_, _, listeners, dispatcher, _, clock) ->
-                new SimNodeNetwork(machine, memory, filters, listeners, dispatcher, clock);
+        return (_, _, listeners, dispatcher, coldReads, clock) ->
+                new SimNodeNetwork(
+                        machine,
+                        filters,
+                        listeners,
+                        new SimConnection.Shared(dispatcher, coldReads, memory, clock));
     }
 
     private final class Acceptor implements SimAcceptor {
@@ -82,23 +81,21 @@ final class SimNodeNetwork implements NodeNetwork {
 
         @Override
         public PeerEvents accept(PeerConnection connection) {
-            int number = connectionsAccepted++;
-            var flow =
-                    new SimRequestFlow(
-                            machine.process(),
-                            memory,
-                            connection,
-                            filters.apply(listener.role()),
-                            listener,
-                            machine + "-" + number,
-                            loops.stream().filter(TaskQueue::isOwner).findFirst().orElseThrow(),
-                            dispatcher,
-                            clock);
-            connections.add(flow);
+            var state =
+                    new ConnectionState(
+                            machine + "-" + connectionsAccepted++,
+                            listener.name(),
+                            listener.role(),
+                            CLIENT,
+                            loops.stream().filter(TaskQueue::isOwner).findFirst().orElseThrow());
+            var accepted =
+                    new SimConnection(connection, state, filters.apply(listener.role()), shared);
+            connections.removeIf(each -> !each.isOpen());
+            connections.add(accepted);
             if (served.contains(listener.role())) {
-                flow.begin();
+                accepted.serve();
             }
-            return flow;
+            return accepted;
         }
     }
 
@@ -119,9 +116,9 @@ final class SimNodeNetwork implements NodeNetwork {
     @Override
     public void serve(ListenerRole role) {
         served.add(role);
-        for (SimRequestFlow flow : connections) {
-            if (flow.role() == role) {
-                flow.loop().execute(flow::begin);
+        for (SimConnection each : connections) {
+            if (each.role() == role) {
+                each.loop().execute(each::serve);
             }
         }
     }
@@ -170,7 +167,7 @@ final class SimNodeNetwork implements NodeNetwork {
     @Override
     public void close(long graceMs) {
         listeners.forEach(listener -> machine.host().unlisten(listener.port()));
-        connections.forEach(flow -> flow.loop().execute(flow::end));
+        connections.forEach(each -> each.loop().execute(each::shutDown));
         loops.forEach(TaskQueue::close);
     }
 }

@@ -1,0 +1,72 @@
+package dev.odradek.broker.simulation;
+
+import dev.odradek.broker.net.response.ResponseBudget;
+import dev.odradek.broker.pipeline.RequestBudget;
+import io.netty.buffer.AbstractByteBufAllocator;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.UnpooledHeapByteBuf;
+
+/// The budgets and buffers of one simulated connection. Nothing is shared, so a leak shows as soon
+/// as the connection is idle.
+final class ConnectionMemory extends AbstractByteBufAllocator implements RequestBudget {
+    /// So small that a large response exhausts it.
+    private static final long RESPONSE_BYTES = 96 * 1024;
+
+    private final ResponseBudget responses = new ResponseBudget(RESPONSE_BYTES, Long.MAX_VALUE / 4);
+    private long requestBytes;
+    private int buffers;
+
+    ResponseBudget responseBudget() {
+        return responses;
+    }
+
+    boolean holdsRequests() {
+        return requestBytes != 0;
+    }
+
+    boolean holdsResponses() {
+        return buffers != 0 || responses.usedBytes() != 0 || responses.parked().usedBytes() != 0;
+    }
+
+    @Override
+    public void forceAcquire(long frameBytes) {
+        requestBytes += frameBytes;
+    }
+
+    @Override
+    public void release(long frameBytes) {
+        requestBytes -= frameBytes;
+    }
+
+    @Override
+    protected ByteBuf newHeapBuffer(int initialCapacity, int maxCapacity) {
+        buffers++;
+        return new UnpooledHeapByteBuf(this, initialCapacity, maxCapacity) {
+            @Override
+            protected void deallocate() {
+                super.deallocate();
+                buffers--;
+            }
+        };
+    }
+
+    /// Uses the heap, which is faster and needs no cleanup after a crash.
+    @Override
+    protected ByteBuf newDirectBuffer(int initialCapacity, int maxCapacity) {
+        return newHeapBuffer(initialCapacity, maxCapacity);
+    }
+
+    @Override
+    public boolean isDirectBufferPooled() {
+        return false;
+    }
+
+    @Override
+    public String toString() {
+        return "%d request bytes, %d response bytes and %d buffers"
+                .formatted(
+                        requestBytes,
+                        responses.usedBytes() + responses.parked().usedBytes(),
+                        buffers);
+    }
+}

@@ -1,0 +1,211 @@
+package dev.odradek.broker.simulation;
+
+import dev.odradek.base.time.Clock;
+import dev.odradek.broker.dispatch.CloseReason;
+import dev.odradek.broker.dispatch.ConnectionState;
+import dev.odradek.broker.dispatch.OutgoingResponse;
+import dev.odradek.broker.dispatch.RequestContext;
+import dev.odradek.broker.pipeline.PendingResponse;
+import dev.odradek.broker.pipeline.PipelineObserver;
+import dev.odradek.broker.pipeline.RequestPipeline;
+import dev.odradek.sim.ViolationException;
+import dev.odradek.wire.codec.Message;
+import dev.odradek.wire.codec.UnsupportedVersionException;
+import io.netty.buffer.ByteBuf;
+import java.util.ArrayDeque;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/// The invariants of the request pipeline, checked on every connection of every node.
+final class PipelineChecks implements PipelineObserver<PipelineChecks.Request> {
+    static final String NO_BUG = "NoRequestEndsInABug";
+
+    /// A request starts only after all earlier ones have released their frames.
+    static final String REQUESTS_START_IN_ORDER = "RequestsStartInOrder";
+
+    /// The frames on the wire are the responses that handlers gave, in the order of the requests.
+    static final String RESPONSES_IN_ORDER = "ResponsesInRequestOrder";
+
+    /// No request of an open connection starts within the throttle time of an earlier response.
+    static final String THROTTLED_CLIENTS_WAIT = "ThrottledClientsWait";
+
+    static final String OUTSTANDING_BOUNDED = "OutstandingRequestsBounded";
+
+    /// A connection without requests in flight holds no buffer and no part of a budget.
+    static final String MEMORY_RETURNED = "ConnectionMemoryReturned";
+
+    private static final int CORRELATION_ID_AT = 2 * Short.BYTES;
+
+    private final ConnectionState connection;
+    private final Clock clock;
+    private final RequestMemory frames;
+    private final ConnectionMemory memory;
+    private final Consumer<OutgoingResponse> onEncoded;
+    // The requests whose responses may still appear on the wire.
+    private final ArrayDeque<Request> inFlight = new ArrayDeque<>();
+    private int outstanding;
+    private long throttledUntilNanos;
+    private boolean isClosedByNode;
+
+    /// @param onEncoded sees each response before it is written
+    PipelineChecks(
+            ConnectionState connection,
+            Clock clock,
+            RequestMemory frames,
+            ConnectionMemory memory,
+            Consumer<OutgoingResponse> onEncoded) {
+        this.connection = connection;
+        this.clock = clock;
+        this.frames = frames;
+        this.memory = memory;
+        this.onEncoded = onEncoded;
+        this.throttledUntilNanos = clock.nanoTime();
+    }
+
+    final class Request extends PendingResponse {
+        private final ByteBuf frame;
+        private final int correlationId;
+
+        private Request(
+                RequestPipeline<Request> pipeline,
+                ByteBuf frame,
+                long receivedNanos,
+                long startedNanos) {
+            super(pipeline, frame, receivedNanos, startedNanos);
+            this.frame = frame;
+            this.correlationId = frame.getInt(frame.readerIndex() + CORRELATION_ID_AT);
+        }
+
+        @Override
+        public void onRequestStart(RequestContext context, Message request) {
+            if (!context.connection().isForwarded()) {
+                checkStart(this);
+                frames.hold(this, frame, request);
+            }
+        }
+
+        @Override
+        public void close(CloseReason reason, String detail) {
+            if (reason == CloseReason.BUG) {
+                report(NO_BUG, detail);
+            }
+            super.close(reason, detail);
+        }
+
+        @Override
+        public String toString() {
+            return "request " + correlationId;
+        }
+    }
+
+    @Override
+    public Request newRequest(
+            RequestPipeline<Request> pipeline,
+            ByteBuf frame,
+            long receivedNanos,
+            long startedNanos) {
+        return new Request(pipeline, frame, receivedNanos, startedNanos);
+    }
+
+    @Override
+    public void onReceived(Request request) {
+        checkMemory();
+        inFlight.add(request);
+        outstanding++;
+        if (outstanding > RequestPipeline.MAX_OUTSTANDING && isOpen()) {
+            report(OUTSTANDING_BOUNDED, outstanding + " requests are outstanding");
+        }
+    }
+
+    private void checkStart(Request request) {
+        for (Request earlier : inFlight) {
+            if (earlier.equals(request)) {
+                break;
+            }
+            if (earlier.holdsFrame()) {
+                report(REQUESTS_START_IN_ORDER, request + " overtakes " + earlier);
+            }
+        }
+        long earlyNanos = throttledUntilNanos - clock.nanoTime();
+        if (earlyNanos > 0 && isOpen()) {
+            report(THROTTLED_CLIENTS_WAIT, request + " starts " + earlyNanos + " ns too early");
+        }
+    }
+
+    @Override
+    public void onResponse(Request request, OutgoingResponse response) {
+        outstanding--;
+        long respondedNanos = request.writtenNanos() - request.responseQueueNanos();
+        long untilNanos =
+                respondedNanos + TimeUnit.MILLISECONDS.toNanos(response.body().throttleTimeMs());
+        if (untilNanos - throttledUntilNanos > 0) {
+            throttledUntilNanos = untilNanos;
+        }
+        onEncoded.accept(response);
+    }
+
+    @Override
+    public void onNoResponse(Request request) {
+        outstanding--;
+        inFlight.remove(request);
+        if (!connection.isOpen()) {
+            checkMemory();
+        }
+    }
+
+    /// Called when the last byte of a response has left.
+    void onSent(ByteBuf frame) {
+        int correlationId = frame.getInt(frame.readerIndex());
+        Request oldest = inFlight.poll();
+        if (oldest == null || oldest.correlationId != correlationId) {
+            report(RESPONSES_IN_ORDER, "response " + correlationId + " was sent for " + oldest);
+        }
+    }
+
+    @Override
+    public void onFlushed() {}
+
+    @Override
+    public void onClosing(CloseReason reason, String detail) {
+        isClosedByNode = true;
+    }
+
+    void onClosed() {
+        checkMemory();
+    }
+
+    @Override
+    public void onWriteBug(Throwable bug) {
+        report(
+                ViolationException.causedBy(
+                        bug instanceof UnsupportedVersionException
+                                ? ReleaseChecks.NOTHING_UNENCODABLE
+                                : NO_BUG,
+                        bug));
+    }
+
+    private void checkMemory() {
+        boolean hasNothingToSend = inFlight.isEmpty() || !connection.isOpen();
+        if ((outstanding == 0 && memory.holdsRequests())
+                || (hasNothingToSend && memory.holdsResponses())) {
+            report(MEMORY_RETURNED, "idle or closed, but holds " + memory);
+        }
+    }
+
+    private boolean isOpen() {
+        return connection.isOpen() && !isClosedByNode;
+    }
+
+    private void report(String invariant, String detail) {
+        report(new ViolationException(invariant, "connection %s: %s", connection, detail));
+    }
+
+    /// Throws in a task of its own, because the dispatcher turns exceptions into error responses.
+    private void report(ViolationException violation) {
+        connection
+                .loop()
+                .tryExecute(() -> {
+                    throw violation;
+                });
+    }
+}
