@@ -284,6 +284,21 @@ class PipelineTest {
         }
     }
 
+    /// A producer with acks=0 never learns that it is throttled.
+    @Test
+    void requestsOfThrottledClientStillStartAfterItDisconnects() throws IOException {
+        try (RawClient client = node.client()) {
+            client.send(Apis.METADATA, 9, 1, new MetadataRequest());
+            TestNode.await("the request has started", () -> waiting.size() == 1);
+            waiting.getFirst().send(new MetadataResponse().throttleTimeMs(300));
+            client.receive(Apis.METADATA, 9, 1);
+            client.send(Apis.PRODUCE, 9, 2, produceRequest(0, bytes(10, 2)));
+        }
+
+        TestNode.await("the last request has started", () -> produced.size() == 1);
+        produced.getFirst().reply().sendNothing();
+    }
+
     @Test
     void requestsReceivedBeforeResetStillStart() throws IOException {
         RawClient client = node.client();

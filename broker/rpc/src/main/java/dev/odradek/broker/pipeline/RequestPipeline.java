@@ -344,6 +344,7 @@ public final class RequestPipeline<R extends PendingResponse> {
         writer.onClosed();
         connection.closed();
         gate.lift(ReadGate.Hold.OUTSTANDING);
+        gate.lift(ReadGate.Hold.THROTTLED);
         gate.lift(ReadGate.Hold.DISK);
         starter.startWaiting();
         beginNextResponse();
