@@ -3,6 +3,8 @@
 # first seed that violates an invariant.
 #
 #   bin/odradek-simulate.sh FROM COUNT [BROKERS]    full clusters of at most BROKERS brokers (default: 5)
+#   bin/odradek-simulate.sh --all FROM COUNT        any combination of the features below; lists the pairs of features
+#                                                   and faults that never occurred together
 #   bin/odradek-simulate.sh --transactions FROM COUNT [BROKERS]
 #                                                   the same with transactional clients
 #   bin/odradek-simulate.sh --groups FROM COUNT [BROKERS]
@@ -13,6 +15,7 @@
 #                                                   the same with nodes of an older Kafka release, which are replaced
 #   bin/odradek-simulate.sh --slow FROM COUNT       small clusters with a slow disk, follower or client, which must
 #                                                   delay nothing else
+#   bin/odradek-simulate.sh --compaction FROM COUNT small clusters with a compacted topic
 #   bin/odradek-simulate.sh --tiering FROM COUNT    small clusters with tiered topics and a faulty object store
 #   bin/odradek-simulate.sh --balancer FROM COUNT   small clusters with the balancer on, racks, finite disks, and
 #                                                   machines that join or never return
@@ -54,8 +57,8 @@ case ${1:-} in
         bugs=PlantedQuorumBugsTest
         shift
         ;;
-    --transactions | --groups | --shares | --upgrades | --slow | --tiering | --balancer)
-        SIMULATE_OPTS="-D${1#--}=true ${SIMULATE_OPTS:-}"
+    --all | --transactions | --groups | --shares | --upgrades | --slow | --compaction | --tiering | --balancer)
+        SIMULATE_OPTS="-Dpreset=${1#--} ${SIMULATE_OPTS:-}"
         shift
         ;;
 esac

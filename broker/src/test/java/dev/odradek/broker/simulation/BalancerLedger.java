@@ -2,7 +2,6 @@ package dev.odradek.broker.simulation;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.odradek.broker.simulation.BalancerEvents.Event;
 import dev.odradek.broker.simulation.Fleet.Directory;
 import dev.odradek.broker.simulation.MetadataTail.Change;
 import dev.odradek.metadata.BrokerRegistration;
@@ -33,8 +32,9 @@ final class BalancerLedger {
     private static final long ORDER_AGE_MS_MAX = 15_000;
     private static final String FUTURE_SUFFIX = "-future";
 
+    private final RequestedMoves operator;
     private final SimClock clock;
-    private final BalancerEvents events;
+    private final EventCounts events;
     private final Consumer<Throwable> onFailure;
     private final MetadataTail tail;
     private final DiskChecks disks;
@@ -53,10 +53,11 @@ final class BalancerLedger {
     BalancerLedger(
             BalancerPlan plan,
             Fleet fleet,
-            BalancerOperator operator,
+            RequestedMoves operator,
             SimClock clock,
-            BalancerEvents events,
+            EventCounts events,
             Consumer<Throwable> onFailure) {
+        this.operator = operator;
         this.clock = clock;
         this.events = events;
         this.onFailure = onFailure;
@@ -165,20 +166,23 @@ final class BalancerLedger {
         demotions.onPartitionChange(partition, before, after, states);
     }
 
-    /// The operator never moves replicas between directories, so each future log is the balancer's.
+    /// A future log that the operator has not requested is the balancer's.
     private void onNewDirectory(ClusterNode node, Path path) {
         String name = String.valueOf(path.getFileName());
         if (!name.endsWith(FUTURE_SUFFIX)) {
             return;
         }
-        int dash = name.indexOf('-');
+        int dash = name.lastIndexOf('-', name.lastIndexOf('.'));
         var partition =
                 new TopicPartition(
                         name.substring(0, dash),
-                        Integer.parseInt(name, dash + 1, name.indexOf('.'), 10));
+                        Integer.parseInt(name, dash + 1, name.lastIndexOf('.'), 10));
         var target = new Directory(node, requireNonNull(path.getParent()));
+        if (operator.hasRequested(partition, node.id, target.path())) {
+            return;
+        }
         notes.accept(partition + " moves to " + target);
-        events.count(Event.DIRECTORY_MOVE);
+        events.count(BalancerEvent.DIRECTORY_MOVE);
         long nowMs = clock.monotonicMs();
         lastDirectoryMoveMs = nowMs;
         List<RequestedBalance> acting =

@@ -2,21 +2,17 @@ package dev.odradek.broker.simulation;
 
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.metadata.ConfigResource;
-import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.wire.TopicPartition;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /// Changes the balancer's settings at random, also to requests that cannot be met. Reassigns and
-/// cancels on its own, and creates and deletes topics. It remembers its requests, so that all other
-/// changes of replicas are known to be the balancer's.
+/// cancels on its own, and creates and deletes topics.
 final class BalancerOperator {
     private static final int UNKNOWN_BROKER = 99;
     private static final List<String> MODES =
@@ -24,55 +20,26 @@ final class BalancerOperator {
 
     private final BalancerPlan plan;
     private final ClusterState cluster;
-    private final BalancerWorkload workload;
+    private final Topics topics;
     private final ClusterAdmin admin;
     private final TaskQueue loop;
     private final SplittableRandom random;
-    // A request may take effect at any later time, or twice, because brokers retry it.
-    private final Set<Reassignment> requested = new HashSet<>();
-    private final Set<TopicPartition> canceled = new HashSet<>();
-    private final Set<TopicPartition> endedEarly = new HashSet<>();
     private final Map<String, String> wanted = new TreeMap<>();
     private boolean isStopped;
-    private int topics;
-
-    private record Reassignment(TopicPartition partition, List<Integer> target) {}
+    private int lateTopics;
 
     BalancerOperator(
             BalancerPlan plan,
             ClusterState cluster,
-            BalancerWorkload workload,
+            Topics topics,
             TaskQueue loop,
             SplittableRandom random) {
         this.plan = plan;
         this.cluster = cluster;
-        this.workload = workload;
-        this.admin = workload.admin();
+        this.topics = topics;
+        this.admin = topics.admin;
         this.loop = loop;
         this.random = random;
-    }
-
-    /// Whether a request of this operator explains a change of a partition's target.
-    boolean hasRequested(
-            TopicPartition partition, PartitionRegistration before, PartitionRegistration after) {
-        return requested.contains(new Reassignment(partition, Replicas.target(after)))
-                || (canceled.contains(partition)
-                        && before.isReassigning()
-                        && after.replicas().equals(Replicas.original(before)));
-    }
-
-    /// Notes a change of a partition's target that a request of this operator explains.
-    void onApplied(
-            TopicPartition partition, PartitionRegistration before, PartitionRegistration after) {
-        if (before.isReassigning() && !after.isReassigning()) {
-            endedEarly.add(partition);
-        }
-    }
-
-    /// Whether this operator has canceled a reassignment, after which the balancer waits. A new
-    /// target that ends the reassignment at once, such as the original replicas, also cancels it.
-    boolean hasCanceled(TopicPartition partition) {
-        return canceled.contains(partition) || endedEarly.contains(partition);
     }
 
     void begin() {
@@ -81,7 +48,7 @@ final class BalancerOperator {
         set("bytes.per.second", random.nextInt(2_000, 12_000));
         set("frozen.ms", any(List.of(0, 1_500, 1_500, 1_500, 3_000)));
         if (random.nextInt(4) == 0) {
-            set("exclude", BalancerWorkload.EXCLUDED_TOPIC);
+            set("exclude", Topics.NAMES.get(1));
         }
         sendSettings();
         scheduleChange(random.nextLong(1_500, 10_000));
@@ -159,13 +126,11 @@ final class BalancerOperator {
     private void reassign() {
         TopicPartition partition = preferablyMovingPartition();
         List<Integer> target = someBrokers(plan.cluster().replicas());
-        requested.add(new Reassignment(partition, target));
         admin.reassign(partition.topic(), partition.partition(), target);
     }
 
     private void cancel() {
         TopicPartition partition = preferablyMovingPartition();
-        canceled.add(partition);
         admin.reassign(partition.topic(), partition.partition(), null);
     }
 
@@ -175,11 +140,11 @@ final class BalancerOperator {
                         .filter(each -> each.getValue().isReassigning())
                         .map(Map.Entry::getKey)
                         .toList();
-        return any(moving.isEmpty() || random.nextInt(3) == 0 ? workload.partitions() : moving);
+        return any(moving.isEmpty() || random.nextInt(3) == 0 ? topics.partitions() : moving);
     }
 
     private void createTopic() {
-        String name = "late" + topics++;
+        String name = "late" + lateTopics++;
         admin.createEmptyTopic(name, random.nextInt(1, 3));
         if (random.nextBoolean()) {
             loop.schedule(random.nextLong(5_000), () -> admin.deleteTopic(name));

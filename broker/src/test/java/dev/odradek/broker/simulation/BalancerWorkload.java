@@ -1,136 +1,141 @@
 package dev.odradek.broker.simulation;
 
-import dev.odradek.wire.TopicPartition;
-import java.util.ArrayList;
-import java.util.List;
+import dev.odradek.sim.ViolationException;
 import java.util.Map;
 import java.util.SplittableRandom;
 
-/// Creates topics whose partitions differ in size and write rate, and whose placement ignores racks
-/// and favors some brokers. Then writes and reads them.
-final class BalancerWorkload {
-    static final String EXCLUDED_TOPIC = "pinned";
-
-    private static final List<String> TOPICS = List.of("topic", EXCLUDED_TOPIC);
-    private static final int BATCH_RECORDS = 64;
+/// Turns the balancer on in an unbalanced cluster with racks and finite disks. It runs with
+/// [FleetFaults] while a [BalancerOperator] interferes. The lost machines and directories stay
+/// lost, and the rest must reach the state of [HealedBalance].
+final class BalancerWorkload implements Workload {
     private static final int BATCHES_MAX = 12;
-    private static final long WRITE_GAP_MS = 400;
-    private static final long STEADY_WRITE_GAP_MS = 3_000;
+    private static final long SAMPLE_MS = 250;
+    private static final long CHECK_MS = 1_000;
+    private static final long PROGRESS_TIMEOUT_MS = 260_000;
+    private static final long LONG_RUN_MS = 330_000;
+    // After a move, the planner may wait three minutes for the old replica's deletion before it
+    // makes the next one. For this long after recovery, each move therefore restarts the timeout.
+    private static final long LATE_MOVES_MS = 2 * PROGRESS_TIMEOUT_MS;
 
+    private final SimCluster cluster;
+    private final Topics topics;
     private final BalancerPlan plan;
-    private final ClusterClient client;
-    private final SplittableRandom random;
-    private final History history = new History();
-    private final IdempotentProducer producer;
-    private final ClusterAdmin admin;
-    private final List<TopicPartition> partitions = new ArrayList<>();
-    private boolean isSteady;
-    private boolean writes = true;
+    private final BalancerOperator operator;
+    private final BalancerLedger ledger;
+    private final FleetFaults faults;
 
-    BalancerWorkload(
-            BalancerPlan plan,
-            ClusterState cluster,
-            ClusterClient client,
-            SplittableRandom random) {
+    static Factory plan(Scenario scenario, ClusterSetup setup, SplittableRandom random) {
+        var plan = BalancerPlan.draw(scenario, setup, random);
+        setup.timeoutMs = Math.max(setup.timeoutMs, PROGRESS_TIMEOUT_MS);
+        // A batch must fit into the small segments of a tiered topic.
+        int batchRecords = scenario.has(Trait.TIERING) ? 12 : 64;
+        return (cluster, topics) -> {
+            topics.onPartition(partition -> {
+                for (int more = Math.min(random.nextInt(BATCHES_MAX), random.nextInt(BATCHES_MAX));
+                        more >= 0;
+                        more--) {
+                    topics.write(partition, batchRecords);
+                }
+            });
+            return new BalancerWorkload(cluster, topics, plan);
+        };
+    }
+
+    private BalancerWorkload(SimCluster cluster, Topics topics, BalancerPlan plan) {
+        this.cluster = cluster;
+        this.topics = topics;
         this.plan = plan;
-        this.client = client;
-        this.random = random;
-        this.producer = new IdempotentProducer(0, client, history, cluster::isNewestLeader);
-        this.admin =
-                new ClusterAdmin(client, plan.cluster(), random.split(), true, this::onPartition);
-    }
-
-    ClusterAdmin admin() {
-        return admin;
-    }
-
-    /// Returns the partitions that have records.
-    List<TopicPartition> partitions() {
-        return partitions;
-    }
-
-    void createTopics() {
-        producer.begin();
-        admin.createTopic(TOPICS.getFirst(), placement(random.nextInt(4, 10)));
-        admin.createTopic(EXCLUDED_TOPIC, placement(random.nextInt(1, 3)));
-    }
-
-    private List<List<Integer>> placement(int partitionCount) {
-        List<List<Integer>> placement = new ArrayList<>();
-        while (placement.size() < partitionCount) {
-            List<Integer> candidates = new ArrayList<>(plan.initialBrokerIds());
-            List<Integer> replicas = new ArrayList<>();
-            while (replicas.size() < plan.cluster().replicas()) {
-                replicas.add(candidates.remove(skewedIndex(candidates.size())));
-            }
-            placement.add(replicas);
-        }
-        return placement;
-    }
-
-    private int skewedIndex(int size) {
-        return Math.min(random.nextInt(size), random.nextInt(size));
-    }
-
-    private void onPartition(TopicPartition partition) {
-        if (TOPICS.contains(partition.topic())) {
-            partitions.add(partition);
-            for (int batches = 1 + skewedIndex(BATCHES_MAX); batches > 0; batches--) {
-                producer.write(partition, BATCH_RECORDS);
-            }
-        }
-    }
-
-    /// Whether the topics exist and have their first records.
-    boolean isReady() {
-        return admin.topics() >= TOPICS.size() && producer.isDone();
-    }
-
-    void begin() {
-        client.loop()
-                .schedule(
-                        isSteady ? STEADY_WRITE_GAP_MS : random.nextLong(2 * WRITE_GAP_MS),
-                        () -> {
-                            TopicPartition partition =
-                                    partitions.get(skewedIndex(partitions.size()));
-                            if (writes) {
-                                if (producer.hasRoom(partition)) {
-                                    producer.write(partition, 1);
-                                }
-                                begin();
-                            }
-                        });
-    }
-
-    /// Writes so little from now on that the sizes hardly change.
-    void becomeSteady() {
-        isSteady = true;
-    }
-
-    /// Writes a last record to each partition, and reads all partitions from the beginning.
-    void end() {
-        writes = false;
-        for (TopicPartition partition : partitions) {
-            producer.write(partition, 1);
-            new PartitionReader(partition, client, history, false).read();
-        }
-    }
-
-    boolean isDone() {
-        return producer.isDone() && history.isAllRead();
-    }
-
-    /// Lets the partitions that have lost all but one replica accept records again.
-    void lowerMinIsr() {
-        TOPICS.forEach(topic -> admin.alter(topic, Map.of("min.insync.replicas", "1")));
-    }
-
-    void check() {
-        history.check();
+        this.operator =
+                new BalancerOperator(
+                        plan, cluster.state, topics, cluster.operator, cluster.newRandom());
+        this.ledger =
+                new BalancerLedger(
+                        plan,
+                        cluster.fleet,
+                        topics.admin.requested,
+                        cluster.clock,
+                        cluster.events,
+                        cluster.timeline::fail);
+        this.faults =
+                new FleetFaults(
+                        plan,
+                        cluster.fleet,
+                        cluster.network,
+                        cluster.operator,
+                        cluster.events,
+                        cluster.newRandom());
+        cluster.note(plan.toString());
+        faults.notes(cluster::note);
+        ledger.notes(cluster::note);
+        cluster.fleet.directories().forEach(Fleet.Directory::volume);
+        cluster.timeline.afterEachStep(ledger::inspect);
     }
 
     @Override
-    public String toString() {
-        return producer + ", all read " + history.isAllRead();
+    public void prepare() {
+        topics.awaitReady();
+        faults.limitDisks();
+        sample();
+    }
+
+    private void sample() {
+        ledger.sample();
+        faults.enlargeFullDisks();
+        cluster.operator.schedule(SAMPLE_MS, this::sample);
+    }
+
+    @Override
+    public void begin() {
+        operator.begin();
+        faults.begin();
+    }
+
+    @Override
+    public void end() {
+        ledger.onFaultsEnded();
+        operator.end();
+        faults.end();
+    }
+
+    @Override
+    public void settle() {
+        Timeline timeline = cluster.timeline;
+        timeline.awaitPassing(
+                CHECK_MS,
+                () ->
+                        ViolationException.check(
+                                operator.confirmSettings()
+                                        && cluster.fleet.recoverDirectories()
+                                        && cluster.state.isServing(),
+                                Timeline.PROGRESS,
+                                "the healed cluster does not start or accept settings"));
+        if (plan.isLong()) {
+            timeline.runFor(LONG_RUN_MS);
+        }
+        long limitMs = cluster.clock.monotonicMs() + LATE_MOVES_MS;
+        timeline.awaitPassing(
+                CHECK_MS,
+                () -> Math.min(ledger.lastMoveMs(), limitMs),
+                () ->
+                        new HealedBalance(cluster.fleet, ledger, topics.admin.requested)
+                                .check(cluster.events));
+    }
+
+    @Override
+    public void finish() {
+        lowerMinIsr();
+    }
+
+    /// Lets the partitions that have lost replicas for good accept records again.
+    private void lowerMinIsr() {
+        Replicas.of(cluster.state.image())
+                .forEach((name, partition) -> {
+                    if (partition.isr().size() < plan.cluster().replicas()
+                            && partition.replicas().stream()
+                                    .anyMatch(id -> cluster.fleet.isLost(partition, id))) {
+                        topics.admin.alter(name.topic(), Map.of("min.insync.replicas", "1"));
+                    }
+                });
+        cluster.operator.schedule(10 * CHECK_MS, this::lowerMinIsr);
     }
 }

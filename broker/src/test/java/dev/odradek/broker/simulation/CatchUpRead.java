@@ -3,7 +3,6 @@ package dev.odradek.broker.simulation;
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.broker.peer.PeerOutcome;
 import dev.odradek.broker.simulation.CommittedLog.Status;
-import dev.odradek.broker.simulation.TierEvents.Event;
 import dev.odradek.broker.simulation.TierLedger.Replica;
 import dev.odradek.log.remote.PartitionId;
 import dev.odradek.sim.Exemption;
@@ -36,7 +35,7 @@ final class CatchUpRead {
 
     private final ClusterClient client;
     private final PeerAddress broker;
-    private final TierEvents events;
+    private final EventCounts events;
     private final List<Cursor> cursors = new ArrayList<>();
     private final boolean isCommittedOnly;
     private final int bytesMax;
@@ -71,7 +70,7 @@ final class CatchUpRead {
             ClusterClient client,
             ClusterNode broker,
             int attempts,
-            TierEvents events,
+            EventCounts events,
             SplittableRandom random) {
         this.client = client;
         this.broker = ClusterPlan.brokerAddress(broker.id);
@@ -172,13 +171,13 @@ final class CatchUpRead {
                     remotePartitions++;
                     events.count(
                             cursor.replica.local().isLeader()
-                                    ? Event.REMOTE_READ
-                                    : Event.REMOTE_READ_FROM_FOLLOWER);
+                                    ? TierEvent.REMOTE_READ
+                                    : TierEvent.REMOTE_READ_FROM_FOLLOWER);
                 }
                 onRecords(cursor, records, new AbortFilter(data.abortedTransactions()));
             }
         }
-        events.count(Event.REMOTE_READ_OF_SEVERAL_PARTITIONS, remotePartitions - 1);
+        events.count(TierEvent.REMOTE_READ_OF_SEVERAL_PARTITIONS, remotePartitions - 1);
         ViolationException.check(
                 sizeBytes <= bytesMax,
                 FETCH_LIMIT_KEPT,
@@ -252,7 +251,7 @@ final class CatchUpRead {
                     isVisible ? "exposes" : "hides",
                     expected);
             if (expected.status == Status.ABORTED && batch.baseOffset() < cursor.localStart) {
-                events.count(Event.REMOTE_READ_OF_ABORTED_RECORDS);
+                events.count(TierEvent.REMOTE_READ_OF_ABORTED_RECORDS);
             }
         }
     }

@@ -8,6 +8,9 @@ import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.message.AlterPartitionReassignmentsRequest;
+import dev.odradek.wire.message.AlterReplicaLogDirsRequest;
+import dev.odradek.wire.message.AlterReplicaLogDirsRequest.AlterReplicaLogDir;
+import dev.odradek.wire.message.AlterReplicaLogDirsRequest.AlterReplicaLogDirTopic;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.CreatePartitionsRequest;
 import dev.odradek.wire.message.CreatePartitionsResponse;
@@ -16,6 +19,7 @@ import dev.odradek.wire.message.CreateTopicsResponse;
 import dev.odradek.wire.message.DeleteTopicsRequest;
 import dev.odradek.wire.message.ElectLeadersRequest;
 import dev.odradek.wire.message.IncrementalAlterConfigsRequest;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -35,6 +39,8 @@ final class ClusterAdmin {
     private static final byte BROKER = 4;
     private static final byte SET = 0;
     private static final byte PREFERRED = 0;
+
+    final RequestedMoves requested = new RequestedMoves();
 
     private final ClusterClient client;
     private final ClusterPlan plan;
@@ -94,18 +100,16 @@ final class ClusterAdmin {
                         .name(name)
                         .numPartitions(partitionCount)
                         .replicationFactor((short) -1);
-        new TreeMap<>(configs)
-                .forEach((key, value) ->
-                        topic.configs()
-                                .add(
-                                        new CreateTopicsRequest.CreatableTopicConfig()
-                                                .name(key)
-                                                .value(value)));
+        addConfigs(topic, configs);
         create(topic, partitionCount);
     }
 
     /// Creates a topic with the given replicas of each partition, retrying until it succeeds.
     void createTopic(String name, List<List<Integer>> replicas) {
+        createTopic(name, replicas, Map.of());
+    }
+
+    void createTopic(String name, List<List<Integer>> replicas, Map<String, String> configs) {
         requestedCounts.merge(name, replicas.size(), Math::max);
         var topic =
                 new CreateTopicsRequest.CreatableTopic()
@@ -119,7 +123,19 @@ final class ClusterAdmin {
                                     .partitionIndex(index)
                                     .brokerIds(replicas.get(index)));
         }
+        addConfigs(topic, configs);
         create(topic, replicas.size());
+    }
+
+    private static void addConfigs(
+            CreateTopicsRequest.CreatableTopic topic, Map<String, String> configs) {
+        new TreeMap<>(configs)
+                .forEach((key, value) ->
+                        topic.configs()
+                                .add(
+                                        new CreateTopicsRequest.CreatableTopicConfig()
+                                                .name(key)
+                                                .value(value)));
     }
 
     private void create(CreateTopicsRequest.CreatableTopic topic, int partitionCount) {
@@ -155,16 +171,16 @@ final class ClusterAdmin {
     }
 
     /// Starts making changes at random intervals.
-    void begin(long meanGapMs) {
+    void begin(long meanGapMs, List<Path> logDirs) {
         client.loop()
                 .schedule(
                         random.nextLong(2 * meanGapMs),
                         () -> {
                             if (!stopped) {
                                 if (!partitionCounts.isEmpty()) {
-                                    change();
+                                    change(logDirs);
                                 }
-                                begin(meanGapMs);
+                                begin(meanGapMs, logDirs);
                             }
                         });
     }
@@ -174,15 +190,20 @@ final class ClusterAdmin {
         stopped = true;
     }
 
-    private void change() {
+    private void change(List<Path> logDirs) {
         List<String> names = new ArrayList<>(partitionCounts.keySet());
         String name = names.get(random.nextInt(names.size()));
         int index = random.nextInt(requireNonNull(partitionCounts.get(name)));
-        switch (random.nextInt(6)) {
+        switch (random.nextInt(logDirs.size() > 1 ? 8 : 6)) {
             case 0 -> grow(name);
             case 1, 2 -> reassign(name, index);
             case 3 -> elect(name, index);
             case 4 -> alterMinIsr(name);
+            case 6, 7 ->
+                    move(
+                            new TopicPartition(name, index),
+                            plan.brokerIds().get(random.nextInt(plan.brokers())),
+                            logDirs.get(random.nextInt(logDirs.size())));
             default -> {
                 String other = "passing" + temporaryTopics++;
                 createEmptyTopic(other, 1);
@@ -255,7 +276,7 @@ final class ClusterAdmin {
 
     private void grow(String name) {
         int count = requireNonNull(partitionCounts.get(name)) + 1;
-        if (count > MAX_PARTITIONS) {
+        if (count > MAX_PARTITIONS || !Topics.NAMES.contains(name)) {
             return;
         }
         requestedCounts.merge(name, count, Math::max);
@@ -296,6 +317,7 @@ final class ClusterAdmin {
     ///
     /// @param target null to cancel the reassignment in progress
     void reassign(String name, int index, @Nullable List<Integer> target) {
+        requested.onReassignment(new TopicPartition(name, index), target);
         var topic = new AlterPartitionReassignmentsRequest.ReassignableTopic().name(name);
         topic.partitions()
                 .add(
@@ -307,6 +329,22 @@ final class ClusterAdmin {
                 new AlterPartitionReassignmentsRequest()
                         .timeoutMs(TIMEOUT_MS)
                         .topics(List.of(topic)));
+    }
+
+    /// Requests a move to another log directory, once.
+    void move(TopicPartition partition, int brokerId, Path target) {
+        requested.onDirectoryMove(partition, brokerId, target);
+        notes.accept("admin: move " + partition + " to " + target + " of broker " + brokerId);
+        var topic =
+                new AlterReplicaLogDirTopic()
+                        .name(partition.topic())
+                        .partitions(List.of(partition.partition()));
+        var directory = new AlterReplicaLogDir().path(target.toString()).topics(List.of(topic));
+        client.send(
+                ClusterPlan.brokerAddress(brokerId),
+                Apis.ALTER_REPLICA_LOG_DIRS,
+                _ -> new AlterReplicaLogDirsRequest().dirs(List.of(directory)),
+                _ -> {});
     }
 
     private static ElectLeadersRequest election(String name, int index) {

@@ -30,6 +30,7 @@ final class ClusterClient {
     static final long BACKOFF_MS = 100;
     private static final int REQUEST_TIMEOUT_MS = 5_000;
 
+    private final SimMachine machine;
     private final TaskQueue loop;
     private final PeerChannels channels;
     private final List<PeerAddress> bootstrap;
@@ -52,12 +53,17 @@ final class ClusterClient {
             SplittableRandom random,
             VersionCap cap) {
         SimProcess process = machine.start();
+        this.machine = machine;
         this.loop = process.queue("client", Integer.MAX_VALUE);
         this.channels =
                 new PeerChannels(machine.host().peers(process, List.of(loop)), machine.clock(), 0);
         this.bootstrap = List.copyOf(bootstrap);
         this.random = random;
         this.cap = cap;
+    }
+
+    SimMachine machine() {
+        return machine;
     }
 
     TaskQueue loop() {

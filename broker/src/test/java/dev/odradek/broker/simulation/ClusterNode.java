@@ -15,8 +15,6 @@ import dev.odradek.groups.sharestate.ShareStates;
 import dev.odradek.log.checkpoint.MetaProperties;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ConfigResource;
-import dev.odradek.metadata.Feature;
-import dev.odradek.metadata.MetadataVersion;
 import dev.odradek.metadata.VersionRange;
 import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.raft.store.BootstrapFile;
@@ -26,12 +24,9 @@ import dev.odradek.sim.release.ReleaseProfile;
 import dev.odradek.sim.release.ReleaseProfile.Kind;
 import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.codec.Uuid;
-import dev.odradek.wire.metadata.ConfigRecord;
-import dev.odradek.wire.metadata.FeatureLevelRecord;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -99,62 +94,7 @@ final class ClusterNode {
     }
 
     /// Formats the directories as `kafka-storage.sh format` does.
-    ///
-    /// @param transactionVersion the level of `transaction.version`
-    /// @param servesGroups whether `group.version` and `streams.version` are on
-    /// @param servesShareGroups whether `share.version` is on
-    void format(short transactionVersion, boolean servesGroups, boolean servesShareGroups) {
-        format(transactionVersion, servesGroups, servesShareGroups, Map.of());
-    }
-
-    /// @param groupConfigs the overrides of every group in [GroupWork#GROUP_IDS]
-    void format(
-            short transactionVersion,
-            boolean servesGroups,
-            boolean servesShareGroups,
-            Map<String, String> groupConfigs) {
-        List<VersionedRecord> features = new ArrayList<>();
-        features.add(
-                feature(MetadataVersion.FEATURE_NAME, MetadataVersion.LATEST_PRODUCTION.level()));
-        features.add(
-                feature(
-                        Feature.ELIGIBLE_LEADER_REPLICAS_VERSION.featureName(),
-                        Feature.ELIGIBLE_LEADER_REPLICAS_VERSION.latestProduction()));
-        if (transactionVersion > 0) {
-            features.add(feature(Feature.TRANSACTION_VERSION.featureName(), transactionVersion));
-        }
-        if (servesGroups) {
-            for (Feature each : List.of(Feature.GROUP_VERSION, Feature.STREAMS_VERSION)) {
-                features.add(feature(each.featureName(), each.latestProduction()));
-            }
-        }
-        if (servesShareGroups) {
-            features.add(
-                    feature(
-                            Feature.SHARE_VERSION.featureName(),
-                            Feature.SHARE_VERSION.latestProduction()));
-            features.add(
-                    groupConfig(
-                            ShareGroupHistory.EARLIEST_GROUP,
-                            "share.auto.offset.reset",
-                            "earliest"));
-        }
-        for (String groupId : GroupWork.GROUP_IDS) {
-            new TreeMap<>(groupConfigs)
-                    .forEach((name, value) -> features.add(groupConfig(groupId, name, value)));
-        }
-        format(features);
-    }
-
-    /// Formats the directories with exactly these feature levels.
-    void format(Map<String, Short> levels) {
-        format(
-                levels.entrySet().stream()
-                        .map(each -> feature(each.getKey(), each.getValue()))
-                        .toList());
-    }
-
-    private void format(List<VersionedRecord> features) {
+    void format(List<VersionedRecord> features) {
         Disk disk = machine.disk().mount();
         try {
             var directories = new LinkedHashSet<>(config.logDirs());
@@ -192,20 +132,6 @@ final class ClusterNode {
         }
     }
 
-    private static VersionedRecord groupConfig(String groupId, String name, String value) {
-        return VersionedRecord.of(
-                new ConfigRecord()
-                        .resourceType(ConfigResource.Type.GROUP.code())
-                        .resourceName(groupId)
-                        .name(name)
-                        .value(value),
-                0);
-    }
-
-    private static VersionedRecord feature(String name, short level) {
-        return VersionedRecord.of(new FeatureLevelRecord().name(name).featureLevel(level), 0);
-    }
-
     /// From its next start, the node offers only the API versions and feature levels of `next`.
     void install(ReleaseProfile next, ReleaseChecks checks) {
         installed = next;
@@ -239,12 +165,11 @@ final class ClusterNode {
     }
 
     private FrameFilter newFilter(ListenerRole role) {
+        FrameFilter observer = observers.apply(role);
+        Kind kind = role == ListenerRole.BROKER ? Kind.BROKER : Kind.CONTROLLER;
         return releaseChecks == null
-                ? observers.apply(role)
-                : new ReleaseFilter(
-                        release,
-                        role == ListenerRole.BROKER ? Kind.BROKER : Kind.CONTROLLER,
-                        releaseChecks);
+                ? observer
+                : observer.andThen(new ReleaseFilter(release, kind, releaseChecks));
     }
 
     /// See [EmbeddedNode#unsupportedApis].

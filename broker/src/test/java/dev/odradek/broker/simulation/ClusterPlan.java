@@ -8,7 +8,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /// The layout of a cluster: its nodes and their configs.
@@ -29,26 +28,6 @@ record ClusterPlan(
         int maxLagMs) {
     static final int BROKER_PORT = 9092;
     private static final int CONTROLLER_PORT = 9093;
-
-    /// @param maxBrokers at least 1
-    static ClusterPlan draw(SplittableRandom random, int maxBrokers) {
-        int brokers = 1 + random.nextInt(maxBrokers);
-        int controllers = maxBrokers == 1 ? 1 : 1 + random.nextInt(5);
-        boolean combined = maxBrokers == 1 || random.nextBoolean();
-        int replicas =
-                Math.min(
-                        Integer.getInteger("replicas", 3),
-                        Math.min(brokers, random.nextInt(4) == 0 ? brokers : 3));
-        int minIsr = replicas == 1 ? 1 : 1 + replicas / 2;
-        return new ClusterPlan(
-                combined ? Math.min(controllers, brokers) : controllers,
-                combined,
-                brokers,
-                replicas,
-                minIsr,
-                random.nextBoolean(),
-                random.nextInt(1_000, 10_000));
-    }
 
     /// Returns the IDs of the nodes that have the broker role.
     List<Integer> brokerIds() {
@@ -86,12 +65,12 @@ record ClusterPlan(
         return new PeerAddress(host(id), BROKER_PORT);
     }
 
-    List<PeerAddress> bootstrap() {
-        return brokerIds().stream().map(ClusterPlan::brokerAddress).toList();
+    boolean isBroker(int id) {
+        return combined || id > controllers;
     }
 
-    BrokerConfig config(int id) {
-        return config(id, Map.of());
+    boolean isVoter(int id) {
+        return id <= controllers;
     }
 
     BrokerConfig config(int id, Map<String, String> overrides) {

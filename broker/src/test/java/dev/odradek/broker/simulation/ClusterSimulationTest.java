@@ -2,59 +2,100 @@ package dev.odradek.broker.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.sim.FaultKind;
 import dev.odradek.sim.Seeds;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Runs random clusters under random faults, with each kind of client. [Seeds] describes the
-/// options; `-Dtrace=true` prints all frames.
+/// Runs random clusters under random faults. [Seeds] describes the options.
 class ClusterSimulationTest {
-    private static final int MAX_BROKERS = Integer.getInteger("brokers", 5);
-
     @ParameterizedTest
     @EnumSource
-    void everySeedKeepsInvariantsAndMakesProgress(ClientKind kind) {
-        Seeds.forEach(2, seed -> run(seed, kind));
+    void everySeedKeepsInvariantsAndMakesProgress(Preset preset) {
+        Seeds.forEach(preset == Preset.ALL ? 10 : 2, seed -> ClusterRun.completed(preset, seed));
     }
 
-    /// The default seeds of the test above have no dead-letter topic.
     @Test
     void archivedRecordsReachDeadLetterTopic() {
-        assertThat(run(3, ClientKind.SHARING).deadLetters()).isPositive();
+        assertReaches(Preset.SHARES, Trait.DEAD_LETTERS, ClientEvent.DEAD_LETTER_READ);
+    }
+
+    @Test
+    void timesHealthyRequestsDuringSlowdown() {
+        assertReaches(Preset.SLOW, Trait.SLOWDOWN, ClientEvent.HEALTHY_REQUEST_TIMED);
+    }
+
+    @Test
+    void reachesEveryPathOfTieredStorage() {
+        assertReaches(Preset.TIERING, Trait.TIERING, TierEvent.values());
+    }
+
+    @Test
+    @Tag("long")
+    void reachesEveryPathOfTheBalancer() {
+        assertReaches(Preset.BALANCER, Trait.BALANCER, BalancerEvent.values());
+    }
+
+    /// Runs the seeds with a trait until all the events have occurred.
+    private static void assertReaches(Preset preset, Trait trait, Enum<?>... expected) {
+        var events = new EventCounts();
+        seedsWith(preset, trait)
+                .limit(50L * expected.length)
+                .takeWhile(_ -> !events.reached().containsAll(List.of(expected)))
+                .forEach(seed -> events.add(ClusterRun.completed(preset, seed).events()));
+
+        assertThat(events.reached()).contains(expected);
     }
 
     /// Identity hash codes and the iteration order of immutable sets differ between JVMs.
     @Test
     void sameSeedHasSameTraceInAnotherJvm() throws Exception {
-        long seed = 7;
-        Process other = SimulateClusters.startHashing("-Dtransactions=true", seed, MAX_BROKERS);
-        long hash = run(seed, ClientKind.TRANSACTIONAL).traceHash();
+        long seed =
+                seedsWith(
+                                Preset.ALL,
+                                Trait.TRANSACTIONS,
+                                Trait.GROUPS,
+                                Trait.SHARE_GROUPS,
+                                Trait.COMPACTION,
+                                Trait.BALANCER,
+                                Trait.TIERING)
+                        .findFirst()
+                        .orElseThrow();
+        Process other = SimulateClusters.startHashing(Preset.ALL, seed);
+        try {
+            long hash = ClusterRun.completed(Preset.ALL, seed).traceHash();
 
-        assertThat(other.inputReader().readLine()).isEqualTo(Long.toString(hash));
+            assertThat(other.inputReader().readLine()).isEqualTo(Long.toString(hash));
+        } finally {
+            other.destroy();
+        }
     }
 
-    private static ClusterWorld run(long seed, ClientKind kind) {
-        var world = new ClusterWorld(seed, MAX_BROKERS, kind);
-        if (Boolean.getBoolean("trace")) {
-            world.trace(System.out::println);
-        }
-        long startNanos = System.nanoTime();
-        try {
-            world.run();
-        } catch (RuntimeException e) {
-            throw new AssertionError(
-                    "bin/odradek-simulate.sh %s%d 1 %d".formatted(kind.option(), seed, MAX_BROKERS),
-                    e);
-        }
-        System.out.printf(
-                "seed %d: %d acks, %d transactions, %d share states, %d dead letters, %d ms%n",
-                seed,
-                world.acknowledged(),
-                world.committed(),
-                world.shareStateWrites(),
-                world.deadLetters(),
-                (System.nanoTime() - startNanos) / 1_000_000);
-        return world;
+    @Test
+    void blockedTasksReplayExactly() {
+        assertThat(ClusterRun.completed(Preset.SLOW, 1).traceHash())
+                .isEqualTo(ClusterRun.completed(Preset.SLOW, 1).traceHash());
+    }
+
+    @Test
+    void reportsPairsThatNeverMet() {
+        var pairs = new PairCoverage();
+        pairs.add(EnumSet.complementOf(EnumSet.of(Trait.TIERING)), EnumSet.allOf(FaultKind.class));
+        pairs.add(EnumSet.allOf(Trait.class), EnumSet.complementOf(EnumSet.of(FaultKind.PAUSE)));
+
+        assertThat(pairs.missing()).containsExactly("TIERING with [PAUSE]");
+    }
+
+    private static LongStream seedsWith(Preset preset, Trait... traits) {
+        return LongStream.range(1, 100_000)
+                .filter(seed ->
+                        ClusterRun.scenarioOf(preset, seed, ClusterRun.MAX_BROKERS)
+                                .traits()
+                                .containsAll(List.of(traits)));
     }
 }

@@ -16,7 +16,6 @@ import java.util.Map;
 final class DeadLetterWork implements PartitionReader.RecordSink {
     private static final String TOPIC = "dlq.all";
     private static final int PARTITIONS = 2;
-    private static final int SEED_PERIOD = 4;
 
     static final Map<String, String> BROKER_CONFIGS =
             Map.of(
@@ -41,12 +40,6 @@ final class DeadLetterWork implements PartitionReader.RecordSink {
         this.groups = groups;
     }
 
-    /// Whether a run with share groups has a dead-letter topic: seeds 3, 7, 11 and so on. The
-    /// choice draws no random number, so it does not affect the schedules of the other seeds.
-    static boolean isEnabledFor(long seed) {
-        return Math.floorMod(seed, SEED_PERIOD) == SEED_PERIOD - 1;
-    }
-
     void begin() {
         for (int index = 0; index < PARTITIONS; index++) {
             new PartitionReader(new TopicPartition(TOPIC, index), client, this, false).read();
@@ -63,7 +56,8 @@ final class DeadLetterWork implements PartitionReader.RecordSink {
                 new TopicPartition(
                         header(headers, "topic"), Integer.parseInt(header(headers, "partition")));
         long offset = Long.parseLong(header(headers, "offset"));
-        ShareGroupHistory group = groups.get(GroupWork.GROUP_IDS.indexOf(header(headers, "group")));
+        ShareGroupHistory group =
+                groups.get(ShareWorkload.GROUP_IDS.indexOf(header(headers, "group")));
         ShareOutcomes outcomes = group.outcomes(source);
         outcomes.deadLetterRead(offset, Integer.parseInt(header(headers, "delivery.count")));
         if (record.hasValue()) {

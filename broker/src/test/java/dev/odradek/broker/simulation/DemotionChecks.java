@@ -1,6 +1,5 @@
 package dev.odradek.broker.simulation;
 
-import dev.odradek.broker.simulation.BalancerEvents.Event;
 import dev.odradek.broker.simulation.MetadataTail.Change;
 import dev.odradek.broker.simulation.MetadataTail.Epoch;
 import dev.odradek.metadata.PartitionRegistration;
@@ -18,14 +17,14 @@ final class DemotionChecks {
     private static final long DEMOTED_AFTER_MS = 50_000;
 
     private final BalancerPlan plan;
-    private final BalancerEvents events;
+    private final EventCounts events;
     // The time since which the same controller has been acting without a pause, if it is.
     private long actingSinceMs = Long.MAX_VALUE;
     private @Nullable Epoch epoch;
     private boolean isDemoted;
     private boolean hasRecovered;
 
-    DemotionChecks(BalancerPlan plan, BalancerEvents events) {
+    DemotionChecks(BalancerPlan plan, EventCounts events) {
         this.plan = plan;
         this.events = events;
     }
@@ -73,7 +72,9 @@ final class DemotionChecks {
             return;
         }
         events.count(
-                plan.hasSlowBroker() ? Event.SLOW_BROKER_DEMOTED : Event.STALLED_LEADER_REPLACED);
+                plan.hasSlowBroker()
+                        ? BalancerEvent.SLOW_BROKER_DEMOTED
+                        : BalancerEvent.STALLED_LEADER_REPLACED);
         if (plan.hasSlowBroker()) {
             ViolationException.check(
                     before.leader() == plan.slowBroker() && states.nowMs() >= SLOW_AFTER_MS,

@@ -4,18 +4,11 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.partition.Partition;
-import dev.odradek.broker.peer.VersionCap;
 import dev.odradek.metadata.MetadataVersion;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.sim.LinkQuality;
-import dev.odradek.sim.MetadataOrder;
-import dev.odradek.sim.SimClock;
-import dev.odradek.sim.SimMachine;
-import dev.odradek.sim.SimNetwork;
-import dev.odradek.sim.SimTasks;
 import dev.odradek.wire.TopicPartition;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,11 +32,7 @@ final class DemotionWorld implements AutoCloseable {
     final ClusterAdmin admin;
     private final ClusterPlan plan;
     private final SplittableRandom random;
-    private final SimTasks tasks;
-    private final SimNetwork network;
-    private final List<ClusterNode> nodes = new ArrayList<>();
-    private final ClusterState cluster = new ClusterState(nodes);
-    private final List<Throwable> failures = new ArrayList<>();
+    private final SimCluster cluster;
     private final List<TopicPartition> partitions =
             IntStream.range(0, PARTITIONS).mapToObj(i -> new TopicPartition(TOPIC, i)).toList();
     private final History history = new History();
@@ -55,8 +44,6 @@ final class DemotionWorld implements AutoCloseable {
     DemotionWorld(
             long seed, ClusterPlan plan, MetadataVersion version, Map<String, String> overrides) {
         random = new SplittableRandom(seed);
-        tasks = new SimTasks(new SimClock(), random.split());
-        network = new SimNetwork(tasks, random.split());
         this.plan = plan;
         var settings = new HashMap<String, String>();
         settings.put("odradek.balancer.mode", "heal");
@@ -64,36 +51,16 @@ final class DemotionWorld implements AutoCloseable {
         settings.put("metadata.log.dir", "/metadata");
         settings.put("leader.imbalance.check.interval.seconds", "1");
         settings.putAll(overrides);
-        var operator = tasks.queue("operator", Integer.MAX_VALUE);
-        for (int id = 1; id <= plan.nodes(); id++) {
-            var node =
-                    new ClusterNode(
-                            id,
-                            machine(ClusterPlan.host(id)),
-                            plan.config(id, settings),
-                            random.split(),
-                            operator,
-                            false,
-                            failures::add);
-            node.format(Map.of(MetadataVersion.FEATURE_NAME, version.level()));
-            nodes.add(node);
-        }
-        client =
-                new ClusterClient(
-                        machine("client"), plan.bootstrap(), random.split(), VersionCap.STABLE);
-        admin = new ClusterAdmin(client, plan, random.split(), true, _ -> {});
-        producer = new IdempotentProducer(0, client, history, cluster::isNewestLeader);
-        nodes.forEach(ClusterNode::start);
-        await("the nodes start", TIMEOUT_MS, cluster::isServing);
+        cluster = SimCluster.started(new ClusterSetup(plan).with(settings).withOnly(version), seed);
+        client = cluster.newClient();
+        admin = cluster.newAdmin(_ -> {});
+        producer = new IdempotentProducer(0, client, history, cluster.state::isNewestLeader);
+
         admin.createTopic(TOPIC, PARTITIONS);
         producer.begin();
         await("the topic is created", TIMEOUT_MS, () -> partitions(TOPIC).size() == PARTITIONS);
         write();
         runFor(15_000);
-    }
-
-    private SimMachine machine(String name) {
-        return new SimMachine(tasks, network, name, random.split(), MetadataOrder.JOURNALLED);
     }
 
     private void write() {
@@ -115,18 +82,18 @@ final class DemotionWorld implements AutoCloseable {
 
     /// @param number from 0
     ClusterNode broker(int number) {
-        return nodes.get(plan.brokerIds().get(number) - 1);
+        return cluster.state.nodes().get(plan.brokerIds().get(number) - 1);
     }
 
     /// Sets the round-trip time between two brokers.
     void delay(ClusterNode one, ClusterNode other, long roundTripMs) {
         var quality = new LinkQuality(TimeUnit.MILLISECONDS.toNanos(roundTripMs) / 2, 0, 0, 0);
-        network.quality(one.machine.host(), other.machine.host(), quality);
-        network.quality(other.machine.host(), one.machine.host(), quality);
+        cluster.network.quality(one.machine.host(), other.machine.host(), quality);
+        cluster.network.quality(other.machine.host(), one.machine.host(), quality);
     }
 
     ClusterNode activeController() {
-        return nodes.subList(0, plan.controllers()).stream()
+        return cluster.state.nodes().subList(0, plan.controllers()).stream()
                 .filter(node -> requireNonNull(node.balancerStatus()).isActive())
                 .findFirst()
                 .orElseThrow();
@@ -134,7 +101,7 @@ final class DemotionWorld implements AutoCloseable {
 
     /// Returns the partitions of a topic, in order.
     List<PartitionRegistration> partitions(String topic) {
-        var image = cluster.image().topics().topic(topic);
+        var image = cluster.state.image().topics().topic(topic);
         return image == null ? List.of() : List.copyOf(image.partitions().values());
     }
 
@@ -156,8 +123,7 @@ final class DemotionWorld implements AutoCloseable {
     }
 
     void runFor(long ms) {
-        tasks.runForMs(ms);
-        assertThat(failures).isEmpty();
+        cluster.timeline.runFor(ms);
     }
 
     void await(String goal, long timeoutMs, BooleanSupplier condition) {
@@ -177,6 +143,6 @@ final class DemotionWorld implements AutoCloseable {
 
     @Override
     public void close() {
-        tasks.endBlockedTasks();
+        cluster.close();
     }
 }

@@ -1,31 +1,32 @@
 package dev.odradek.broker.simulation;
 
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
 /// Counts how often runs have reached certain paths, so that a test can tell a correct run from one
 /// in which nothing happened.
-abstract class EventCounts<E extends Enum<E>> {
-    private final Map<E, Long> counts = new TreeMap<>();
+final class EventCounts {
+    private final Map<Enum<?>, Long> counts = new TreeMap<>(Comparator.comparing(Enum::name));
 
-    void count(E event) {
+    void count(Enum<?> event) {
         count(event, 1);
     }
 
-    void count(E event, long times) {
+    void count(Enum<?> event, long times) {
         if (times > 0) {
             counts.merge(event, times, Long::sum);
         }
     }
 
     /// May be called by the threads of several runs.
-    synchronized void add(EventCounts<E> other) {
+    synchronized void add(EventCounts other) {
         other.counts.forEach(this::count);
     }
 
     /// Returns the events that have occurred.
-    Set<E> reached() {
+    Set<Enum<?>> reached() {
         return counts.keySet();
     }
 

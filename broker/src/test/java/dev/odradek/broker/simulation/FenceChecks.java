@@ -1,6 +1,5 @@
 package dev.odradek.broker.simulation;
 
-import dev.odradek.broker.simulation.BalancerEvents.Event;
 import dev.odradek.broker.simulation.MetadataTail.Change;
 import dev.odradek.broker.simulation.MetadataTail.Epoch;
 import dev.odradek.metadata.PartitionRegistration;
@@ -28,7 +27,7 @@ final class FenceChecks {
     private final BalancerPlan plan;
     private final Fleet fleet;
     private final ContactLog contacts;
-    private final BalancerEvents events;
+    private final EventCounts events;
     // The process that each broker last registered from.
     private final Map<Integer, SimProcess> processes = new HashMap<>();
     // The brokers whose early fence is in force, and how often each has returned from one.
@@ -41,7 +40,7 @@ final class FenceChecks {
 
     private record EarlyFence(int brokerId, long earliestMs) {}
 
-    FenceChecks(BalancerPlan plan, Fleet fleet, ContactLog contacts, BalancerEvents events) {
+    FenceChecks(BalancerPlan plan, Fleet fleet, ContactLog contacts, EventCounts events) {
         this.plan = plan;
         this.fleet = fleet;
         this.contacts = contacts;
@@ -85,9 +84,10 @@ final class FenceChecks {
                 || contacts.hasWantedFence(brokerId, change.earliestMs())) {
             return false;
         }
-        long timeoutMs = BalancerPlan.SESSION_TIMEOUT_MS;
+        long timeoutMs = plan.sessionTimeoutMs();
         // The session of the previous controller's broker may start before the epoch.
-        long sessionStartMs = epoch.startMs() - (plan.isVoter(brokerId) ? timeoutMs / 2 : 0);
+        long sessionStartMs =
+                epoch.startMs() - (plan.cluster().isVoter(brokerId) ? timeoutMs / 2 : 0);
         long heartbeatMs =
                 contacts.lastHeartbeatMs(brokerId, epoch.controllerId(), change.earliestMs());
         return change.latestMs() - Math.max(sessionStartMs, heartbeatMs) < timeoutMs;
@@ -95,7 +95,7 @@ final class FenceChecks {
 
     private void check(int brokerId, Change change) {
         notes.accept("broker " + brokerId + " is fenced early");
-        events.count(Event.EARLY_FENCE);
+        events.count(BalancerEvent.EARLY_FENCE);
         var settings = RequestedBalance.of(change.before());
         ViolationException.check(
                 settings.acts() && settings.frozenMs() > 0,

@@ -1,11 +1,13 @@
 package dev.odradek.broker.simulation;
 
 import dev.odradek.metadata.BrokerRegistration;
+import dev.odradek.metadata.DirectoryId;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.sim.FaultSwarm;
 import dev.odradek.sim.SimDevice;
 import dev.odradek.sim.SimMachine;
 import dev.odradek.sim.SimVolume;
+import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.codec.Uuid;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,13 +16,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// The machines of a [BalancerWorld]. Some join late, and some never return.
+/// The machines of a [SimCluster]. Some join late, and some never return.
 final class Fleet implements FaultSwarm.Nodes {
-    private final BalancerPlan plan;
+    private final ClusterPlan plan;
     private final List<ClusterNode> all;
     private final List<ClusterNode> present = new ArrayList<>();
     private final ClusterState cluster = new ClusterState(present);
     private final Set<Integer> lost = new TreeSet<>();
+    private final List<Directory> broken = new ArrayList<>();
 
     /// One log directory of a broker.
     record Directory(ClusterNode node, Path path) {
@@ -44,16 +47,9 @@ final class Fleet implements FaultSwarm.Nodes {
     }
 
     /// @param all the nodes, ordered by their IDs from 1
-    Fleet(BalancerPlan plan, List<ClusterNode> all) {
+    Fleet(ClusterPlan plan, List<ClusterNode> all) {
         this.plan = plan;
         this.all = List.copyOf(all);
-    }
-
-    /// Formats all nodes, and starts those that are not spares.
-    void begin() {
-        directories().forEach(Directory::volume);
-        all.forEach(node -> node.format((short) 0, false, false));
-        all.stream().filter(node -> !plan.isSpare(node.id)).forEach(this::join);
     }
 
     /// Returns the view of the nodes that have joined and are not lost.
@@ -78,11 +74,11 @@ final class Fleet implements FaultSwarm.Nodes {
     }
 
     List<Directory> directories() {
-        return plan.cluster().brokerIds().stream().flatMap(id -> directories(id).stream()).toList();
+        return plan.brokerIds().stream().flatMap(id -> directories(id).stream()).toList();
     }
 
     List<Directory> directories(int brokerId) {
-        return plan.logDirPaths().stream()
+        return node(brokerId).logDirs().stream()
                 .map(path -> new Directory(node(brokerId), path))
                 .toList();
     }
@@ -98,11 +94,13 @@ final class Fleet implements FaultSwarm.Nodes {
 
     /// Whether a replica is on a machine that never returns, or in a broken directory.
     boolean isLost(PartitionRegistration partition, int brokerId) {
+        Uuid directory = partition.directory(brokerId);
         return isLost(brokerId)
-                || directories(brokerId).stream()
+                || broken.stream()
                         .anyMatch(each ->
-                                each.volume().isBroken()
-                                        && each.id().equals(partition.directory(brokerId)));
+                                each.node().id == brokerId
+                                        && (each.id().equals(directory)
+                                                || DirectoryId.LOST.equals(directory)));
     }
 
     /// Whether the replicas on these brokers can vanish without a loss of committed records or of
@@ -110,7 +108,7 @@ final class Fleet implements FaultSwarm.Nodes {
     boolean canLose(List<ClusterNode> victims) {
         List<Integer> ids = victims.stream().map(node -> node.id).toList();
         long voters = Stream.concat(lost.stream(), ids.stream()).filter(plan::isVoter).count();
-        return 2 * voters < plan.cluster().controllers() && areCopiedElsewhere(ids);
+        return 2 * voters < plan.controllers() && areCopiedElsewhere(ids);
     }
 
     boolean areCopiedElsewhere(List<Integer> brokerIds) {
@@ -118,7 +116,7 @@ final class Fleet implements FaultSwarm.Nodes {
                 && toleratesCrashes()
                 && cluster.partitions()
                         .allMatch(partition ->
-                                partition.isr().size() >= plan.cluster().minIsr()
+                                partition.isr().size() >= plan.minIsr()
                                         && !brokerIds.containsAll(partition.isr()));
     }
 
@@ -131,6 +129,7 @@ final class Fleet implements FaultSwarm.Nodes {
 
     void breakDown(Directory directory) {
         cancelCrashes();
+        broken.add(directory);
         directory.volume().breakDown();
     }
 
@@ -145,12 +144,33 @@ final class Fleet implements FaultSwarm.Nodes {
         return impaired.isEmpty();
     }
 
+    /// Checks that all nodes serve, and that all replicas that still exist are in sync.
+    void checkRecovered() {
+        ViolationException.check(
+                recoverDirectories() && cluster.isServing(),
+                Timeline.PROGRESS,
+                "a directory is offline, or these nodes do not serve: %s",
+                present.stream().filter(node -> !node.isServing()).toList());
+        Replicas.of(cluster.image())
+                .forEach((name, partition) -> {
+                    List<Integer> missing = Replicas.without(partition.replicas(), partition.isr());
+                    ViolationException.check(
+                            partition.hasLeader()
+                                    && missing.stream().allMatch(id -> isLost(partition, id))
+                                    && !(partition.isReassigning() && missing.isEmpty()),
+                            Timeline.PROGRESS,
+                            "%s is not replicated to all live brokers: %s",
+                            name,
+                            partition);
+                });
+    }
+
     private boolean hasGivenUpDirectory(ClusterNode node) {
         BrokerRegistration broker = cluster.image().broker(node.id);
         return broker != null
                 && directories(node.id).stream()
                         .anyMatch(each ->
-                                !each.volume().isBroken() && !broker.hasOnlineDirectory(each.id()));
+                                !broken.contains(each) && !broker.hasOnlineDirectory(each.id()));
     }
 
     private void cancelCrashes() {
@@ -180,5 +200,15 @@ final class Fleet implements FaultSwarm.Nodes {
     @Override
     public void shutDown(SimMachine machine) {
         cluster.shutDown(machine);
+    }
+
+    @Override
+    public void replaceDisk(SimMachine machine) {
+        cluster.replaceDisk(machine);
+    }
+
+    @Override
+    public boolean isFullyReplicated() {
+        return cluster.isFullyReplicated();
     }
 }

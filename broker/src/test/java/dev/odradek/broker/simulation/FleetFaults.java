@@ -1,7 +1,6 @@
 package dev.odradek.broker.simulation;
 
 import dev.odradek.base.task.TaskQueue;
-import dev.odradek.broker.simulation.BalancerEvents.Event;
 import dev.odradek.broker.simulation.Fleet.Directory;
 import dev.odradek.sim.LinkQuality;
 import dev.odradek.sim.SimHost;
@@ -28,7 +27,7 @@ final class FleetFaults {
     private final Fleet fleet;
     private final SimNetwork network;
     private final TaskQueue queue;
-    private final BalancerEvents events;
+    private final EventCounts events;
     private final SplittableRandom random;
     // The hosts that cannot reach the controller, once for each pause or blocked link.
     private final List<SimHost> silent = new ArrayList<>();
@@ -40,7 +39,7 @@ final class FleetFaults {
             Fleet fleet,
             SimNetwork network,
             TaskQueue queue,
-            BalancerEvents events,
+            EventCounts events,
             SplittableRandom random) {
         this.plan = plan;
         this.fleet = fleet;
@@ -127,7 +126,7 @@ final class FleetFaults {
 
     private void join(ClusterNode spare) {
         notes.accept(spare + " joins");
-        events.count(Event.BROKER_JOINED);
+        events.count(BalancerEvent.BROKER_JOINED);
         fleet.join(spare);
     }
 
@@ -147,7 +146,7 @@ final class FleetFaults {
         notes.accept(victim + " cannot reach the controllers for " + durationMs + " ms");
         for (ClusterNode node : fleet.all()) {
             SimHost voter = node.machine.host();
-            if (plan.isVoter(node.id) && !voter.equals(victim)) {
+            if (plan.cluster().isVoter(node.id) && !voter.equals(victim)) {
                 network.block(victim, voter);
                 silence(victim, durationMs, () -> network.unblock(victim, voter));
             }
@@ -198,7 +197,7 @@ final class FleetFaults {
                 && fleet.canLose(victims)
                 && !mayBecomeWholeIsr(victims)) {
             notes.accept(victims + " never return");
-            events.count(Event.BROKER_LOST, victims.size());
+            events.count(BalancerEvent.BROKER_LOST, victims.size());
             victims.forEach(fleet::lose);
         }
     }
@@ -211,7 +210,7 @@ final class FleetFaults {
                         > 1;
         if (leavesAnother && fleet.areCopiedElsewhere(List.of(id))) {
             notes.accept(directory + " fails");
-            events.count(Event.DIRECTORY_FAILED);
+            events.count(BalancerEvent.DIRECTORY_FAILED);
             fleet.breakDown(directory);
         }
     }

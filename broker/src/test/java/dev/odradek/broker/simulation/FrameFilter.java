@@ -13,4 +13,20 @@ interface FrameFilter {
     default ByteBuf onResponse(ByteBuf frame) {
         return frame;
     }
+
+    default FrameFilter andThen(FrameFilter next) {
+        FrameFilter first = this;
+        return new FrameFilter() {
+            @Override
+            public void onRequest(ByteBuf frame) {
+                first.onRequest(frame);
+                next.onRequest(frame);
+            }
+
+            @Override
+            public ByteBuf onResponse(ByteBuf frame) {
+                return next.onResponse(first.onResponse(frame));
+            }
+        };
+    }
 }

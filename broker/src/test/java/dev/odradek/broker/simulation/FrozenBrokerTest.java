@@ -2,23 +2,14 @@ package dev.odradek.broker.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.broker.peer.VersionCap;
 import dev.odradek.controller.balance.BalancerStatus;
 import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.PartitionRegistration;
-import dev.odradek.sim.MetadataOrder;
-import dev.odradek.sim.SimClock;
-import dev.odradek.sim.SimMachine;
-import dev.odradek.sim.SimNetwork;
-import dev.odradek.sim.SimTasks;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,18 +24,11 @@ class FrozenBrokerTest {
     /// A broker that is fenced sooner was fenced early: the session timeout less one heartbeat.
     private static final long SESSION_MS_MIN = 7_000;
 
-    private final SplittableRandom random = new SplittableRandom(1);
-    private final SimTasks tasks = new SimTasks(new SimClock(), random.split());
-    private final SimNetwork network = new SimNetwork(tasks, random.split());
     private final Map<String, String> settings =
             new HashMap<>(Map.of("odradek.balancer.mode", "heal"));
-    private final List<ClusterNode> nodes = new ArrayList<>();
-    private final List<Throwable> failures = new ArrayList<>();
 
-    @AfterEach
-    void assertNoNodeFailed() {
-        assertThat(failures).isEmpty();
-    }
+    @SuppressWarnings("NullAway.Init") // Each test starts it with its own settings.
+    private SimCluster cluster;
 
     /// The delays put the freeze at different points between fetches, probes and heartbeats.
     @ParameterizedTest
@@ -52,11 +36,11 @@ class FrozenBrokerTest {
     void fencesFrozenLeaderOrFollowerWithinTwoSeconds(int frozen, long delayMs) {
         start();
         createPartition(4, 5);
-        tasks.runForMs(delayMs);
+        cluster.timeline.runFor(delayMs);
 
         node(frozen).machine.process().pause();
 
-        assertThat(tasks.runUntil(() -> isFenced(frozen), 2_000)).isTrue();
+        assertThat(cluster.timeline.runUntil(() -> isFenced(frozen), 2_000)).isTrue();
         assertThat(partition(1).isr())
                 .containsExactly(partition(1).leader())
                 .doesNotContain(frozen);
@@ -74,7 +58,7 @@ class FrozenBrokerTest {
         node(frozen).machine.process().pause();
 
         assertThat(
-                        tasks.runUntil(
+                        cluster.timeline.runUntil(
                                 () -> partition(4).leader() == 4 && partition(5).leader() == 4,
                                 3_000))
                 .isTrue();
@@ -86,9 +70,9 @@ class FrozenBrokerTest {
         int controller = activeController();
         createPartition(4, 5, controller);
 
-        cut(4, controller);
+        cluster.cut(4, controller);
 
-        assertThat(tasks.runUntil(() -> isFenced(4), SESSION_MS_MIN)).isFalse();
+        assertThat(cluster.timeline.runUntil(() -> isFenced(4), SESSION_MS_MIN)).isFalse();
     }
 
     @Test
@@ -96,26 +80,26 @@ class FrozenBrokerTest {
         start();
         createPartition(4, 5);
 
-        cut(4, 5);
+        cluster.cut(4, 5);
 
-        assertThat(tasks.runUntil(() -> isFenced(4) || isFenced(5), 15_000)).isFalse();
+        assertThat(cluster.timeline.runUntil(() -> isFenced(4) || isFenced(5), 15_000)).isFalse();
     }
 
     @Test
     void fencesNoBrokerAfterAllNodesWerePaused() {
         start();
         createPartition(4, 5);
-        nodes.forEach(node -> node.machine.process().pause());
-        tasks.runForMs(1_800);
+        cluster.state.nodes().forEach(node -> node.machine.process().pause());
+        cluster.timeline.runFor(1_800);
 
         // The partner and the controller resume before broker 4.
-        nodes.stream()
+        cluster.state.nodes().stream()
                 .filter(node -> node.id != 4)
                 .forEach(node -> node.machine.process().resume());
-        assertThat(tasks.runUntil(() -> isFenced(4), 1_000)).isFalse();
+        assertThat(cluster.timeline.runUntil(() -> isFenced(4), 1_000)).isFalse();
         node(4).machine.process().resume();
 
-        assertThat(tasks.runUntil(() -> isFenced(4), 5_000)).isFalse();
+        assertThat(cluster.timeline.runUntil(() -> isFenced(4), 5_000)).isFalse();
     }
 
     @Test
@@ -124,64 +108,38 @@ class FrozenBrokerTest {
         settings.put("broker.heartbeat.interval.ms", "4000");
         start();
         createPartition(4, 5);
-        cut(4, activeController());
-        assertThat(tasks.runUntil(() -> isFenced(4), 4_500)).isFalse();
-        network.unblockAll();
-        tasks.runForMs(5_000);
+        cluster.cut(4, activeController());
+        assertThat(cluster.timeline.runUntil(() -> isFenced(4), 4_500)).isFalse();
+        cluster.network.unblockAll();
+        cluster.timeline.runFor(5_000);
 
         node(4).machine.process().pause();
 
-        assertThat(tasks.runUntil(() -> isFenced(4), 4_000 + 1_100)).isTrue();
+        assertThat(cluster.timeline.runUntil(() -> isFenced(4), 4_000 + 1_100)).isTrue();
     }
 
     private void start() {
-        for (int id : PLAN.brokerIds()) {
-            var node =
-                    new ClusterNode(
-                            id,
-                            machine(ClusterPlan.host(id)),
-                            PLAN.config(id, settings),
-                            random.split(),
-                            tasks.queue("operator", Integer.MAX_VALUE),
-                            false,
-                            failures::add);
-            node.format((short) 0, false, false);
-            nodes.add(node);
-        }
-        nodes.forEach(ClusterNode::start);
-        await(() -> nodes.stream().allMatch(ClusterNode::isServing));
-    }
-
-    private SimMachine machine(String host) {
-        return new SimMachine(tasks, network, host, random.split(), MetadataOrder.JOURNALLED);
+        cluster = SimCluster.started(new ClusterSetup(PLAN).with(settings), 1);
     }
 
     /// Creates the partition, and lets the brokers exchange a few heartbeats and fetches.
     private void createPartition(Integer... replicas) {
-        var client =
-                new ClusterClient(
-                        machine("admin"), PLAN.bootstrap(), random.split(), VersionCap.STABLE);
-        var admin = new ClusterAdmin(client, PLAN, random.split(), true, _ -> {});
-        client.loop().execute(() -> admin.createTopic(TOPIC, List.of(List.of(replicas))));
+        ClusterAdmin admin = cluster.newAdmin(_ -> {});
+        admin.createTopic(TOPIC, List.of(List.of(replicas)));
         await(() -> admin.topics() == 1);
-        tasks.runForMs(5_000);
-    }
-
-    private void cut(int one, int other) {
-        network.block(node(one).machine.host(), node(other).machine.host());
-        network.block(node(other).machine.host(), node(one).machine.host());
+        cluster.timeline.runFor(5_000);
     }
 
     private void await(BooleanSupplier condition) {
-        assertThat(tasks.runUntil(condition, TIMEOUT_MS)).isTrue();
+        assertThat(cluster.timeline.runUntil(condition, TIMEOUT_MS)).isTrue();
     }
 
     private ClusterNode node(int id) {
-        return nodes.get(id - 1);
+        return cluster.node(id);
     }
 
     private int activeController() {
-        return nodes.stream()
+        return cluster.state.nodes().stream()
                 .filter(node ->
                         node.balancerStatus() instanceof BalancerStatus status && status.isActive())
                 .findFirst()

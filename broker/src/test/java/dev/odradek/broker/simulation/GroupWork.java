@@ -3,6 +3,7 @@ package dev.odradek.broker.simulation;
 import static java.util.Objects.requireNonNull;
 
 import dev.odradek.base.task.TaskQueue;
+import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import java.util.ArrayDeque;
@@ -15,6 +16,7 @@ import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The group workload. A group has classic consumers, KIP-848 consumers or a mix of both, or
@@ -22,12 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// replaced by consumers of the other protocol. Some groups alternate between a Streams application
 /// and classic consumers.
 final class GroupWork {
-    /// The maximum number of concurrent members.
-    static final int CLIENTS = 8;
-
-    static final List<String> GROUP_IDS = List.of("group0", "group1");
-
-    private static final int MEMBERS_MAX = CLIENTS / GROUP_IDS.size();
+    private static final int MEMBERS_MAX = 4;
     private static final int REPARTITIONS_MAX = 4;
     private static final int PROTOCOL_SWITCH_ODDS = 8;
     private static final long CHANGE_MS_MAX = 10_000;
@@ -35,7 +32,7 @@ final class GroupWork {
 
     private final TaskQueue operator;
     private final List<ClusterClient> clients;
-    private final List<String> topics;
+    private final List<String> groupIds;
     private final SplittableRandom random;
     private final LongSupplier nowMs;
     private final @Nullable Function<String, ShareGroupHistory> shares;
@@ -45,23 +42,20 @@ final class GroupWork {
     private int started;
     private boolean ending;
 
-    /// @param operator the queue that starts and stops members
-    /// @param clients one client for each possible member
-    /// @param topics the topics that all members subscribe to
-    /// @param nowMs the true simulated time
+    /// @param groupIds two IDs, of which a run may use only the first
     /// @param shares creates the history of a share group; null if the groups are not share groups
     GroupWork(
-            TaskQueue operator,
-            List<ClusterClient> clients,
-            List<String> topics,
-            SplittableRandom random,
-            LongSupplier nowMs,
+            SimCluster cluster,
+            List<String> groupIds,
             @Nullable Function<String, ShareGroupHistory> shares) {
-        this.operator = operator;
-        this.clients = List.copyOf(clients);
-        this.topics = List.copyOf(topics);
-        this.random = random;
-        this.nowMs = nowMs;
+        this.operator = cluster.operator;
+        this.groupIds = groupIds;
+        this.clients =
+                Stream.generate(cluster::newClient)
+                        .limit((long) MEMBERS_MAX * groupIds.size())
+                        .toList();
+        this.random = cluster.newRandom();
+        this.nowMs = cluster.clock::monotonicMs;
         this.shares = shares;
     }
 
@@ -74,13 +68,13 @@ final class GroupWork {
     ///
     /// @param topicCount the number of topics that will be created
     void begin(int topicCount) {
-        int count = 1 + random.nextInt(GROUP_IDS.size());
+        int count = 1 + random.nextInt(groupIds.size());
         for (int i = 0; i < count; i++) {
             var group =
                     new Group(
-                            GROUP_IDS.get(i),
+                            groupIds.get(i),
                             clients.subList(i * MEMBERS_MAX, (i + 1) * MEMBERS_MAX),
-                            topics.subList(0, topicCount));
+                            Topics.NAMES.subList(0, topicCount));
             groups.add(group);
             int members = 1 + random.nextInt(MEMBERS_MAX);
             for (int j = 0; j < members; j++) {
@@ -101,10 +95,14 @@ final class GroupWork {
         groups.forEach(Group::end);
     }
 
-    /// Whether each partition has one owner in each group, or each share group has finished all
-    /// records.
-    boolean isSettled() {
-        return groups.stream().allMatch(Group::isSettled);
+    /// Checks that each partition has one owner in each group, or that each share group has
+    /// finished all records.
+    void checkSettled() {
+        ViolationException.check(
+                groups.stream().allMatch(Group::isSettled),
+                GroupHistory.GROUPS_SETTLE,
+                "the groups have not settled: %s",
+                groups);
     }
 
     /// Checks for skipped records, to distinguish share groups that lose records from slow ones.
@@ -176,14 +174,14 @@ final class GroupWork {
             Function<GroupMember, GroupMember.Membership> membership =
                     self -> {
                         if (shared != null) {
-                            return new ShareMembership(self, client, topics, id, shared);
+                            return new ShareMembership(self, client, Topics.NAMES, id, shared);
                         }
                         if (streams != null) {
                             return new StreamsMembership(self, streams, id, upgraded);
                         }
                         return classic
-                                ? new ClassicMembership(self, topics, partitions)
-                                : new HeartbeatMembership(self, client, topics, id);
+                                ? new ClassicMembership(self, Topics.NAMES, partitions)
+                                : new HeartbeatMembership(self, client, Topics.NAMES, id);
                     };
             var member =
                     new GroupMember(

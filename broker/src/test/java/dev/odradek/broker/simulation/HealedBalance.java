@@ -2,7 +2,6 @@ package dev.odradek.broker.simulation;
 
 import dev.odradek.balance.Goal;
 import dev.odradek.balance.Obstacle;
-import dev.odradek.broker.simulation.BalancerEvents.Event;
 import dev.odradek.broker.simulation.Fleet.Directory;
 import dev.odradek.controller.balance.BalancerStatus;
 import dev.odradek.metadata.PartitionRegistration;
@@ -28,7 +27,7 @@ final class HealedBalance {
 
     private final Fleet fleet;
     private final BalancerLedger ledger;
-    private final BalancerOperator operator;
+    private final RequestedMoves operator;
     private final BrokerStates states;
     private final Map<TopicPartition, PartitionRegistration> partitions;
     private final List<Breach> breaches = new ArrayList<>();
@@ -38,7 +37,7 @@ final class HealedBalance {
     private record Breach(Set<Goal> goals, String subject, boolean hasRemedy) {}
 
     /// Takes a snapshot of the cluster.
-    HealedBalance(Fleet fleet, BalancerLedger ledger, BalancerOperator operator) {
+    HealedBalance(Fleet fleet, BalancerLedger ledger, RequestedMoves operator) {
         this.operator = operator;
         this.fleet = fleet;
         this.ledger = ledger;
@@ -47,7 +46,7 @@ final class HealedBalance {
     }
 
     /// @throws ViolationException if the cluster has not reached the state yet
-    void check(BalancerEvents events) {
+    void check(EventCounts events) {
         long quietMs = states.nowMs() - ledger.lastMoveMs();
         ViolationException.check(
                 quietMs >= QUIET_MS, BALANCER_RESTS, "the last move was %d ms ago", quietMs);
@@ -70,30 +69,20 @@ final class HealedBalance {
                     states,
                     obstacles);
         }
-        events.count(Event.OBSTACLE, breaches.isEmpty() ? 0 : 1);
-        events.count(Event.REBUILD_BRAKED, mayBeBraked() ? 1 : 0);
+        events.count(BalancerEvent.OBSTACLE, breaches.isEmpty() ? 0 : 1);
+        events.count(BalancerEvent.REBUILD_BRAKED, mayBeBraked() ? 1 : 0);
     }
 
     private void checkReplication() {
         for (int id : states.ids()) {
             ViolationException.check(
                     fleet.isLost(id) ? states.isDead(id) : states.isActive(id),
-                    ClusterWorld.PROGRESS,
+                    Timeline.PROGRESS,
                     "broker %d has not reached its final state: %s",
                     id,
                     states);
         }
-        partitions.forEach((name, partition) -> {
-            List<Integer> missing = Replicas.without(partition.replicas(), partition.isr());
-            ViolationException.check(
-                    partition.hasLeader()
-                            && missing.stream().allMatch(id -> states.isLost(partition, id))
-                            && !(partition.isReassigning() && missing.isEmpty()),
-                    ClusterWorld.PROGRESS,
-                    "%s is not replicated to all live brokers: %s",
-                    name,
-                    partition);
-        });
+        fleet.checkRecovered();
     }
 
     private void findBreaches(TopicPartition name, PartitionRegistration partition) {

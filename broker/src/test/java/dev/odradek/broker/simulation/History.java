@@ -140,6 +140,14 @@ final class History implements PartitionReader.Sink {
                 || isLost(partition, value, offset);
     }
 
+    /// Whether a value that was committed in any partition may be deleted or lost.
+    boolean mayBeMissing(long value) {
+        return partitions.entrySet().stream()
+                .anyMatch(each ->
+                        each.getValue().offsetOf.get(value) instanceof Long offset
+                                && mayBeMissing(each.getKey(), value, offset));
+    }
+
     private boolean isLost(TopicPartition partition, long value, long offset) {
         int earlier = of(partition).earlierLosses.getOrDefault(value, 0);
         return Exemption.PERMITTED_LOSS.appliesIf(

@@ -13,12 +13,12 @@ final class HistoryReader {
 
     private final ClusterClient client;
     private final TierLedger ledger;
-    private final TierEvents events;
+    private final EventCounts events;
     private final SplittableRandom random;
     private boolean isStopped;
 
     HistoryReader(
-            ClusterClient client, TierLedger ledger, TierEvents events, SplittableRandom random) {
+            ClusterClient client, TierLedger ledger, EventCounts events, SplittableRandom random) {
         this.client = client;
         this.ledger = ledger;
         this.events = events;

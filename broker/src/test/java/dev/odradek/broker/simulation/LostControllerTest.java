@@ -2,14 +2,7 @@ package dev.odradek.broker.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.sim.MetadataOrder;
-import dev.odradek.sim.SimClock;
-import dev.odradek.sim.SimMachine;
-import dev.odradek.sim.SimNetwork;
 import dev.odradek.sim.SimProcess;
-import dev.odradek.sim.SimTasks;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -20,50 +13,28 @@ class LostControllerTest {
     private static final long TIMEOUT_MS = 60_000;
     private static final long REGISTRATION_TIMEOUT_MS = 60_000;
 
-    private final SplittableRandom random = new SplittableRandom(1);
-    private final SimTasks tasks = new SimTasks(new SimClock(), random.split());
-    private final SimNetwork network = new SimNetwork(tasks, random.split());
-    private final List<Throwable> failures = new ArrayList<>();
+    private final SimCluster cluster =
+            new SimCluster(
+                    new ClusterSetup(new ClusterPlan(1, false, 1, 1, 1, false, 10_000)),
+                    new SplittableRandom(1));
 
     @Test
     void registeredBrokerWaitsForControllerToReturn() {
-        ClusterNode controller = node(CONTROLLER);
-        ClusterNode broker = node(BROKER);
-        controller.start();
-        broker.start();
-        assertThat(tasks.runUntil(() -> broker.image().broker(BROKER) != null, TIMEOUT_MS))
+        ClusterNode controller = cluster.node(CONTROLLER);
+        ClusterNode broker = cluster.node(BROKER);
+        cluster.start();
+        assertThat(
+                        cluster.timeline.runUntil(
+                                () -> broker.image().broker(BROKER) != null, TIMEOUT_MS))
                 .isTrue();
         SimProcess registered = broker.machine.process();
 
         controller.machine.kill();
-        tasks.runForMs(3 * REGISTRATION_TIMEOUT_MS);
+        cluster.timeline.runFor(3 * REGISTRATION_TIMEOUT_MS);
         assertThat(broker.isServing()).isFalse();
         controller.start();
 
-        assertThat(tasks.runUntil(broker::isServing, TIMEOUT_MS)).isTrue();
+        assertThat(cluster.timeline.runUntil(broker::isServing, TIMEOUT_MS)).isTrue();
         assertThat(broker.machine.process()).isSameAs(registered);
-        assertThat(failures).isEmpty();
-    }
-
-    private ClusterNode node(int id) {
-        var plan = new ClusterPlan(1, false, 1, 1, 1, false, 10_000);
-        var machine =
-                new SimMachine(
-                        tasks,
-                        network,
-                        ClusterPlan.host(id),
-                        random.split(),
-                        MetadataOrder.JOURNALLED);
-        var node =
-                new ClusterNode(
-                        id,
-                        machine,
-                        plan.config(id),
-                        random.split(),
-                        tasks.queue("operator", Integer.MAX_VALUE),
-                        false,
-                        failures::add);
-        node.format((short) 0, false, false);
-        return node;
     }
 }

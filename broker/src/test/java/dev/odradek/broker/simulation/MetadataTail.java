@@ -26,7 +26,7 @@ import java.util.stream.LongStream;
 /// Unlike the images of a node, it thus shows every state that a decision was made in.
 final class MetadataTail {
     private static final Path SEGMENT =
-            BalancerPlan.METADATA_DIR.resolve("__cluster_metadata-0/00000000000000000000.log");
+            ClusterSetup.METADATA_DIR.resolve("__cluster_metadata-0/00000000000000000000.log");
 
     private final List<ClusterNode> voters;
     private final SimClock clock;

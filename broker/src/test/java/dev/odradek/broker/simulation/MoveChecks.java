@@ -2,7 +2,6 @@ package dev.odradek.broker.simulation;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.odradek.broker.simulation.BalancerEvents.Event;
 import dev.odradek.broker.simulation.MetadataTail.Change;
 import dev.odradek.broker.simulation.MetadataTail.Epoch;
 import dev.odradek.metadata.LeaderRecoveryState;
@@ -28,9 +27,9 @@ final class MoveChecks {
 
     static final int MOVES_PER_BROKER_MAX = 4;
 
-    private final BalancerOperator operator;
+    private final RequestedMoves operator;
     private final DiskChecks disks;
-    private final BalancerEvents events;
+    private final EventCounts events;
     // The balancer's moves in progress, with the epoch of the controller that started them.
     private final Map<TopicPartition, Epoch> running = new TreeMap<>();
     // The partitions that the present controller has moved since the settings last changed.
@@ -67,7 +66,7 @@ final class MoveChecks {
         }
     }
 
-    MoveChecks(BalancerOperator operator, DiskChecks disks, BalancerEvents events) {
+    MoveChecks(RequestedMoves operator, DiskChecks disks, EventCounts events) {
         this.operator = operator;
         this.disks = disks;
         this.events = events;
@@ -115,19 +114,22 @@ final class MoveChecks {
             if (started != null) {
                 lastMoveMs = change.latestMs();
                 checkCopies(move);
-                events.count(Event.MOVE_FINISHED_BY_NEXT_CONTROLLER, started.equals(epoch) ? 0 : 1);
+                events.count(
+                        BalancerEvent.MOVE_FINISHED_BY_NEXT_CONTROLLER,
+                        started.equals(epoch) ? 0 : 1);
             }
         } else if (operator.hasRequested(partition, before, after)) {
             operator.onApplied(partition, before, after);
             events.count(
-                    Event.MOVE_OVERRULED_BY_OPERATOR, running.remove(partition) == null ? 0 : 1);
+                    BalancerEvent.MOVE_OVERRULED_BY_OPERATOR,
+                    running.remove(partition) == null ? 0 : 1);
         } else {
             onMove(move);
         }
     }
 
     private void onMove(Move move) {
-        Event reason = reason(move);
+        BalancerEvent reason = reason(move);
         notes.accept(
                 "%s of %s from %s to %s"
                         .formatted(
@@ -148,43 +150,43 @@ final class MoveChecks {
         checkRacks(move);
         checkCount(move);
         move.joining().forEach(id -> disks.checkArrival(move.partition(), id, move.change()));
-        if (reason == Event.LEADERS_MOVE || reason == Event.REPLICAS_MOVE) {
+        if (reason == BalancerEvent.LEADERS_MOVE || reason == BalancerEvent.REPLICAS_MOVE) {
             checkOptional(move);
         }
         moved.add(move.partition());
     }
 
     /// Returns the most important goal that a move can serve.
-    private Event reason(Move move) {
+    private BalancerEvent reason(Move move) {
         BrokerStates states = move.states();
         List<Integer> leaving = move.leaving();
         if (leaving.isEmpty()) {
             return Replicas.target(move.before()).stream().anyMatch(states::isDrained)
-                    ? Event.DRAIN_MOVE
-                    : Event.LEADERS_MOVE;
+                    ? BalancerEvent.DRAIN_MOVE
+                    : BalancerEvent.LEADERS_MOVE;
         } else if (leaving.stream().anyMatch(id -> states.isLost(move.before(), id))) {
-            return Event.REBUILD_MOVE;
+            return BalancerEvent.REBUILD_MOVE;
         } else if (leaving.stream().anyMatch(states::isDrained)) {
-            return Event.DRAIN_MOVE;
+            return BalancerEvent.DRAIN_MOVE;
         } else if (states.racks(Replicas.target(move.after()).stream()).size()
                 > states.racks(Replicas.target(move.before()).stream()).size()) {
-            return Event.RACKS_MOVE;
+            return BalancerEvent.RACKS_MOVE;
         }
         return leaving.stream().anyMatch(id -> wasFull(move, id))
-                ? Event.DISKS_MOVE
-                : Event.REPLICAS_MOVE;
+                ? BalancerEvent.DISKS_MOVE
+                : BalancerEvent.REPLICAS_MOVE;
     }
 
     private boolean wasFull(Move move, int brokerId) {
         return disks.wasFull(brokerId, move.states(), move.change().earliestMs());
     }
 
-    private void checkOperator(Move move, Event reason) {
+    private void checkOperator(Move move, BalancerEvent reason) {
         BrokerStates states = move.states();
         move.check(
                 !states.settings().excludes(move.partition())
-                        || reason == Event.REBUILD_MOVE
-                        || reason == Event.DRAIN_MOVE
+                        || reason == BalancerEvent.REBUILD_MOVE
+                        || reason == BalancerEvent.DRAIN_MOVE
                         || move.before().isReassigning(),
                 OPERATOR_WINS,
                 "moves an excluded topic");
@@ -193,7 +195,7 @@ final class MoveChecks {
                 OPERATOR_WINS,
                 "fills a drained broker");
         if (move.before().isReassigning()) {
-            events.count(Event.MOVE_REDIRECTED);
+            events.count(BalancerEvent.MOVE_REDIRECTED);
             move.check(
                     Replicas.target(move.before()).stream()
                             .anyMatch(id ->

@@ -1,7 +1,6 @@
 package dev.odradek.broker.simulation;
 
 import dev.odradek.broker.partition.Partition;
-import dev.odradek.broker.simulation.BalancerEvents.Event;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.sim.ViolationException;
@@ -18,7 +17,7 @@ final class PaceCheck {
     private static final long BURST_MS = 1_000;
 
     private final Fleet fleet;
-    private final BalancerEvents events;
+    private final EventCounts events;
     private final Map<ClusterNode, Long> debtBytes = new HashMap<>();
     private Map<Partition, Progress> copies = Map.of();
     // A replica at the high watermark may join the ISR, so it is not paced until the leader has
@@ -28,7 +27,7 @@ final class PaceCheck {
 
     private record Progress(int brokerId, long copiedBytes, long totalBytes) {}
 
-    PaceCheck(Fleet fleet, BalancerEvents events) {
+    PaceCheck(Fleet fleet, EventCounts events) {
         this.fleet = fleet;
         this.events = events;
     }
@@ -115,7 +114,7 @@ final class PaceCheck {
                         0,
                         debtBytes.getOrDefault(node, 0L) + excessBytes - rate * elapsedMs / 1000);
         debtBytes.put(node, debt);
-        events.count(Event.COPY_PACED, debt > 0 ? 1 : 0);
+        events.count(BalancerEvent.COPY_PACED, debt > 0 ? 1 : 0);
         ViolationException.check(
                 debt <= rate * BURST_MS / 1000 + (long) count * BalancerPlan.FETCH_BYTES,
                 MOVES_ARE_PACED,

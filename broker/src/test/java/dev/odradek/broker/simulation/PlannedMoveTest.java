@@ -5,20 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.peer.PeerChannel;
 import dev.odradek.broker.peer.PeerOutcome;
-import dev.odradek.broker.peer.VersionCap;
-import dev.odradek.sim.MetadataOrder;
-import dev.odradek.sim.SimClock;
-import dev.odradek.sim.SimMachine;
-import dev.odradek.sim.SimNetwork;
-import dev.odradek.sim.SimTasks;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.ProduceResponse;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,14 +24,9 @@ class PlannedMoveTest {
     private static final Map<String, String> SETTINGS =
             Map.of("replica.fetch.min.bytes", "1000000", "replica.fetch.wait.max.ms", "100");
 
-    private final SplittableRandom random = new SplittableRandom(1);
-    private final SimTasks tasks = new SimTasks(new SimClock(), random.split());
-    private final SimNetwork network = new SimNetwork(tasks, random.split());
-    private final List<ClusterNode> nodes = new ArrayList<>();
-    private final List<Throwable> failures = new ArrayList<>();
-    private final ClusterClient client = client("producer");
-    private final ClusterAdmin admin =
-            new ClusterAdmin(client("admin"), PLAN, random.split(), true, _ -> {});
+    private final SimCluster cluster = SimCluster.started(new ClusterSetup(PLAN).with(SETTINGS), 1);
+    private final ClusterClient client = cluster.newClient();
+    private final ClusterAdmin admin = cluster.newAdmin(_ -> {});
     private long acknowledged;
 
     @ParameterizedTest
@@ -62,7 +49,7 @@ class PlannedMoveTest {
     void preferredElectionLosesNothing() {
         start(2, 3);
         admin.reassign("t", 0, List.of(3, 2));
-        tasks.runForMs(500);
+        cluster.timeline.runFor(500);
         admin.elect("t", 0);
         assertSuccessorHasAllRecords();
     }
@@ -77,42 +64,27 @@ class PlannedMoveTest {
     @Test
     void controlledShutdownLosesNothing() {
         start(2, 3);
-        nodes.get(1).restart();
+        cluster.node(2).restart();
         assertSuccessorHasAllRecords();
     }
 
     private void assertSuccessorHasAllRecords() {
-        ClusterNode successor = nodes.get(2);
+        ClusterNode successor = cluster.node(3);
         await(() -> successor.partitions().stream().anyMatch(Partition::isLeader));
-        tasks.runForMs(1_000);
+        cluster.timeline.runFor(1_000);
         assertThat(acknowledged)
                 .isPositive()
                 .isLessThanOrEqualTo(successor.partitions().iterator().next().log().logEndOffset());
-        assertThat(failures).isEmpty();
     }
 
     private void start(Integer... replicas) {
-        for (int id : PLAN.brokerIds()) {
-            var node =
-                    new ClusterNode(
-                            id,
-                            machine(ClusterPlan.host(id)),
-                            PLAN.config(id, SETTINGS),
-                            random.split(),
-                            tasks.queue("operator", Integer.MAX_VALUE),
-                            false,
-                            failures::add);
-            node.format((short) 0, false, false);
-            nodes.add(node);
-        }
-        nodes.forEach(ClusterNode::start);
-        await(() -> nodes.stream().allMatch(ClusterNode::isServing));
+
         admin.createTopic("t", List.of(List.of(replicas)));
-        tasks.runForMs(10_000);
+        cluster.timeline.runFor(10_000);
         client.loop().execute(client::refresh);
         await(() -> client.leader(PARTITION) != null);
         client.loop().execute(this::produce);
-        tasks.runForMs(550);
+        cluster.timeline.runFor(550);
     }
 
     /// Writes to the first leader until it returns an error.
@@ -139,16 +111,7 @@ class PlannedMoveTest {
                 });
     }
 
-    private ClusterClient client(String host) {
-        return new ClusterClient(
-                machine(host), PLAN.bootstrap(), random.split(), VersionCap.STABLE);
-    }
-
-    private SimMachine machine(String host) {
-        return new SimMachine(tasks, network, host, random.split(), MetadataOrder.JOURNALLED);
-    }
-
     private void await(BooleanSupplier condition) {
-        assertThat(tasks.runUntil(condition, 60_000)).isTrue();
+        assertThat(cluster.timeline.runUntil(condition, 60_000)).isTrue();
     }
 }

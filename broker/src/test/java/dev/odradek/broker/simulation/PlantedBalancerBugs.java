@@ -10,7 +10,7 @@ import static dev.odradek.sim.planted.PlantedBug.bug;
 import dev.odradek.sim.planted.PlantedBug;
 import java.util.List;
 
-/// Bugs in the balancer, for [BalancerWorld].
+/// Bugs in the balancer, for [BalancerWorkload].
 final class PlantedBalancerBugs {
     // The rows of sim/faults.md.
     private static final int HARM = 56;

@@ -35,7 +35,7 @@ final class PlantedClusterBugs {
                                             "truncate",
                                             "truncationOffset",
                                             "broker.replica.PlantedReplica#ownEnd"))
-                            .foundBy(ClusterWorld.PROGRESS, 1, LONG),
+                            .foundBy(Timeline.PROGRESS, 1, LONG),
                     bug(3, "FOREIGN_TAIL_KEPT")
                             .describedAs(
                                     "KAFKA-7164: a follower that missed an epoch does not truncate")
@@ -114,7 +114,7 @@ final class PlantedClusterBugs {
                                     "KAFKA-4384: a follower never retries a partition after a fetch error")
                             .plantedBy(
                                     dropCall("broker.replica.PausedPartitions", "pause", "resume"))
-                            .foundBy(ClusterWorld.PROGRESS, 4, SEARCH),
+                            .foundBy(Timeline.PROGRESS, 4, SEARCH),
                     bug(36, "PRODUCERS_UNKNOWN_TO_FOLLOWERS")
                             .describedAs("AutoMQ #437: followers do not track producer state")
                             .plantedBy(
@@ -147,7 +147,7 @@ final class PlantedClusterBugs {
                             .describedAs(
                                     "KAFKA-7298: a truncation does not reload the producer state")
                             .plantedBy(dropCall("log.LogTrimmer", "truncateTo", "reload"))
-                            .foundBy(ClusterWorld.PROGRESS, 9, SEARCH)
+                            .foundBy(Timeline.PROGRESS, 9, SEARCH)
                             .missedByUnitTests(),
                     bug(18, "TRUNCATION_KEEPS_THE_RECOVERY_POINT")
                             .describedAs(

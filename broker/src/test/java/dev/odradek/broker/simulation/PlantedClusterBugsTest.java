@@ -14,17 +14,14 @@ class PlantedClusterBugsTest extends PlantedBugSuite {
     @Override
     protected List<Simulation> simulations() {
         return List.of(
-                cluster(ClientKind.PLAIN, PlantedClusterBugs.ALL),
-                cluster(ClientKind.TRANSACTIONAL, PlantedTransactionBugs.ALL),
-                cluster(ClientKind.IN_GROUPS, PlantedGroupBugs.ALL),
-                cluster(ClientKind.SHARING, PlantedShareBugs.ALL),
-                cluster(ClientKind.UPGRADING, PlantedUpgradeBugs.ALL),
-                new Simulation(seed -> new SlowWorld(seed).run(), MAX_SEEDS, PlantedSlowBugs.ALL),
-                new Simulation(seed -> new TierWorld(seed).run(), MAX_SEEDS, PlantedTierBugs.ALL),
-                new Simulation(
-                        seed -> new BalancerWorld(seed).run(),
-                        MAX_BALANCER_SEEDS,
-                        PlantedBalancerBugs.ALL));
+                cluster(Preset.PLAIN, PlantedClusterBugs.ALL),
+                cluster(Preset.TRANSACTIONS, PlantedTransactionBugs.ALL),
+                cluster(Preset.GROUPS, PlantedGroupBugs.ALL),
+                cluster(Preset.SHARES, PlantedShareBugs.ALL),
+                cluster(Preset.UPGRADES, PlantedUpgradeBugs.ALL),
+                cluster(Preset.SLOW, PlantedSlowBugs.ALL),
+                cluster(Preset.TIERING, PlantedTierBugs.ALL),
+                cluster(Preset.BALANCER, PlantedBalancerBugs.ALL));
     }
 
     /// Excludes the console, net and security tests. They do not exercise replication, and some
@@ -35,8 +32,10 @@ class PlantedClusterBugsTest extends PlantedBugSuite {
                 && !className.matches(".*\\.(console|net|security)\\..*");
     }
 
-    private static Simulation cluster(ClientKind clients, List<PlantedBug> bugs) {
+    private static Simulation cluster(Preset preset, List<PlantedBug> bugs) {
         return new Simulation(
-                seed -> new ClusterWorld(seed, MAX_BROKERS, clients).run(), MAX_SEEDS, bugs);
+                seed -> new ClusterRun(preset, seed, MAX_BROKERS).run(),
+                preset == Preset.BALANCER ? MAX_BALANCER_SEEDS : MAX_SEEDS,
+                bugs);
     }
 }

@@ -11,7 +11,7 @@ import dev.odradek.sim.SimLoop;
 import dev.odradek.sim.planted.PlantedBug;
 import java.util.List;
 
-/// Bugs that let a slow disk or follower delay others, for [SlowWorld].
+/// Bugs that let a slow disk or follower delay others, for [SlowWorkload].
 final class PlantedSlowBugs {
     private static final int ENTRY = 48;
     private static final String REPLACEMENTS = "broker.simulation.PlantedWaits#";

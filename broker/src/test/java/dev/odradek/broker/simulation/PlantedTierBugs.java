@@ -12,7 +12,7 @@ import dev.odradek.sim.planted.CodeEdit;
 import dev.odradek.sim.planted.PlantedBug;
 import java.util.List;
 
-/// Bugs in tiered storage, for [TierWorld].
+/// Bugs in tiered storage, for [TierWorkload].
 final class PlantedTierBugs {
     // The rows of sim/faults.md.
     private static final int LOSS = 50;
@@ -129,7 +129,7 @@ final class PlantedTierBugs {
                                             "broker.tier.read.StreamTasks",
                                             "runDownload",
                                             "release"))
-                            .foundBy(TierWorld.BUFFERS_RELEASED, 7, LONG),
+                            .foundBy(TierWorkload.BUFFERS_RELEASED, 7, LONG),
                     bug(STALLS, "LOCAL_RECORDS_WAIT_FOR_REMOTE_ONES")
                             .describedAs(
                                     "a fetch with local records waits for the download of another partition")
@@ -148,7 +148,7 @@ final class PlantedTierBugs {
                                             "close",
                                             "close",
                                             REPLACEMENTS + "closeWithoutLimit"))
-                            .foundBy(TierWorld.STOPS_PROMPTLY, 2, LONG),
+                            .foundBy(TierWorkload.STOPS_PROMPTLY, 2, LONG),
                     bug(STALLS, "FAILED_COPY_ENDS_TIERING")
                             .describedAs("a leader stops copying after its first failed upload")
                             .plantedBy(dropCall("broker.tier.copy.Copier", "onEnd", "schedule"))

@@ -67,7 +67,7 @@ final class PlantedTransactionBugs {
                                             "groups.transaction.TransactionCompleter",
                                             "onMarkerResults",
                                             "schedule"))
-                            .foundBy(ClusterWorld.TRANSACTIONS_END, 6, LONG),
+                            .foundBy(TransactionWorkload.TRANSACTIONS_END, 6, LONG),
                     bug(33, "MARKERS_COUNTED_THOUGH_REFUSED")
                             .describedAs(
                                     "KAFKA-10080: a transaction is completed without its markers")
@@ -92,12 +92,12 @@ final class PlantedTransactionBugs {
                             .describedAs(
                                     "KAFKA-16352: a new coordinator does not complete prepared transactions")
                             .plantedBy(dropCall(COORDINATOR, "onLoaded", "whenCommitted"))
-                            .foundBy(ClusterWorld.TRANSACTIONS_END, 5, LONG),
+                            .foundBy(TransactionWorkload.TRANSACTIONS_END, 5, LONG),
                     bug(34, "TIMEOUTS_FORGOTTEN")
                             .describedAs(
                                     "KAFKA-8803: a new coordinator does not time out open transactions")
                             .plantedBy(dropCall(COORDINATOR, "onLoaded", "scheduleTimeout"))
-                            .foundBy(ClusterWorld.TRANSACTIONS_END, 3, SEARCH),
+                            .foundBy(TransactionWorkload.TRANSACTIONS_END, 3, SEARCH),
                     bug(34, "NO_TIMEOUT")
                             .describedAs("KAFKA-8803: transactions never time out")
                             .plantedBy(
@@ -105,7 +105,7 @@ final class PlantedTransactionBugs {
                                             "groups.transaction.AddPartitionsToTxn",
                                             "add",
                                             "scheduleTimeout"))
-                            .foundBy(ClusterWorld.TRANSACTIONS_END, 3, LONG),
+                            .foundBy(TransactionWorkload.TRANSACTIONS_END, 3, LONG),
                     bug(34, "ABORTED_TRANSACTIONS_NOT_TOLD")
                             .describedAs(
                                     "KAFKA-7866: fetch responses omit the aborted transactions")
@@ -134,7 +134,7 @@ final class PlantedTransactionBugs {
                                             "broker.coordinator.ShardLoader",
                                             "replayMarker",
                                             "replayMarker"))
-                            .foundBy(ClusterWorld.PROGRESS, 1, LONG));
+                            .foundBy(Timeline.PROGRESS, 1, LONG));
 
     private PlantedTransactionBugs() {}
 }

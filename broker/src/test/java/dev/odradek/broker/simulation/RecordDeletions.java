@@ -17,24 +17,23 @@ final class RecordDeletions {
     private static final int TIMEOUT_MS = 500;
 
     private final ClusterClient client;
-    private final History history;
-    private final List<TopicPartition> partitions;
+    private final Topics topics;
+    private final Durability durability;
     private final List<ShareGroupHistory> groups;
     private final SplittableRandom random;
     private boolean isStopped;
 
-    /// @param partitions a live view of the existing partitions
     /// @param groups a live view of the share groups, which is not empty once the workload has
     ///   started
     RecordDeletions(
             ClusterClient client,
-            History history,
-            List<TopicPartition> partitions,
+            Topics topics,
+            Durability durability,
             List<ShareGroupHistory> groups,
             SplittableRandom random) {
         this.client = client;
-        this.history = history;
-        this.partitions = partitions;
+        this.topics = topics;
+        this.durability = durability;
         this.groups = groups;
         this.random = random;
     }
@@ -58,13 +57,16 @@ final class RecordDeletions {
         if (isStopped) {
             return;
         }
+        List<TopicPartition> partitions = topics.partitions();
         if (!partitions.isEmpty()) {
             TopicPartition partition = partitions.get(random.nextInt(partitions.size()));
             long firstOpen =
                     groups.get(random.nextInt(groups.size())).of(partition).firstUnsettled();
             delete(
                     partition,
-                    Math.min(firstOpen + random.nextInt(RECORDS_MAX), history.readTo(partition)));
+                    Math.min(
+                            firstOpen + random.nextInt(RECORDS_MAX),
+                            topics.history.readTo(partition)));
         }
         scheduleNext();
     }
@@ -75,7 +77,8 @@ final class RecordDeletions {
             client.refresh();
             return;
         }
-        groups.forEach(group -> group.deletedBefore(partition, offset));
+        topics.discardBefore(partition, offset);
+        durability.onDeleteRecords(partition, offset);
         client.send(
                 leader.address(),
                 Apis.DELETE_RECORDS,

@@ -2,17 +2,13 @@ package dev.odradek.broker.simulation;
 
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.partition.Partition;
-import dev.odradek.broker.peer.VersionCap;
 import dev.odradek.log.AppendOutcome;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.ReadBound;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.metadata.MetadataVersion;
 import dev.odradek.metadata.PartitionRegistration;
-import dev.odradek.sim.MetadataOrder;
 import dev.odradek.sim.SimClock;
-import dev.odradek.sim.SimMachine;
-import dev.odradek.sim.SimNetwork;
 import dev.odradek.sim.SimTasks;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.ErrorCode;
@@ -20,12 +16,10 @@ import dev.odradek.wire.record.BatchScanner;
 import dev.odradek.wire.record.RecordCursor;
 import io.netty.buffer.ByteBuf;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -44,52 +38,23 @@ final class RestartWorld {
     private static final long TIMEOUT_MS = 60_000;
 
     final SimTasks tasks;
-    private final SplittableRandom random;
-    private final SimNetwork network;
-    private final ClusterClient client;
+    private final SimCluster cluster;
     private final ClusterAdmin admin;
-    private final List<ClusterNode> nodes = new ArrayList<>();
-    private final List<Throwable> failures = new ArrayList<>();
+    private final List<ClusterNode> nodes;
     private final Map<Long, Long> acknowledgedOffsets = new TreeMap<>();
     private long nextValue;
 
     RestartWorld(long seed, boolean hasElr, Map<String, String> settings, List<Integer> replicas) {
-        random = new SplittableRandom(seed);
-        tasks = new SimTasks(new SimClock(), random.split());
-        network = new SimNetwork(tasks, random.split());
-        var overrides = new HashMap<>(settings);
-        overrides.put("odradek.flush.window.ms", "0");
-        for (int id = 1; id <= PLAN.nodes(); id++) {
-            var node =
-                    new ClusterNode(
-                            id,
-                            machine(ClusterPlan.host(id)),
-                            PLAN.config(id, overrides),
-                            random.split(),
-                            tasks.queue("operator", Integer.MAX_VALUE),
-                            false,
-                            failures::add);
-            if (hasElr) {
-                node.format((short) 0, false, false);
-            } else {
-                node.format(
-                        Map.of(
-                                MetadataVersion.FEATURE_NAME,
-                                MetadataVersion.LATEST_PRODUCTION.level()));
-            }
-            nodes.add(node);
-        }
-        startAll();
-        client =
-                new ClusterClient(
-                        machine("admin"), PLAN.bootstrap(), random.split(), VersionCap.STABLE);
-        admin = new ClusterAdmin(client, PLAN, random.split(), true, _ -> {});
+        var setup =
+                new ClusterSetup(PLAN).with(settings).with(Map.of("odradek.flush.window.ms", "0"));
+        cluster =
+                SimCluster.started(
+                        hasElr ? setup : setup.withOnly(MetadataVersion.LATEST_PRODUCTION), seed);
+        tasks = cluster.tasks;
+        nodes = cluster.state.nodes();
+        admin = cluster.newAdmin(_ -> {});
         administer(each -> each.createTopic(TOPIC, List.of(replicas)));
         await("the topic exists", () -> admin.topics() == 1);
-    }
-
-    private SimMachine machine(String host) {
-        return new SimMachine(tasks, network, host, random.split(), MetadataOrder.JOURNALLED);
     }
 
     ClusterNode node(int id) {
@@ -97,7 +62,7 @@ final class RestartWorld {
     }
 
     void administer(Consumer<ClusterAdmin> action) {
-        client.loop().execute(() -> action.accept(admin));
+        action.accept(admin);
         tasks.runForMs(1_000);
     }
 
@@ -146,12 +111,11 @@ final class RestartWorld {
     }
 
     void cut(int one, int other) {
-        network.block(node(one).machine.host(), node(other).machine.host());
-        network.block(node(other).machine.host(), node(one).machine.host());
+        cluster.cut(one, other);
     }
 
     void reconnect() {
-        network.unblockAll();
+        cluster.network.unblockAll();
     }
 
     void start(int id) {
@@ -166,10 +130,7 @@ final class RestartWorld {
     }
 
     void await(String description, BooleanSupplier condition) {
-        boolean holds = tasks.runUntil(condition, TIMEOUT_MS);
-        if (!failures.isEmpty()) {
-            throw new AssertionError(failures.getFirst());
-        }
+        boolean holds = cluster.timeline.runUntil(condition, TIMEOUT_MS);
         ViolationException.check(
                 holds, PARTITION_RECOVERS, "timed out waiting until %s", description);
     }

@@ -2,10 +2,9 @@ package dev.odradek.broker.simulation;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.odradek.metadata.Feature;
 import dev.odradek.metadata.MetadataVersion;
+import dev.odradek.sim.ViolationException;
 import dev.odradek.sim.release.ReleaseProfile;
-import dev.odradek.sim.release.ReleaseProfile.Kind;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.UpdateFeaturesRequest;
 import java.util.ArrayDeque;
@@ -16,107 +15,107 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /// The operator of a cluster of an older Kafka release. While clients and faults run, it replaces
 /// the nodes one at a time and then raises the feature levels to the latest, in one or two steps.
 /// It also requests the upgrade too early, which the controller must reject.
-final class RollingUpgrade {
+final class RollingUpgrade implements Workload {
     private static final long STEP_MS = 250;
-
-    /// The time over which the replacements are spread, unless faults delay them.
-    private static final long REPLACEMENTS_MS = 50_000;
 
     private static final long PAUSE_BETWEEN_LEVELS_MS_MAX = 5_000;
     private static final byte UPGRADE = 1;
 
     private final ClusterState cluster;
-    private final ClusterPlan plan;
+    private final Fleet fleet;
+    private final ClusterSetup setup;
     private final ClusterClient client;
     private final SplittableRandom random;
     private final ReleaseProfile release;
-    private final Map<String, Short> initialLevels;
     private final ReleaseChecks checks;
     private final Queue<ClusterNode> toReplace = new ArrayDeque<>();
     private final Queue<Map<String, Short>> toFinalize = new ArrayDeque<>();
-    private Consumer<String> notes = _ -> {};
+    private final Consumer<String> notes;
     private long pauseMs;
     private boolean isRequestInFlight;
     private boolean isDone;
 
-    RollingUpgrade(
-            ClusterState cluster,
-            ClusterPlan plan,
-            ClusterClient client,
-            SplittableRandom random,
-            Consumer<Throwable> onFailure) {
-        this.cluster = cluster;
-        this.plan = plan;
-        this.client = client;
-        this.random = random;
-        int index = random.nextInt(ReleaseProfile.OLDER.size());
-        this.release = ReleaseProfile.ALL.get(index);
+    static Factory plan(Scenario scenario, ClusterSetup setup, SplittableRandom random) {
+        int oldest = oldestRelease(scenario);
+        int index = random.nextInt(oldest, ReleaseProfile.OLDER.size());
         // Some clusters still have the levels of the release that they were created with.
-        int created = random.nextInt(4) == 0 ? random.nextInt(index + 1) : index;
-        this.initialLevels = defaultLevels(ReleaseProfile.ALL.get(created));
-        this.checks = new ReleaseChecks(cluster, release, initialLevels, onFailure);
+        int created = random.nextInt(4) == 0 ? random.nextInt(oldest, index + 1) : index;
+        setup.levels.clear();
+        setup.levels.putAll(ReleaseLevels.defaultsOf(ReleaseProfile.ALL.get(created)));
+        return (cluster, _) -> new RollingUpgrade(cluster, index);
+    }
 
-        List<ClusterNode> order = new ArrayList<>(cluster.nodes());
+    /// Returns the index of the first release that has the scenario's features.
+    private static int oldestRelease(Scenario scenario) {
+        MetadataVersion needed =
+                scenario.has(Trait.SHARE_GROUPS)
+                        ? MetadataVersion.V4_2_IV0
+                        : scenario.has(Trait.TIERING)
+                                ? MetadataVersion.V3_9_IV0
+                                : scenario.has(Trait.TWO_LOG_DIRS)
+                                        ? MetadataVersion.V3_7_IV2
+                                        : MetadataVersion.MINIMUM;
+        return (int)
+                ReleaseProfile.ALL.stream()
+                        .filter(each ->
+                                metadataLevel(ReleaseLevels.defaultsOf(each)) < needed.level())
+                        .count();
+    }
+
+    private static short metadataLevel(Map<String, Short> levels) {
+        return requireNonNull(levels.get(MetadataVersion.FEATURE_NAME));
+    }
+
+    /// @param index the release that the nodes start with
+    private RollingUpgrade(SimCluster simulation, int index) {
+        this.fleet = simulation.fleet;
+        this.cluster = simulation.state;
+        this.setup = simulation.setup;
+        this.client = simulation.newClient();
+        this.random = simulation.newRandom();
+        this.notes = simulation::note;
+        this.release = ReleaseProfile.ALL.get(index);
+        this.checks =
+                new ReleaseChecks(
+                        new ClusterState(fleet.all()),
+                        release,
+                        setup.levels,
+                        simulation.timeline::fail);
+        notes.accept("upgrade: from " + release + " at " + setup.levels);
+        fleet.all().forEach(node -> node.install(release, checks));
+
+        List<ClusterNode> order = new ArrayList<>(fleet.all());
         Collections.shuffle(order, random);
-        if (initialLevel(MetadataVersion.FEATURE_NAME) < MetadataVersion.V3_7_IV0.level()) {
+        if (metadataLevel(setup.levels) < MetadataVersion.V3_7_IV0.level()) {
             // Controllers do not register yet, so only an older broker can hold back the upgrade.
-            order.sort(Comparator.comparing(node -> plan.brokerIds().contains(node.id)));
+            order.sort(Comparator.comparing(node -> setup.layout.brokerIds().contains(node.id)));
         }
         toReplace.addAll(order);
         toFinalize.add(
-                defaultLevels(
+                ReleaseLevels.defaultsOf(
                         ReleaseProfile.ALL.get(
                                 random.nextInt(index + 1, ReleaseProfile.ALL.size()))));
-        toFinalize.add(defaultLevels(ReleaseProfile.REFERENCE));
+        toFinalize.add(ReleaseLevels.defaultsOf(ReleaseProfile.REFERENCE));
     }
 
-    /// Returns the levels with which a release formats a cluster with static voters.
-    private static Map<String, Short> defaultLevels(ReleaseProfile release) {
-        short latest =
-                requireNonNull(release.ranges(Kind.FEATURE).get(MetadataVersion.FEATURE_NAME))
-                        .highest();
-        MetadataVersion version = MetadataVersion.ofLevel(latest).orElseThrow();
-        Map<String, Short> levels = new TreeMap<>(Map.of(MetadataVersion.FEATURE_NAME, latest));
-        for (Feature feature : Feature.values()) {
-            if (feature != Feature.KRAFT_VERSION && feature.defaultLevel(version) > 0) {
-                levels.put(feature.featureName(), feature.defaultLevel(version));
-            }
-        }
-        return levels;
-    }
-
-    short initialLevel(String feature) {
-        return initialLevels.getOrDefault(feature, (short) 0);
-    }
-
-    /// Sets the consumer that receives a trace line for each step.
-    void notes(Consumer<String> lines) {
-        notes = lines;
-    }
-
-    /// Formats the nodes, and installs the older release on them.
-    void install() {
-        notes.accept("upgrade: from " + release + " at " + initialLevels);
-        for (ClusterNode node : cluster.nodes()) {
-            node.format(initialLevels);
-            node.install(release, checks);
-        }
-    }
-
-    void begin() {
+    @Override
+    public void begin() {
         pauseBeforeReplacement();
         step();
     }
 
-    /// Whether every node has applied the latest levels.
-    boolean isDone() {
-        return isDone;
+    /// The upgrade goes on in the healed cluster.
+    @Override
+    public void end() {}
+
+    @Override
+    public void checkRecovered() {
+        ViolationException.check(isDone, Timeline.PROGRESS, "the upgrade is unfinished: %s", this);
     }
 
     private void step() {
@@ -128,7 +127,7 @@ final class RollingUpgrade {
             } else if (!toFinalize.isEmpty()) {
                 raiseLevels(toFinalize.element());
             } else {
-                Map<String, Short> latest = defaultLevels(ReleaseProfile.REFERENCE);
+                Map<String, Short> latest = ReleaseLevels.defaultsOf(ReleaseProfile.REFERENCE);
                 isDone |=
                         cluster.nodes().stream()
                                 .allMatch(node ->
@@ -139,8 +138,13 @@ final class RollingUpgrade {
     }
 
     private void replace(ClusterNode node) {
+        if (fleet.isLost(node.id)) {
+            // The registration of the older release rightly holds back the upgrade.
+            isDone = true;
+            return;
+        }
         // A broker that has never registered cannot hold back an upgrade.
-        if (!cluster.image().brokers().keySet().containsAll(plan.brokerIds())) {
+        if (!cluster.image().brokers().keySet().containsAll(setup.layout.brokerIds())) {
             return;
         }
         if (node.release().equals(ReleaseProfile.REFERENCE)) {
@@ -151,18 +155,18 @@ final class RollingUpgrade {
         }
         node.install(ReleaseProfile.REFERENCE, checks);
         if (node.isServing()) {
-            request(defaultLevels(ReleaseProfile.REFERENCE));
+            request(ReleaseLevels.defaultsOf(ReleaseProfile.REFERENCE));
             node.restart();
         }
     }
 
     private void pauseBeforeReplacement() {
-        pauseMs = random.nextLong(REPLACEMENTS_MS / plan.nodes());
+        pauseMs = random.nextLong(setup.faultsMs * 5 / 6 / setup.layout.nodes());
     }
 
     private void raiseLevels(Map<String, Short> levels) {
         short finalized = cluster.image().features().metadataVersionOrMinimum().level();
-        if (finalized >= requireNonNull(levels.get(MetadataVersion.FEATURE_NAME))) {
+        if (finalized >= metadataLevel(levels)) {
             notes.accept("upgrade: finalized " + levels);
             toFinalize.remove();
             pauseMs = random.nextLong(PAUSE_BETWEEN_LEVELS_MS_MAX);

@@ -15,7 +15,7 @@ final class ShareGroupHistory {
     static final int MAX_DELIVERIES = 5;
 
     /// The group with `share.auto.offset.reset=earliest`. Others have the default, `latest`.
-    static final String EARLIEST_GROUP = GroupWork.GROUP_IDS.getLast();
+    static final String EARLIEST_GROUP = ShareWorkload.GROUP_IDS.getLast();
 
     private final String groupId;
     private final History written;

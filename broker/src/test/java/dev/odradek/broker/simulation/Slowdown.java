@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/// The slow parts of a cluster in one seed of [SlowWorld]. Everything else is healthy.
+/// The slow parts of a cluster in one seed of [SlowWorkload]. Everything else is healthy.
 ///
 /// @param directory null if all log directories are healthy
 /// @param follower the ID of the broker that reads fetch responses slowly, or [#NO_BROKER]

@@ -4,22 +4,16 @@ import dev.odradek.broker.simulation.TierLedger.Replica;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.remote.PartitionId;
 import dev.odradek.wire.TopicPartition;
-import dev.odradek.wire.message.AlterReplicaLogDirsRequest;
-import dev.odradek.wire.message.AlterReplicaLogDirsRequest.AlterReplicaLogDir;
-import dev.odradek.wire.message.AlterReplicaLogDirsRequest.AlterReplicaLogDirTopic;
 import dev.odradek.wire.message.Apis;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.function.Consumer;
 
 /// The operator of tiered topics. Each run uses a random subset of the operations, because some of
 /// them discard the records on which others would show a fault.
 final class TierAdmin {
-    /// The topic that is never deleted. Transactions commit offsets for this name.
-    static final String TOPIC = "topic0";
 
     /// The topic that is deleted and created again.
     static final String RECREATED_TOPIC = "recreated";
@@ -47,29 +41,24 @@ final class TierAdmin {
         RECREATE
     }
 
+    private final SimCluster cluster;
+    private final Topics topics;
     private final ClusterAdmin admin;
     private final ClusterClient client;
     private final TierPlan plan;
     private final TierLedger ledger;
-    private final TierEvents events;
     private final SplittableRandom random;
     private final List<Operation> operations = new ArrayList<>();
-    private Consumer<String> notes = _ -> {};
     private boolean isStopped;
 
-    TierAdmin(
-            ClusterAdmin admin,
-            ClusterClient client,
-            TierPlan plan,
-            TierLedger ledger,
-            TierEvents events,
-            SplittableRandom random) {
-        this.admin = admin;
-        this.client = client;
+    TierAdmin(SimCluster cluster, Topics topics, TierPlan plan, TierLedger ledger) {
+        this.cluster = cluster;
+        this.topics = topics;
+        this.admin = topics.admin;
+        this.client = cluster.newClient();
         this.plan = plan;
         this.ledger = ledger;
-        this.events = events;
-        this.random = random;
+        this.random = cluster.newRandom();
         for (Operation operation : Operation.values()) {
             if (isDrawn(operation)) {
                 operations.add(operation);
@@ -81,23 +70,16 @@ final class TierAdmin {
         boolean isDisturbed = !plan.hasOnlyStoreFaults();
         return switch (operation) {
             case REASSIGN, ELECT -> isDisturbed && random.nextInt(4) > 0;
-            case MOVE -> isDisturbed && plan.logDirs() > 1;
+            case MOVE -> isDisturbed && cluster.setup.logDirs().size() > 1;
             case DELETE_RECORDS, DISABLE_TIERING -> isDisturbed && random.nextInt(4) == 0;
             case DISABLE_COPY -> random.nextInt(4) == 0;
             case RECREATE -> random.nextInt(3) == 0;
         };
     }
 
-    /// Sets the consumer that receives a trace line for each later operation.
-    void notes(Consumer<String> lines) {
-        notes = lines;
-        admin.notes(lines);
-    }
-
-    void createTopics(int partitions) {
-        admin.createTopic(TOPIC, partitions, plan.topicConfigs());
+    void createTopic() {
         if (operations.contains(Operation.RECREATE)) {
-            admin.createTopic(RECREATED_TOPIC, 1, plan.topicConfigs());
+            admin.createTopic(RECREATED_TOPIC, 1, cluster.setup.topicConfigs);
         }
     }
 
@@ -124,7 +106,7 @@ final class TierAdmin {
 
     private void run(Operation operation, Replica replica) {
         PartitionId id = replica.partition().id;
-        notes.accept("admin: " + operation + " " + replica);
+        cluster.note("admin: " + operation + " " + replica);
         switch (operation) {
             case REASSIGN -> admin.reassign(id.topic(), id.partition());
             case ELECT -> admin.elect(id.topic(), id.partition());
@@ -137,7 +119,7 @@ final class TierAdmin {
             }
             case RECREATE -> {
                 admin.deleteTopic(RECREATED_TOPIC);
-                later(() -> admin.createTopic(RECREATED_TOPIC, 1, plan.topicConfigs()));
+                later(() -> admin.createTopic(RECREATED_TOPIC, 1, cluster.setup.topicConfigs));
             }
         }
     }
@@ -159,35 +141,28 @@ final class TierAdmin {
     }
 
     private void move(Replica replica) {
-        PartitionId id = replica.partition().id;
         Path target =
-                plan.logDirPaths().stream()
+                replica.node().logDirs().stream()
                         .filter(path -> !replica.log().directory().startsWith(path))
                         .findFirst()
                         .orElseThrow();
-        var topic =
-                new AlterReplicaLogDirTopic().name(id.topic()).partitions(List.of(id.partition()));
-        var directory = new AlterReplicaLogDir().path(target.toString()).topics(List.of(topic));
-        client.send(
-                ClusterPlan.brokerAddress(replica.node().id),
-                Apis.ALTER_REPLICA_LOG_DIRS,
-                _ -> new AlterReplicaLogDirsRequest().dirs(List.of(directory)),
-                _ -> {});
+        admin.move(replica.local().topicPartition(), replica.node().id, target);
     }
 
     /// The request names its topic, so it could reach a later incarnation of the recreated one.
     private void deleteRecords(Replica replica) {
         TopicPartition partition = replica.local().topicPartition();
         PartitionLog log = replica.log();
-        if (!replica.local().isLeader() || !partition.topic().equals(TOPIC)) {
+        if (!replica.local().isLeader() || partition.topic().equals(RECREATED_TOPIC)) {
             return;
         }
         long offset =
                 random.nextLong(
                         log.logStartOffset(),
                         1 + (random.nextBoolean() ? log.localStartOffset() : log.highWatermark()));
-        replica.partition().onDeleteRecords(offset);
-        events.count(TierEvents.Event.RECORDS_DELETED);
+        topics.discardBefore(partition, offset);
+        cluster.durability.onDeleteRecords(partition, offset);
+        cluster.events.count(TierEvent.RECORDS_DELETED);
         client.send(
                 ClusterPlan.brokerAddress(replica.node().id),
                 Apis.DELETE_RECORDS,

@@ -1,7 +1,6 @@
 package dev.odradek.broker.simulation;
 
 import dev.odradek.broker.partition.Partition;
-import dev.odradek.broker.simulation.TierEvents.Event;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.remote.PartitionId;
 import dev.odradek.metadata.ClusterImage;
@@ -22,9 +21,10 @@ import org.jspecify.annotations.Nullable;
 /// changed.
 final class TierLedger {
     private final ClusterState cluster;
+    private final Topics topics;
     private final TierPlan plan;
     private final StoredSegments stored;
-    private final TierEvents events;
+    private final EventCounts events;
     private final Map<PartitionId, ObservedPartition> partitions = new LinkedHashMap<>();
     private final Map<Partition, Observation> replicas = new IdentityHashMap<>();
     private @Nullable Consumer<String> notes;
@@ -52,7 +52,7 @@ final class TierLedger {
 
     /// The state of a replica at its last inspection.
     private static final class Observation {
-        // Null for an internal topic.
+        // Null for a topic that was never tiered.
         @Nullable Replica replica;
         @Nullable PartitionLog log;
         long logStart;
@@ -62,11 +62,18 @@ final class TierLedger {
         boolean needsStateCheck;
     }
 
-    TierLedger(ClusterState cluster, TierPlan plan, StoredSegments stored, TierEvents events) {
+    TierLedger(
+            ClusterState cluster,
+            Topics topics,
+            TierPlan plan,
+            StoredSegments stored,
+            EventCounts events) {
+        this.topics = topics;
         this.cluster = cluster;
         this.plan = plan;
         this.stored = stored;
         this.events = events;
+        topics.onDiscard(this::onDiscard);
     }
 
     /// Sets the consumer that receives a trace line whenever a replica's start offsets change.
@@ -89,13 +96,11 @@ final class TierLedger {
         return partitions.values();
     }
 
-    /// See [ObservedPartition#retainedFrom]. The topic must never have been recreated.
-    long retainedFrom(TopicPartition name) {
-        return partitions.values().stream()
-                .filter(each -> each.id.topicPartition().equals(name))
-                .findFirst()
-                .orElseThrow()
-                .retainedFrom();
+    private void onDiscard(TopicPartition name, long offset) {
+        partitions.values().stream()
+                .filter(each ->
+                        each.id.topicPartition().equals(name) && offset > each.retainedFrom())
+                .forEach(each -> each.onDeleteRecords(offset));
     }
 
     /// Returns the replicas on running brokers.
@@ -142,7 +147,8 @@ final class TierLedger {
         if (seen == null) {
             seen = new Observation();
             replicas.put(local, seen);
-            if (!local.topicPartition().topic().startsWith("__")) {
+            String topic = local.topicPartition().topic();
+            if (Topics.NAMES.contains(topic) || topic.equals(TierAdmin.RECREATED_TOPIC)) {
                 ObservedPartition partition =
                         partitions.computeIfAbsent(
                                 new PartitionId(local.topicId(), local.topicPartition()),
@@ -200,7 +206,8 @@ final class TierLedger {
         boolean isRelevant = seen.isTiered || hasNewStart || checkedDeletions != stored.deletions();
         if (!isTiered && mayBeDisabled && isRelevant) {
             replica.partition().onTieringDisabled();
-            events.count(Event.TIERING_DISABLED, seen.isTiered ? 1 : 0);
+            publishStart(replica.partition());
+            events.count(TierEvent.TIERING_DISABLED, seen.isTiered ? 1 : 0);
         }
         seen.isTiered = isTiered;
     }
@@ -213,16 +220,23 @@ final class TierLedger {
                 && !partition.isTopicDeleted()
                 && seen.logStart > partition.retainedFrom()) {
             partition.checkExpired(replica.node(), seen.logStart, latestWallMs);
-            events.count(Event.RETENTION_APPLIED);
+            events.count(TierEvent.RETENTION_APPLIED);
         }
         partition.onLogStart(seen.logStart);
+        publishStart(partition);
+    }
+
+    private void publishStart(ObservedPartition partition) {
+        if (!partition.id.topic().equals(TierAdmin.RECREATED_TOPIC)) {
+            topics.discardBefore(partition.id.topicPartition(), partition.retainedFrom());
+        }
     }
 
     private void onNewLocalStart(Replica replica, Observation seen) {
         seen.localStart = replica.log().localStartOffset();
         replica.partition().onLocalStart(seen.localStart);
         if (seen.log != null && seen.localStart > Math.max(seen.logEnd, seen.logStart)) {
-            events.count(Event.REPLICA_REBUILT);
+            events.count(TierEvent.REPLICA_REBUILT);
             seen.needsStateCheck = true;
         }
     }
@@ -231,7 +245,7 @@ final class TierLedger {
     private void inspectState(Replica replica, Observation seen) {
         PartitionLog log = replica.log();
         if (!log.equals(seen.log)) {
-            events.count(Event.REPLICA_MOVED, seen.log == null ? 0 : 1);
+            events.count(TierEvent.REPLICA_MOVED, seen.log == null ? 0 : 1);
             seen.log = log;
             seen.needsStateCheck = true;
         }

@@ -2,128 +2,115 @@ package dev.odradek.broker.simulation;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.odradek.broker.peer.VersionCap;
-import dev.odradek.broker.simulation.TierEvents.Event;
 import dev.odradek.broker.simulation.TierLedger.Replica;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
+import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.ProduceRequest;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.function.Consumer;
-import java.util.function.Function;
 
-/// The clients of [TierWorld]: producers, readers of old records, and an operator.
-final class TierWorkload {
-    private static final int PARTITIONS_MAX = 2;
-    private static final int RECORDS_MAX = 5;
-    private static final long WRITE_GAP_MS_MAX = 200;
-    private static final int FIRST_PROBE_PRODUCER = 1;
+/// Makes the shared topics tiered, on an object store with [StoreFaults]. A [HistoryReader] returns
+/// to old records, and a [TierAdmin] interferes. The healed cluster must reach the state of
+/// [HealedTier], and every replica must serve all its records.
+final class TierWorkload implements Workload {
+    static final String STOPS_PROMPTLY = "StopsDespiteTheStore";
+    static final String BUFFERS_RELEASED = "ReadBuffersReleased";
+
+    private static final long PROGRESS_TIMEOUT_MS = 120_000;
+    private static final long READS_MS_MAX = 20;
+    private static final long STOP_MS_MAX = 10_000;
+    private static final long CHECK_MS = 500;
+    private static final int FINAL_READ_ATTEMPTS = 100;
+    private static final long WRITE_GAP_MS_MAX = 400;
+    private static final int RECORDS_MAX = 15;
     private static final long FIRST_UNREGISTERED_PRODUCER_ID = 1_000_000;
     private static final int UNREGISTERED_PRODUCERS = 8;
+    private static final int FIRST_PROBE_PRODUCER = 100;
 
-    private final ClusterState cluster;
+    private final SimCluster cluster;
+    private final Topics topics;
     private final TierPlan plan;
-    private final TierLedger ledger;
-    private final TierEvents events;
-    private final Function<VersionCap, ClusterClient> clients;
     private final SplittableRandom random;
-    private final History history;
-    private final ClusterClient client;
-    private final IdempotentProducer producer;
-    private final TransactionalWork transactions;
+    private final StoredSegments stored = new StoredSegments();
+    private final TierLedger ledger;
+    private final StoreFaults storeFaults;
+    private final HealedTier healed;
     private final TierAdmin admin;
     private final HistoryReader reader;
-    private final List<TopicPartition> partitions = new ArrayList<>();
+    private final ClusterClient client;
     private final List<LatencyProbe> probes = new ArrayList<>();
-    private final int partitionCount;
     private short nextProducerEpoch;
     private boolean isStopped;
 
-    /// @param clients creates a client on a machine of its own
-    /// @param losesNothing see [ClusterAdmin]
-    TierWorkload(
-            ClusterState cluster,
-            TierPlan plan,
-            TierLedger ledger,
-            TierEvents events,
-            Function<VersionCap, ClusterClient> clients,
-            boolean losesNothing,
-            SplittableRandom random) {
-        this.cluster = cluster;
-        this.plan = plan;
-        this.ledger = ledger;
-        this.events = events;
-        this.clients = clients;
-        this.random = random;
-        this.partitionCount = 1 + random.nextInt(PARTITIONS_MAX);
-        this.history = new History(ledger::retainedFrom);
-        this.client = clients.apply(VersionCap.STABLE);
-        this.producer = new IdempotentProducer(0, client, history, cluster::isNewestLeader);
-        this.transactions =
-                new TransactionalWork(
-                        plan.hasTransactions()
-                                ? List.of(clients.apply(TransactionalWork.OLDER_CLIENT), client)
-                                : List.of(),
-                        history,
-                        random.split());
-        ClusterClient operator = clients.apply(VersionCap.STABLE);
-        this.admin =
-                new TierAdmin(
-                        new ClusterAdmin(
-                                operator,
-                                plan.cluster(),
-                                random.split(),
-                                losesNothing,
-                                this::onPartition),
-                        operator,
-                        plan,
-                        ledger,
-                        events,
-                        random.split());
-        this.reader =
-                new HistoryReader(clients.apply(VersionCap.STABLE), ledger, events, random.split());
-    }
-
-    /// Sets the consumer that receives a trace line for each later operation.
-    void notes(Consumer<String> lines) {
-        admin.notes(lines);
-    }
-
-    void createTopics() {
-        admin.createTopics(partitionCount);
-        producer.sendOneAtATime();
-        producer.begin();
-    }
-
-    private void onPartition(TopicPartition partition) {
-        if (partition.topic().equals(TierAdmin.TOPIC)) {
-            partitions.add(partition);
-            transactions.onPartition(partition);
-            producer.write(partition, 1);
+    static Factory plan(Scenario scenario, ClusterSetup setup, SplittableRandom random) {
+        var plan = TierPlan.draw(scenario, random);
+        setup.settings.putAll(plan.brokerConfigs());
+        setup.topicConfigs.putAll(plan.topicConfigs());
+        setup.timeoutMs = Math.max(setup.timeoutMs, PROGRESS_TIMEOUT_MS);
+        if (scenario.has(Trait.FLUSHES)
+                && !scenario.hasAny(
+                        Trait.TRANSACTIONS, Trait.GROUPS, Trait.SHARE_GROUPS, Trait.COMPACTION)) {
+            // Only the tiered topics flush each record, so the remote log metadata must make itself
+            // durable.
+            setup.settings.put("log.flush.interval.messages", Long.toString(Long.MAX_VALUE));
+            setup.topicConfigs.put("flush.messages", "1");
         }
+        return (cluster, topics) -> new TierWorkload(cluster, topics, plan);
     }
 
-    /// Whether each partition has committed its first record, so that all replicas are running.
-    boolean isReady() {
-        return partitions.size() == partitionCount && producer.isDone();
+    private TierWorkload(SimCluster cluster, Topics topics, TierPlan plan) {
+        this.cluster = cluster;
+        this.topics = topics;
+        this.plan = plan;
+        this.random = cluster.newRandom();
+        this.ledger = new TierLedger(cluster.state, topics, plan, stored, cluster.events);
+        this.storeFaults =
+                new StoreFaults(cluster.operator, cluster.setup.layout.nodes(), random.split());
+        var store =
+                new SimObjectStore(
+                        cluster.tasks.queue("store", Integer.MAX_VALUE),
+                        storeFaults,
+                        stored,
+                        random.split());
+        this.healed = new HealedTier(cluster.state, plan, ledger, store, stored);
+        this.admin = new TierAdmin(cluster, topics, plan, ledger);
+        this.reader =
+                new HistoryReader(cluster.newClient(), ledger, cluster.events, random.split());
+        this.client = cluster.newClient();
+
+        cluster.note(plan + ", " + storeFaults);
+        storeFaults.notes(cluster::note);
+        store.notes(cluster::note);
+        ledger.notes(cluster::note);
+        cluster.setup.layout.brokerIds().forEach(id -> cluster.node(id).connectTo(store));
+        cluster.timeline.afterEachStep(ledger::inspect);
     }
 
-    void begin() {
-        scheduleWrite();
-        transactions.begin(1);
+    @Override
+    public void prepare() {
+        admin.createTopic();
+        topics.awaitReady();
+    }
+
+    @Override
+    public void begin() {
+        writeToRecreatedTopic();
         admin.begin();
         reader.begin();
+        storeFaults.begin();
         if (plan.hasOnlyStoreFaults()) {
-            partitions.forEach(this::addProbe);
+            topics.partitions().forEach(this::addProbe);
         }
     }
 
     private void addProbe(TopicPartition partition) {
-        TopicImage topic = requireNonNull(cluster.image().topics().topic(partition.topic()));
+        TopicImage topic = requireNonNull(cluster.state.image().topics().topic(partition.topic()));
         PartitionRegistration replicas = requireNonNull(topic.partition(partition.partition()));
         var target =
                 new PartitionHealth(
@@ -136,41 +123,23 @@ final class TierWorkload {
                 new LocalTrafficProbe(
                         target,
                         FIRST_PROBE_PRODUCER + probes.size(),
-                        clients.apply(VersionCap.STABLE),
+                        cluster.newClient(),
                         ledger,
                         random.split()));
         probes.getLast().begin();
     }
 
-    private void scheduleWrite() {
-        // The transactions and the probes write records of their own.
-        long gapMsMax =
-                (plan.hasTransactions() || plan.hasOnlyStoreFaults() ? 3 : 1) * WRITE_GAP_MS_MAX;
-        client.loop()
-                .schedule(
-                        random.nextLong(gapMsMax),
-                        () -> {
-                            if (!isStopped) {
-                                write();
-                                scheduleWrite();
-                            }
-                        });
-    }
-
-    private void write() {
-        int count = 1 + random.nextInt(RECORDS_MAX);
-        TopicPartition partition = partitions.get(random.nextInt(partitions.size()));
-        if (!plan.hasUncleanElections() && producer.hasRoom(partition)) {
-            producer.write(partition, count);
+    private void writeToRecreatedTopic() {
+        if (isStopped) {
+            return;
         }
         for (Replica replica : ledger.replicas()) {
-            boolean mayLoseRecords =
-                    plan.hasUncleanElections()
-                            || replica.partition().id.topic().equals(TierAdmin.RECREATED_TOPIC);
-            if (mayLoseRecords && replica.local().isLeader() && random.nextBoolean()) {
-                writeOnce(replica, 3 * count);
+            if (replica.local().isLeader()
+                    && replica.partition().id.topic().equals(TierAdmin.RECREATED_TOPIC)) {
+                writeOnce(replica, 1 + random.nextInt(RECORDS_MAX));
             }
         }
+        client.loop().schedule(random.nextLong(WRITE_GAP_MS_MAX), this::writeToRecreatedTopic);
     }
 
     /// Writes without a retry. Each batch has a new producer epoch, so it does not depend on
@@ -190,56 +159,125 @@ final class TierWorkload {
                 _ -> {});
     }
 
-    void end() {
+    @Override
+    public void end() {
         isStopped = true;
-        transactions.end();
         admin.end();
         reader.end();
+        storeFaults.heal();
         for (LatencyProbe probe : probes) {
             probe.end();
-            events.count(Event.LOCAL_REQUEST_TIMED, probe.served());
+            cluster.events.count(TierEvent.LOCAL_REQUEST_TIMED, probe.served());
         }
-    }
-
-    /// Starts one more read of old records.
-    void readOnce() {
-        reader.read();
-    }
-
-    /// Whether all writes are acknowledged.
-    boolean isDone() {
-        return producer.isDone() && transactions.areApplicationsDone();
-    }
-
-    /// Checks the clients' histories. Retention would outrun any consumer, so the committed logs
-    /// take the place of one.
-    void check() {
-        for (ObservedPartition partition : ledger.partitions()) {
-            if (partition.id.topic().equals(TierAdmin.TOPIC)) {
-                read(partition.id.topicPartition(), partition);
-            }
-        }
-        history.check();
-        transactions.check();
-    }
-
-    private void read(TopicPartition name, ObservedPartition partition) {
-        for (CommittedLog.Batch batch : partition.committed.between(0, Long.MAX_VALUE)) {
-            if (batch.status == CommittedLog.Status.MARKER) {
-                continue;
-            }
-            for (long offset = batch.baseOffset; offset < batch.nextOffset; offset++) {
-                long value = batch.firstValue + offset - batch.baseOffset;
-                history.read(name, value, offset);
-                if (batch.status == CommittedLog.Status.VISIBLE) {
-                    transactions.history().read(name, value, offset);
-                }
-            }
-        }
+        // Retention is checked against one clock.
+        cluster.fleet.all().forEach(node -> node.machine.skewWallMs(0));
     }
 
     @Override
-    public String toString() {
-        return producer + ", transactions " + transactions;
+    public void checkRecovered() {
+        if (plan.hasUncleanElections()) {
+            ledger.settle();
+        }
+        healed.check();
+    }
+
+    @Override
+    public void check() {
+        // After unclean elections, the remote segments may not determine the lost epochs.
+        if (!plan.hasUncleanElections() && random.nextInt(3) == 0) {
+            loseCheckpoints();
+        }
+        readEverything();
+        countEvents();
+    }
+
+    /// Restarts a broker of the healed cluster without some of its checkpoints.
+    private void loseCheckpoints() {
+        List<Replica> replicas = ledger.replicas();
+        ClusterNode node = replicas.get(random.nextInt(replicas.size())).node();
+        node.stop();
+        cluster.timeline.await(() -> !node.machine.isRunning(), "the broker stops");
+        LostCheckpoints.deleteSome(node.machine.disk().mount(), node.logDirs(), random);
+        ledger.onCheckpointsLost();
+        cluster.events.count(TierEvent.CHECKPOINTS_LOST);
+        node.start();
+        cluster.timeline.awaitPassing(
+                CHECK_MS,
+                () -> {
+                    cluster.fleet.checkRecovered();
+                    healed.check();
+                });
+    }
+
+    private void readEverything() {
+
+        Map<ClusterNode, CatchUpRead> reads = new LinkedHashMap<>();
+        for (Replica replica : ledger.replicas()) {
+            reads.computeIfAbsent(
+                            replica.node(),
+                            node ->
+                                    new CatchUpRead(
+                                            client,
+                                            node,
+                                            FINAL_READ_ATTEMPTS,
+                                            cluster.events,
+                                            random.split()))
+                    .add(replica, replica.log().logStartOffset());
+        }
+        reads.values()
+                .forEach(read ->
+                        read.run(() ->
+                                ViolationException.check(
+                                        read.isComplete(),
+                                        ObservedPartition.COMMITTED_READABLE,
+                                        "the healed cluster does not serve %s",
+                                        read)));
+        cluster.timeline.await(
+                () -> reads.values().stream().allMatch(CatchUpRead::isComplete),
+                "all replicas are read");
+        ledger.checkReplicas();
+    }
+
+    private void countEvents() {
+        ledger.noteDeletedTopics();
+        cluster.events.count(TierEvent.SEGMENT_DELETED, stored.deletions());
+        for (ObservedPartition partition : ledger.partitions()) {
+            long copies = stored.copies(partition.id);
+            cluster.events.count(TierEvent.SEGMENT_COPIED, copies);
+            cluster.events.count(TierEvent.LOG_FORKED, partition.branches.hasForked() ? 1 : 0);
+            cluster.events.count(
+                    TierEvent.DELETED_TOPIC_REMOVED,
+                    partition.isTopicDeleted() && copies > 0 ? 1 : 0);
+        }
+    }
+
+    /// Stops the brokers while they serve remote reads, in some runs from a store that hangs.
+    @Override
+    public void checkShutdown() {
+        boolean hangs = random.nextInt(3) == 0;
+        if (hangs) {
+            storeFaults.hang();
+        }
+        reader.read();
+        cluster.timeline.runFor(random.nextLong(READS_MS_MAX));
+        List<Replica> replicas = ledger.replicas();
+        List<ClusterNode> brokers = replicas.stream().map(Replica::node).distinct().toList();
+        brokers.forEach(ClusterNode::stop);
+        ViolationException.check(
+                cluster.timeline.runUntil(
+                        () -> brokers.stream().noneMatch(node -> node.machine.isRunning()),
+                        STOP_MS_MAX),
+                STOPS_PROMPTLY,
+                "a broker is still running %d ms after it began to close",
+                STOP_MS_MAX);
+        for (Replica replica : replicas) {
+            long heldBytes = replica.local().remote().reader().bufferBytes();
+            ViolationException.check(
+                    hangs || heldBytes == 0,
+                    BUFFERS_RELEASED,
+                    "%s has closed without releasing %d bytes of remote reads",
+                    replica.node(),
+                    heldBytes);
+        }
     }
 }

@@ -20,14 +20,14 @@ final class TimeSearch {
 
     private final Replica leader;
     private final long timestampMs;
-    private final TierEvents events;
+    private final EventCounts events;
     // The leader's offsets when the request was sent.
     private final long logStart;
     private final long localStart;
     private final long highWatermark;
 
     /// @param timestampMs epoch ms, or [OffsetForTime#MAX_TIMESTAMP]
-    TimeSearch(Replica leader, long timestampMs, TierEvents events) {
+    TimeSearch(Replica leader, long timestampMs, EventCounts events) {
         this.leader = leader;
         this.timestampMs = timestampMs;
         this.events = events;
@@ -90,8 +90,7 @@ final class TimeSearch {
                             && found.timestamp() >= timestampMs,
                     found,
                     "the timestamp differs");
-            events.count(
-                    TierEvents.Event.REMOTE_SEARCH_BY_TIME, found.offset() < localStart ? 1 : 0);
+            events.count(TierEvent.REMOTE_SEARCH_BY_TIME, found.offset() < localStart ? 1 : 0);
         }
         if (timestampMs != OffsetForTime.MAX_TIMESTAMP) {
             long until = found.offset() < 0 ? highWatermark : found.offset();

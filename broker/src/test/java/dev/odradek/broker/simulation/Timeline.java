@@ -4,6 +4,8 @@ import dev.odradek.base.task.TaskQueue;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import dev.odradek.sim.ViolationException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -11,22 +13,27 @@ import org.jspecify.annotations.Nullable;
 /// Advances the virtual time of a run, checks invariants after each step, and ends the run at the
 /// first failure that a node reports.
 final class Timeline {
+    static final String PROGRESS = "ProgressWhenHealed";
+
     private final SimTasks tasks;
     private final SimClock clock;
     private final TaskQueue queue;
     private final long timeoutMs;
-    private final Runnable inspect;
+    private final List<Runnable> inspections = new ArrayList<>();
     private @Nullable Throwable failure;
+    private boolean hasTimedOut;
 
     /// @param queue a queue that belongs to no node
     /// @param timeoutMs the limit of each wait for progress
-    /// @param inspect runs after each step
-    Timeline(SimTasks tasks, SimClock clock, TaskQueue queue, long timeoutMs, Runnable inspect) {
+    Timeline(SimTasks tasks, SimClock clock, TaskQueue queue, long timeoutMs) {
         this.tasks = tasks;
         this.clock = clock;
         this.queue = queue;
         this.timeoutMs = timeoutMs;
-        this.inspect = inspect;
+    }
+
+    void afterEachStep(Runnable inspection) {
+        inspections.add(inspection);
     }
 
     /// Ends the run after the current step.
@@ -51,16 +58,22 @@ final class Timeline {
                 return;
             } catch (ViolationException notYet) {
                 if (clock.monotonicMs() >= Math.max(startMs, progressMs.getAsLong()) + timeoutMs) {
+                    hasTimedOut = true;
                     throw notYet;
                 }
             }
         }
     }
 
+    /// Whether [#awaitPassing] has given up.
+    boolean hasTimedOut() {
+        return hasTimedOut;
+    }
+
     void await(BooleanSupplier condition, String goal) {
         ViolationException.check(
                 runUntil(condition, timeoutMs),
-                ClusterWorld.PROGRESS,
+                PROGRESS,
                 "timed out after %d ms waiting until %s",
                 timeoutMs,
                 goal);
@@ -76,16 +89,21 @@ final class Timeline {
         boolean met =
                 tasks.runUntil(
                         () -> {
-                            inspect.run();
+                            inspections.forEach(Runnable::run);
                             return failure != null || condition.getAsBoolean();
                         },
                         withinMs);
+        checkNoFailure();
+        return met;
+    }
+
+    /// Throws the first failure that a node has reported.
+    void checkNoFailure() {
         if (failure instanceof ViolationException violation) {
             throw violation;
         }
         if (failure != null) {
             throw new IllegalStateException(failure);
         }
-        return met;
     }
 }

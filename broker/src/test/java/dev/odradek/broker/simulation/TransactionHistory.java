@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.LongPredicate;
 
 /// Records the transaction outcomes that producers received and the records that `read_committed`
 /// consumers read, and checks the transaction invariants.
@@ -154,10 +156,13 @@ final class TransactionHistory implements PartitionReader.Sink {
     }
 
     /// Checks the complete history. All partitions must have been read from start to end.
-    void check() {
+    ///
+    /// @param mayBeMissing whether a value may have been deleted before it was read
+    void check(LongPredicate mayBeMissing) {
         for (Transaction each : transactions) {
+            each.values.removeIf(value -> !each.read.contains(value) && mayBeMissing.test(value));
             ViolationException.check(
-                    each.end != Outcome.COMMITTED || !each.read.isEmpty(),
+                    each.end != Outcome.COMMITTED || !each.read.isEmpty() || each.values.isEmpty(),
                     COMMITTED_READ,
                     "no records are visible of a %s",
                     each);
@@ -172,23 +177,31 @@ final class TransactionHistory implements PartitionReader.Sink {
 
     /// Checks that each input record went into exactly one visible transaction.
     private void checkOffsets(String transactionalId, long committed) {
-        long next = 0;
+        // Several offsets are possible if the records of a commit without a response were deleted.
+        Set<Long> next = new TreeSet<>(Set.of(0L));
         for (Transaction each : transactions) {
-            if (each.transactionalId.equals(transactionalId) && !each.read.isEmpty()) {
+            if (!each.transactionalId.equals(transactionalId)) {
+                continue;
+            }
+            if (!each.read.isEmpty() || each.end == Outcome.COMMITTED) {
                 ViolationException.check(
-                        each.inputFrom == next,
+                        next.contains(each.inputFrom),
                         OFFSETS_MATCH_OUTPUT,
-                        "the output for input before offset %d is followed by the output of a"
-                                + " %s",
+                        "the output for input before offset %s is followed by the output of a %s",
                         next,
                         each);
-                next = each.inputTo;
+                next.clear();
+                next.add(each.inputTo);
+            } else if (each.end == Outcome.COMMIT_REQUESTED
+                    && each.values.isEmpty()
+                    && next.contains(each.inputFrom)) {
+                next.add(each.inputTo);
             }
         }
         ViolationException.check(
-                committed == next,
+                next.contains(committed),
                 OFFSETS_MATCH_OUTPUT,
-                "%s has output for input before offset %d, but committed offset %d",
+                "%s has output for input before offset %s, but committed offset %d",
                 transactionalId,
                 next,
                 committed);

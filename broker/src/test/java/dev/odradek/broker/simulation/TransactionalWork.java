@@ -2,6 +2,7 @@ package dev.odradek.broker.simulation;
 
 import dev.odradek.broker.peer.VersionCap;
 import dev.odradek.broker.simulation.TransactionalProducer.Identity;
+import dev.odradek.metadata.Feature;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.TopicPartition;
@@ -12,12 +13,14 @@ import java.util.SplittableRandom;
 /// Transactional applications. The producers crash, are replaced while still running, and leave
 /// transactions open.
 final class TransactionalWork {
-    static final VersionCap OLDER_CLIENT = TransactionalWork::highestOfOlderClient;
+    private static final VersionCap OLDER_CLIENT = TransactionalWork::highestOfOlderClient;
 
     private static final int TIMEOUT_MS_MAX = 10_000;
     private static final long LIFE_MS_MAX = 20_000;
     private static final int PRODUCERS_PER_APPLICATION = 1_000;
 
+    private final String name;
+    // A client of the older protocol, followed by a KIP-890 client if the cluster supports it.
     private final List<ClusterClient> clients;
     private final History records;
     private final SplittableRandom random;
@@ -26,13 +29,16 @@ final class TransactionalWork {
     private final List<Application> applications = new ArrayList<>();
     private boolean ending;
 
-    /// @param clients a client of the older protocol, followed by a KIP-890 client if the cluster
-    ///   supports it; empty to disable the workload
+    /// @param name the prefix of the transactional IDs
     /// @param records the history of all records, committed or not
-    TransactionalWork(List<ClusterClient> clients, History records, SplittableRandom random) {
-        this.clients = List.copyOf(clients);
+    TransactionalWork(String name, SimCluster cluster, History records) {
+        this.name = name;
+        this.clients =
+                cluster.setup.level(Feature.TRANSACTION_VERSION) < 2
+                        ? List.of(cluster.newClient(OLDER_CLIENT))
+                        : List.of(cluster.newClient(OLDER_CLIENT), cluster.newClient());
         this.records = records;
-        this.random = random;
+        this.random = cluster.newRandom();
     }
 
     /// Returns the highest version of an API that clients from before KIP-890 support.
@@ -47,18 +53,13 @@ final class TransactionalWork {
         return (short) Math.min(highest, api.highestStableVersion());
     }
 
-    /// Whether the workload is disabled.
-    boolean isDisabled() {
-        return clients.isEmpty();
-    }
-
     /// Returns the history that must receive what a `read_committed` consumer reads.
     TransactionHistory history() {
         return history;
     }
 
     void begin(int applicationsMax) {
-        int count = isDisabled() ? 0 : 1 + random.nextInt(applicationsMax);
+        int count = 1 + random.nextInt(applicationsMax);
         for (int i = 0; i < count; i++) {
             var application = new Application(i);
             applications.add(application);
@@ -81,7 +82,7 @@ final class TransactionalWork {
 
     /// Whether all applications have finished and their records have been read.
     boolean isDone() {
-        return areApplicationsDone() && (isDisabled() || history.isAllRead(records));
+        return areApplicationsDone() && history.isAllRead(records);
     }
 
     boolean areApplicationsDone() {
@@ -90,7 +91,7 @@ final class TransactionalWork {
 
     /// @throws ViolationException if an invariant does not hold
     void check() {
-        history.check();
+        history.check(records::mayBeMissing);
     }
 
     /// Returns the number of committed transactions.
@@ -103,7 +104,7 @@ final class TransactionalWork {
         return "%s, all read %s"
                 .formatted(
                         applications.stream().filter(application -> !application.done).toList(),
-                        isDisabled() || history.isAllRead(records));
+                        history.isAllRead(records));
     }
 
     /// The successive producers of one transactional ID.
@@ -121,10 +122,10 @@ final class TransactionalWork {
             firstNumber = (index + 1) * PRODUCERS_PER_APPLICATION;
             identity =
                     new Identity(
-                            "application" + index,
+                            name + index,
                             protocol > 0,
                             random.nextInt(1_000, TIMEOUT_MS_MAX),
-                            new TopicPartition("topic0", 0));
+                            new TopicPartition(Topics.FIRST, 0));
         }
 
         /// Starts a new producer, whether or not the previous one is still running.

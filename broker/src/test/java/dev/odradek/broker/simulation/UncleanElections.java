@@ -1,78 +1,84 @@
 package dev.odradek.broker.simulation;
 
-import dev.odradek.base.task.TaskQueue;
-import dev.odradek.broker.simulation.TierLedger.Replica;
-import java.util.Collections;
+import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.sim.SimMachine;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.function.Consumer;
 
-/// Provokes unclean leader elections, which random faults rarely cause. It keeps a follower down
-/// while the leader copies further records, and then lets the two brokers swap their fates.
-final class UncleanElections {
-    // Longer than the session of a broker.
+/// Enables unclean leader elections and provokes them, which random faults rarely do. It keeps the
+/// followers of a partition down while the leader commits further records, and then starts them in
+/// place of the leader.
+final class UncleanElections implements Workload {
     private static final long DOWN_MS_MIN = 1_500;
     private static final long DOWN_MS_MAX = 3_500;
     private static final long GAP_MS_MAX = 2_000;
 
-    private final TaskQueue operator;
-    private final TierLedger ledger;
+    private final SimCluster cluster;
+    private final Topics topics;
     private final SplittableRandom random;
-    private Consumer<String> notes = _ -> {};
     private boolean isStopped;
 
-    UncleanElections(TaskQueue operator, TierLedger ledger, SplittableRandom random) {
-        this.operator = operator;
-        this.ledger = ledger;
-        this.random = random;
+    static Factory plan(ClusterSetup setup) {
+        setup.topicConfigs.put("unclean.leader.election.enable", "true");
+        setup.topicConfigs.put("min.insync.replicas", "1");
+        setup.settings.put("unclean.leader.election.interval.ms", "300");
+        // With fewer replicas than the internal topics, those stay available meanwhile.
+        setup.settings.put(
+                "default.replication.factor",
+                Integer.toString(Math.min(2, setup.layout.replicas())));
+        return UncleanElections::new;
     }
 
-    /// Sets the consumer that receives a trace line for each later step.
-    void notes(Consumer<String> lines) {
-        notes = lines;
+    private UncleanElections(SimCluster cluster, Topics topics) {
+        this.cluster = cluster;
+        this.topics = topics;
+        this.random = cluster.newRandom();
     }
 
-    void begin() {
-        later(random.nextLong(GAP_MS_MAX), this::killFollower);
+    @Override
+    public void begin() {
+        later(random.nextLong(GAP_MS_MAX), this::killFollowers);
     }
 
     /// Leaves it to the healing of the cluster to restart the brokers.
-    void end() {
+    @Override
+    public void end() {
         isStopped = true;
     }
 
-    private void killFollower() {
-        List<Replica> replicas = ledger.replicas();
-        Collections.shuffle(replicas, random);
-        for (Replica leader : replicas) {
-            for (Replica follower : replicas) {
-                if (leader.local().isLeader()
-                        && !follower.local().isLeader()
-                        && leader.partition().equals(follower.partition())) {
-                    keepDown(follower.node(), () -> keepDown(leader.node(), this::begin));
-                    return;
-                }
-            }
+    private void killFollowers() {
+        List<PartitionRegistration> candidates =
+                Replicas.of(cluster.state.image()).entrySet().stream()
+                        .filter(each -> topics.partitions().contains(each.getKey()))
+                        .map(Map.Entry::getValue)
+                        .filter(each -> each.isr().size() > 1 && each.hasLeader())
+                        .toList();
+        if (candidates.isEmpty()) {
+            begin();
+            return;
         }
-        begin();
+        PartitionRegistration partition = candidates.get(random.nextInt(candidates.size()));
+        List<Integer> leader = List.of(partition.leader());
+        keepDown(Replicas.without(partition.isr(), leader), () -> keepDown(leader, this::begin));
     }
 
-    private void keepDown(ClusterNode node, Runnable next) {
-        notes.accept("unclean election: KILL " + node);
-        node.machine.kill();
+    private void keepDown(List<Integer> brokerIds, Runnable next) {
+        cluster.note("unclean election: KILL " + brokerIds);
+        List<SimMachine> machines = brokerIds.stream().map(id -> cluster.node(id).machine).toList();
+        machines.forEach(SimMachine::kill);
         later(
                 random.nextLong(DOWN_MS_MIN, DOWN_MS_MAX),
                 () -> {
-                    if (!node.machine.isRunning()) {
-                        notes.accept("unclean election: start " + node);
-                        node.start();
-                    }
+                    machines.stream()
+                            .filter(each -> !each.isRunning())
+                            .forEach(cluster.fleet::start);
                     next.run();
                 });
     }
 
     private void later(long delayMs, Runnable step) {
-        operator.schedule(
+        cluster.operator.schedule(
                 delayMs,
                 () -> {
                     if (!isStopped) {

@@ -1,0 +1,10 @@
+package dev.odradek.broker.simulation;
+
+/// The results of clients that [EventCounts] counts.
+enum ClientEvent {
+    RECORD_ACKNOWLEDGED,
+    TRANSACTION_COMMITTED,
+    SHARE_STATE_WRITTEN,
+    DEAD_LETTER_READ,
+    HEALTHY_REQUEST_TIMED
+}

@@ -1,0 +1,113 @@
+package dev.odradek.broker.simulation;
+
+import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.metadata.ConfigResource;
+import dev.odradek.metadata.Feature;
+import dev.odradek.metadata.MetadataVersion;
+import dev.odradek.raft.record.VersionedRecord;
+import dev.odradek.sim.FaultKind;
+import dev.odradek.sim.MetadataOrder;
+import dev.odradek.sim.release.ReleaseProfile;
+import dev.odradek.wire.metadata.ConfigRecord;
+import dev.odradek.wire.metadata.FeatureLevelRecord;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/// What must be chosen before a [SimCluster] is built. Each workload adds what it needs.
+final class ClusterSetup {
+    static final Path METADATA_DIR = Path.of("/metadata");
+
+    final ClusterPlan layout;
+
+    /// The settings of all nodes, beyond those of the layout.
+    final Map<String, String> settings = new TreeMap<>();
+
+    /// The feature levels that the nodes are formatted with.
+    final Map<String, Short> levels = ReleaseLevels.defaultsOf(ReleaseProfile.REFERENCE);
+
+    /// The configs that groups have from the start, by group ID.
+    final Map<String, Map<String, String>> groupConfigs = new TreeMap<>();
+
+    /// The configs of the [Topics].
+    final Map<String, String> topicConfigs = new TreeMap<>();
+
+    /// The kinds of fault from which the run draws.
+    final Set<FaultKind> faults = EnumSet.noneOf(FaultKind.class);
+
+    MetadataOrder metadataOrder = MetadataOrder.JOURNALLED;
+
+    /// 0 if brokers have no rack.
+    int racks;
+
+    /// The number of brokers that are not running at first. They have the highest IDs.
+    int spares;
+
+    long faultsMs;
+
+    /// The limit of each wait for progress.
+    long timeoutMs = 60_000;
+
+    ClusterSetup(ClusterPlan layout) {
+        this.layout = layout;
+    }
+
+    ClusterSetup with(Map<String, String> overrides) {
+        settings.putAll(overrides);
+        return this;
+    }
+
+    /// Disables all features other than `metadata.version`.
+    ClusterSetup withOnly(MetadataVersion version) {
+        levels.clear();
+        levels.put(MetadataVersion.FEATURE_NAME, version.level());
+        return this;
+    }
+
+    short level(Feature feature) {
+        return levels.getOrDefault(feature.featureName(), (short) 0);
+    }
+
+    List<Integer> initialBrokerIds() {
+        return layout.brokerIds().subList(0, layout.brokers() - spares);
+    }
+
+    List<Path> logDirs() {
+        return config(layout.nodes()).logDirs();
+    }
+
+    BrokerConfig config(int id) {
+        var values = new TreeMap<>(settings);
+        if (racks > 0) {
+            values.put("broker.rack", "rack" + id % racks);
+        }
+        return layout.config(id, values);
+    }
+
+    /// Returns the records with which the nodes are formatted.
+    List<VersionedRecord> bootstrapRecords() {
+        List<VersionedRecord> records = new ArrayList<>();
+        levels.forEach((name, level) ->
+                records.add(
+                        name.equals(MetadataVersion.FEATURE_NAME) ? 0 : records.size(),
+                        VersionedRecord.of(
+                                new FeatureLevelRecord().name(name).featureLevel(level), 0)));
+        groupConfigs.forEach((groupId, configs) ->
+                configs.forEach((name, value) -> records.add(groupConfig(groupId, name, value))));
+        return records;
+    }
+
+    private static VersionedRecord groupConfig(String groupId, String name, String value) {
+        return VersionedRecord.of(
+                new ConfigRecord()
+                        .resourceType(ConfigResource.Type.GROUP.code())
+                        .resourceName(groupId)
+                        .name(name)
+                        .value(value),
+                0);
+    }
+}

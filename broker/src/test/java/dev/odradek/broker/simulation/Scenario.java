@@ -1,0 +1,151 @@
+package dev.odradek.broker.simulation;
+
+import dev.odradek.sim.FaultKind;
+import dev.odradek.sim.MetadataOrder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+
+/// The traits and the layout that a seed has drawn.
+record Scenario(Set<Trait> traits, ClusterPlan layout, long faultsMs) {
+    private static final int DEFAULT_LAG_MS = 30_000;
+    private static final int SHORT_LAG_MS = 1_500;
+
+    private static final Map<String, String> SHORT_TIMEOUTS =
+            Map.ofEntries(
+                    Map.entry("broker.heartbeat.interval.ms", "400"),
+                    Map.entry("broker.session.timeout.ms", "1200"),
+                    Map.entry("replica.fetch.backoff.ms", "200"),
+                    Map.entry("replica.socket.timeout.ms", "3000"),
+                    Map.entry("odradek.flush.window.ms", "300"));
+
+    /// @param maxBrokers at least 1; the balancer and the slowdown choose their own number
+    static Scenario draw(Preset preset, int maxBrokers, SplittableRandom random) {
+        Set<Trait> traits = preset.drawTraits(random);
+        int brokers = drawBrokers(traits, maxBrokers, random);
+        boolean isCombined =
+                maxBrokers == 1 || traits.contains(Trait.SLOWDOWN) || random.nextBoolean();
+        int controllers =
+                traits.contains(Trait.ONE_CONTROLLER)
+                        ? 1
+                        : random.nextInt(3) > 0 ? 3 : random.nextInt(2, 6);
+        int replicas =
+                Math.min(
+                        brokers,
+                        traits.contains(Trait.ONE_REPLICA)
+                                ? 1
+                                : traits.contains(Trait.TWO_REPLICAS) ? 2 : 3);
+        int minIsr =
+                Math.min(
+                        replicas,
+                        traits.contains(Trait.MIN_ISR_ONE)
+                                ? 1
+                                : traits.contains(Trait.MIN_ISR_ALL) ? 3 : 2);
+        int maxLagMs =
+                traits.contains(Trait.SHORT_TIMEOUTS)
+                        ? SHORT_LAG_MS
+                        : random.nextInt(3) == 0 ? DEFAULT_LAG_MS : random.nextInt(2_000, 10_000);
+        var layout =
+                new ClusterPlan(
+                        isCombined ? Math.min(controllers, brokers) : controllers,
+                        isCombined,
+                        brokers,
+                        replicas,
+                        minIsr,
+                        traits.contains(Trait.FLUSHES),
+                        maxLagMs);
+
+        // A small cluster cannot have all that was drawn.
+        set(traits, Trait.ONE_CONTROLLER, layout.controllers() == 1);
+        set(traits, Trait.ONE_REPLICA, replicas == 1);
+        set(traits, Trait.TWO_REPLICAS, replicas == 2);
+        set(traits, Trait.MIN_ISR_ONE, minIsr == 1 && replicas > 1);
+        set(traits, Trait.MIN_ISR_ALL, minIsr == replicas);
+        return new Scenario(traits, layout, preset.faultsMs);
+    }
+
+    private static int drawBrokers(Set<Trait> traits, int maxBrokers, SplittableRandom random) {
+        if (traits.contains(Trait.BALANCER)) {
+            return random.nextInt(3, 6);
+        }
+        if (traits.contains(Trait.SLOWDOWN)) {
+            return random.nextInt(4) == 0 ? 3 : 2;
+        }
+        return random.nextBoolean() ? Math.min(3, maxBrokers) : 1 + random.nextInt(maxBrokers);
+    }
+
+    private static void set(Set<Trait> traits, Trait trait, boolean isPresent) {
+        if (isPresent) {
+            traits.add(trait);
+        } else {
+            traits.remove(trait);
+        }
+    }
+
+    boolean has(Trait trait) {
+        return traits.contains(trait);
+    }
+
+    boolean hasAny(Trait... some) {
+        return Stream.of(some).anyMatch(this::has);
+    }
+
+    /// Whether only the faults of one workload disturb the cluster.
+    boolean isDisturbedOnlyBy(Trait workload) {
+        return has(Trait.CALM)
+                && Stream.of(
+                                Trait.TOPIC_CHANGES,
+                                Trait.UNCLEAN_ELECTIONS,
+                                Trait.UPGRADE,
+                                Trait.BALANCER,
+                                Trait.TIERING)
+                        .noneMatch(other -> other != workload && has(other));
+    }
+
+    /// Returns the setup before the workloads have added to it.
+    ClusterSetup newSetup(SplittableRandom random) {
+        var setup = new ClusterSetup(layout);
+        setup.faultsMs = faultsMs;
+        setup.metadataOrder = random.nextInt(4) == 0 ? MetadataOrder.ANY : MetadataOrder.JOURNALLED;
+        if (!has(Trait.CALM)) {
+            setup.faults.addAll(layout.survivableFaults());
+        }
+        if (has(Trait.TWO_LOG_DIRS)) {
+            setup.settings.put("log.dirs", "/disk0,/disk1");
+            setup.faults.remove(FaultKind.DISK_ERROR);
+        }
+        if (layout.minIsr() == 1 || hasAny(Trait.UPGRADE, Trait.BALANCER)) {
+            setup.faults.remove(FaultKind.LONE_POWER_CUT);
+        }
+        if (has(Trait.METADATA_DIR)) {
+            setup.settings.put("metadata.log.dir", ClusterSetup.METADATA_DIR.toString());
+        }
+        if (has(Trait.SHORT_TIMEOUTS)) {
+            setup.settings.putAll(SHORT_TIMEOUTS);
+        }
+        return setup;
+    }
+
+    /// Lets the workload of each trait add to the setup, in the order of the traits.
+    List<Workload.Factory> planWorkloads(ClusterSetup setup, SplittableRandom random) {
+        List<Workload.Factory> workloads = new ArrayList<>();
+        for (Trait trait : traits) {
+            switch (trait) {
+                case UNCLEAN_ELECTIONS -> workloads.add(UncleanElections.plan(setup));
+                case UPGRADE -> workloads.add(RollingUpgrade.plan(this, setup, random.split()));
+                case TRANSACTIONS ->
+                        workloads.add(TransactionWorkload.plan(this, setup, random.split()));
+                case GROUPS -> workloads.add(GroupWorkload::new);
+                case SHARE_GROUPS -> workloads.add(ShareWorkload.plan(this, setup));
+                case BALANCER -> workloads.add(BalancerWorkload.plan(this, setup, random.split()));
+                case TIERING -> workloads.add(TierWorkload.plan(this, setup, random.split()));
+                case SLOWDOWN -> workloads.add(SlowWorkload.plan(this, setup, random.split()));
+                default -> {}
+            }
+        }
+        return workloads;
+    }
+}

@@ -1,0 +1,141 @@
+package dev.odradek.broker.simulation;
+
+import dev.odradek.broker.share.DeadLetterHistory;
+import dev.odradek.sim.ViolationException;
+import dev.odradek.wire.codec.Uuid;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Runs share groups on the shared topics, deletes records under them, and lets brokers act as
+/// share-partition leaders.
+final class ShareWorkload implements Workload {
+    static final List<String> GROUP_IDS = List.of("share0", "share1");
+
+    private static final int SHARE_PARTITIONS_MAX = 4;
+
+    private final SimCluster cluster;
+    private final Topics topics;
+    private final List<ShareGroupHistory> histories = new ArrayList<>();
+    private final List<SharePartitionWork> leaders = new ArrayList<>();
+    private final GroupWork groups;
+    private final RecordDeletions deletions;
+    private final ShareGroupLifecycle recreated;
+    private final @Nullable DeadLetterWork deadLetters;
+
+    static Factory plan(Scenario scenario, ClusterSetup setup) {
+        boolean hasDeadLetters = scenario.has(Trait.DEAD_LETTERS);
+        for (String groupId : GROUP_IDS) {
+            var configs = new TreeMap<>(hasDeadLetters ? DeadLetterWork.GROUP_CONFIGS : Map.of());
+            if (groupId.equals(ShareGroupHistory.EARLIEST_GROUP)) {
+                configs.put("share.auto.offset.reset", "earliest");
+            }
+            setup.groupConfigs.put(groupId, configs);
+        }
+        if (hasDeadLetters) {
+            setup.settings.putAll(DeadLetterWork.BROKER_CONFIGS);
+        }
+        return (cluster, topics) -> new ShareWorkload(cluster, topics, hasDeadLetters);
+    }
+
+    private ShareWorkload(SimCluster cluster, Topics topics, boolean hasDeadLetters) {
+        this.cluster = cluster;
+        this.topics = topics;
+        this.groups = new GroupWork(cluster, GROUP_IDS, this::newHistory);
+        this.deletions =
+                new RecordDeletions(
+                        cluster.newClient(),
+                        topics,
+                        cluster.durability,
+                        histories,
+                        cluster.newRandom());
+        this.recreated =
+                new ShareGroupLifecycle(
+                        cluster.newClient(),
+                        cluster.state.nodes(),
+                        Topics.FIRST,
+                        cluster.newRandom());
+        this.deadLetters =
+                hasDeadLetters ? new DeadLetterWork(cluster.newClient(), histories) : null;
+        for (int i = cluster.newRandom().nextInt(SHARE_PARTITIONS_MAX); i >= 0; i--) {
+            leaders.add(
+                    new SharePartitionWork(
+                            "state" + i,
+                            cluster.fleet.all(),
+                            cluster.operator,
+                            cluster.newRandom()));
+        }
+        topics.onPartition(groups::onPartition);
+    }
+
+    private ShareGroupHistory newHistory(String groupId) {
+        var bounds =
+                new ShareGroupHistory.Bounds() {
+                    @Override
+                    public long highWatermark(Uuid topicId, int partition) {
+                        return cluster.ledger.committed(topicId, partition);
+                    }
+
+                    @Override
+                    public int partitionCount(String topic) {
+                        return topics.admin.partitionsRequested(topic);
+                    }
+                };
+        var history =
+                new ShareGroupHistory(groupId, topics.history, cluster.state::leaderEpoch, bounds);
+        histories.add(history);
+        topics.onDiscard(history::deletedBefore);
+        return history;
+    }
+
+    @Override
+    public void begin() {
+        groups.begin(topics.count());
+        leaders.forEach(SharePartitionWork::begin);
+        deletions.begin();
+        recreated.begin();
+        if (deadLetters != null) {
+            deadLetters.begin();
+        }
+    }
+
+    @Override
+    public void end() {
+        groups.end();
+        leaders.forEach(SharePartitionWork::end);
+        deletions.end();
+        recreated.end();
+    }
+
+    @Override
+    public void checkRecovered() {
+        groups.checkSettled();
+        ViolationException.check(
+                deadLetters == null || deadLetters.isComplete(),
+                DeadLetterHistory.AT_LEAST_ONCE,
+                "dead-letter records are missing: %s",
+                deadLetters);
+        ViolationException.check(
+                recreated.isDone(), ShareGroupLifecycle.RECREATED_GROUPS_SERVED, "%s", recreated);
+        ViolationException.check(
+                leaders.stream().allMatch(SharePartitionWork::isDone),
+                Timeline.PROGRESS,
+                "share state is not written: %s",
+                leaders);
+    }
+
+    @Override
+    public void explainTimeout() {
+        groups.checkNothingSkipped();
+    }
+
+    @Override
+    public void check() {
+        leaders.forEach(
+                each -> cluster.events.count(ClientEvent.SHARE_STATE_WRITTEN, each.acknowledged()));
+        cluster.events.count(
+                ClientEvent.DEAD_LETTER_READ, deadLetters == null ? 0 : deadLetters.count());
+    }
+}

@@ -1,0 +1,181 @@
+package dev.odradek.broker.simulation;
+
+import dev.odradek.base.task.TaskQueue;
+import dev.odradek.broker.peer.VersionCap;
+import dev.odradek.raft.record.VersionedRecord;
+import dev.odradek.sim.FaultKind;
+import dev.odradek.sim.FaultSwarm;
+import dev.odradek.sim.LinkQuality;
+import dev.odradek.sim.MetadataOrder;
+import dev.odradek.sim.SimClock;
+import dev.odradek.sim.SimMachine;
+import dev.odradek.sim.SimNetwork;
+import dev.odradek.sim.SimTasks;
+import dev.odradek.wire.TopicPartition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/// The machines, the network and the virtual time of one simulation. A [ClusterRun] puts random
+/// workloads and faults on it, and scripted tests drive it themselves.
+final class SimCluster implements AutoCloseable {
+    private static final long TIMESTAMP_DELAY_MS_MAX = 400;
+
+    final ClusterSetup setup;
+    final SimClock clock = new SimClock();
+    final SimTasks tasks;
+    final SimNetwork network;
+
+    /// A queue that belongs to no machine.
+    final TaskQueue operator;
+
+    final Timeline timeline;
+    final Fleet fleet;
+    final ClusterState state;
+    final ReplicationLedger ledger;
+    final Durability durability;
+    final FaultSwarm faults;
+    final EventCounts events = new EventCounts();
+
+    private final SplittableRandom random;
+    private final List<SimMachine> clientMachines = new ArrayList<>();
+    private Consumer<String> lines = _ -> {};
+
+    SimCluster(ClusterSetup setup, SplittableRandom random) {
+        this.setup = setup;
+        this.random = random;
+        this.tasks = new SimTasks(clock, random.split());
+        this.network = new SimNetwork(tasks, random.split());
+        this.operator = tasks.queue("operator", Integer.MAX_VALUE);
+        this.timeline = new Timeline(tasks, clock, operator, setup.timeoutMs);
+        this.fleet =
+                new Fleet(
+                        setup.layout,
+                        IntStream.rangeClosed(1, setup.layout.nodes())
+                                .mapToObj(this::newNode)
+                                .toList());
+        this.state = fleet.cluster();
+        this.ledger = new ReplicationLedger(state.nodes());
+        this.durability = ledger.durability();
+        this.faults =
+                new FaultSwarm(
+                        tasks,
+                        network,
+                        fleet.all().stream().map(node -> node.machine).toList(),
+                        setup.faults,
+                        fleet,
+                        random.split());
+        faults.notes(this::note);
+        if (setup.faults.isEmpty()) {
+            network.quality(LinkQuality.GOOD);
+        }
+    }
+
+    /// Returns a cluster whose nodes are serving.
+    static SimCluster started(ClusterSetup setup, long seed) {
+        var cluster = new SimCluster(setup, new SplittableRandom(seed));
+        cluster.start();
+        cluster.timeline.await(cluster.state::isServing, "the nodes start");
+        return cluster;
+    }
+
+    private ClusterNode newNode(int id) {
+        var machine =
+                new SimMachine(
+                        tasks, network, ClusterPlan.host(id), random.split(), setup.metadataOrder);
+        return new ClusterNode(
+                id,
+                machine,
+                setup.config(id),
+                random.split(),
+                operator,
+                setup.layout.flushes(),
+                timeline::fail);
+    }
+
+    /// Formats all nodes, and starts those that are not spares.
+    void start() {
+        List<VersionedRecord> records = setup.bootstrapRecords();
+        fleet.all().forEach(node -> node.format(records));
+        fleet.all().subList(0, setup.layout.nodes() - setup.spares).forEach(fleet::join);
+    }
+
+    ClusterNode node(int id) {
+        return fleet.node(id);
+    }
+
+    /// Returns an independent sequence of random numbers.
+    SplittableRandom newRandom() {
+        return random.split();
+    }
+
+    ClusterClient newClient() {
+        return newClient(VersionCap.STABLE);
+    }
+
+    /// Returns a client on a machine of its own. Its timestamps are slightly out of order.
+    ClusterClient newClient(VersionCap cap) {
+        var machine =
+                new SimMachine(
+                        tasks,
+                        network,
+                        "client" + clientMachines.size(),
+                        random.split(),
+                        MetadataOrder.JOURNALLED);
+        clientMachines.add(machine);
+        faults.clientMachines(clientMachines);
+        var client =
+                new ClusterClient(
+                        machine,
+                        setup.initialBrokerIds().stream().map(ClusterPlan::brokerAddress).toList(),
+                        random.split(),
+                        cap);
+        SplittableRandom delays = random.split();
+        client.timestamps(() -> clock.wallMs() - delays.nextLong(TIMESTAMP_DELAY_MS_MAX));
+        return client;
+    }
+
+    /// @param onPartition called for each partition that the operator has created
+    ClusterAdmin newAdmin(Consumer<TopicPartition> onPartition) {
+        var admin =
+                new ClusterAdmin(
+                        newClient(),
+                        setup.layout,
+                        random.split(),
+                        !faults.has(FaultKind.LONE_POWER_CUT),
+                        onPartition);
+        admin.notes(this::note);
+        return admin;
+    }
+
+    /// Blocks both directions between two nodes.
+    void cut(int one, int other) {
+        network.block(node(one).machine.host(), node(other).machine.host());
+        network.block(node(other).machine.host(), node(one).machine.host());
+    }
+
+    /// Reports all later notes to `target`, and with `-Dframes=true` all frames.
+    void trace(Consumer<String> target) {
+        lines = line -> target.accept("---- " + clock.monotonicMs() + " ms: " + line);
+        if (Boolean.getBoolean("frames")) {
+            network.trace(target);
+        }
+    }
+
+    /// Adds a line to the trace.
+    void note(String line) {
+        lines.accept(line);
+    }
+
+    /// Returns a hash of the run, which is the same for the same seed on any machine.
+    long traceHash() {
+        return (network.traceHash() * 31 + state.diskHash()) * 31 + tasks.steps();
+    }
+
+    @Override
+    public void close() {
+        tasks.endBlockedTasks();
+    }
+}

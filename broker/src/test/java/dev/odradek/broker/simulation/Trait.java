@@ -1,0 +1,73 @@
+package dev.odradek.broker.simulation;
+
+import java.util.Set;
+
+/// A feature, workload or setting that a seed may have.
+enum Trait {
+    /// Two log directories per broker.
+    TWO_LOG_DIRS(25),
+    /// The metadata log is outside the log directories.
+    METADATA_DIR(40),
+    ONE_CONTROLLER(35),
+    ONE_REPLICA(8),
+    TWO_REPLICAS(20),
+    /// `min.insync.replicas` is 1, although there are more replicas.
+    MIN_ISR_ONE(15),
+    /// `min.insync.replicas` is the replication factor.
+    MIN_ISR_ALL(8),
+    /// Records are acknowledged only after they are flushed.
+    FLUSHES(35),
+    /// Sessions and lag limits of a second or two, so that a short run has many elections.
+    SHORT_TIMEOUTS(25),
+    /// No faults of [dev.odradek.sim.FaultSwarm], and a good network. The workloads' own faults
+    /// remain.
+    CALM(0),
+    /// An operator reassigns, moves, elects and reconfigures.
+    TOPIC_CHANGES(100),
+    UNCLEAN_ELECTIONS(0),
+    UPGRADE(0),
+    TRANSACTIONS(0),
+    GROUPS(0),
+    SHARE_GROUPS(0),
+    DEAD_LETTERS(0),
+    COMPACTION(0),
+    BALANCER(0),
+    TIERING(0),
+    /// A slow disk, follower or client in an otherwise undisturbed cluster.
+    SLOWDOWN(0);
+
+    /// The share of seeds that draw this trait, unless their [Preset] has another one.
+    final int defaultPercent;
+
+    Trait(int defaultPercent) {
+        this.defaultPercent = defaultPercent;
+    }
+
+    /// Returns the traits that this one brings with it.
+    Set<Trait> implied() {
+        return switch (this) {
+            case DEAD_LETTERS -> Set.of(SHARE_GROUPS);
+            case BALANCER, TIERING -> Set.of(METADATA_DIR);
+            case SLOWDOWN ->
+                    Set.of(
+                            CALM,
+                            TWO_LOG_DIRS,
+                            ONE_CONTROLLER,
+                            SHORT_TIMEOUTS,
+                            TWO_REPLICAS,
+                            MIN_ISR_ONE);
+            default -> Set.of();
+        };
+    }
+
+    /// Returns the earlier traits that a seed with this one cannot have.
+    Set<Trait> excluded() {
+        return switch (this) {
+            // No older release has share.version 2.
+            case DEAD_LETTERS -> Set.of(UPGRADE);
+            // Its bounds on latency hold only while no leader changes.
+            case SLOWDOWN -> Set.of(TOPIC_CHANGES, UNCLEAN_ELECTIONS, UPGRADE, BALANCER, TIERING);
+            default -> Set.of();
+        };
+    }
+}
