@@ -10,7 +10,32 @@ import java.util.List;
 public enum Exemption {
     // Logs
 
-    // The metadata quorum
+    STATE_OF_DELETED_RECORDS(
+            "PRODUCERS_MATCH",
+            "A producer whose last batch or open transaction is below an earlier log start offset",
+            "Its state is deleted with the records, even if a crash brings them back"),
+
+    PRODUCER_CLEANED_AND_TRUNCATED(
+            "PRODUCERS_MATCH",
+            "A producer whose last remaining batch was cleaned away before a truncation",
+            "No batch is left to rebuild its state from"),
+
+    UNFLUSHED_GAP_IN_COMPACTED_LOG(
+            "RECOVERED_RECORDS_MATCH",
+            "An unflushed batch of a compacted log is missing after a power loss, but later ones are not",
+            "Recovery cannot tell the gap from compaction, and neither can Kafka"),
+
+    // Consumer lag
+
+    RECENTLY_COMPACTED_RECORD(
+            "LagIsTrue",
+            "The age of a record that compaction removed within two recheck intervals",
+            "Timestamps are cached for that long"),
+
+    ABORTED_DURING_LAG_LOOKUP(
+            "LagIsTrue",
+            "The age of a record whose transaction was aborted during the lookup",
+            "A lookup gets the last stable offset only once"),
 
     // Replication and durability
 
@@ -48,6 +73,31 @@ public enum Exemption {
 
     // Groups and share groups
 
+    DEAD_LETTERS_WERE_DISABLED(
+            "DeadLetterAtLeastOnce",
+            "A record that was never ARCHIVING, in a run that has disabled dead-letter topics",
+            "It may have been archived while they were disabled"),
+
+    DELETED_BEFORE_DEAD_LETTER(
+            "DeadLetterAtLeastOnce",
+            "A record that may have been deleted from its log",
+            "The start offset of the group follows that of the log"),
+
+    DELIVERIES_IN_LOST_RESPONSES(
+            "NoRecordSkipped",
+            "A record that reaches its delivery limit if each lost fetch response contained it",
+            "A delivery counts even if the member never receives it"),
+
+    SHARE_SESSION_ENDED(
+            "OneHolderPerRecord",
+            "Two holders, of which one may have lost its share session",
+            "Closing a session releases its records"),
+
+    MEMBER_MAY_HAVE_EXPIRED(
+            "ONE_OWNER, ONE_WORKER, ONCE_IN_A_PROCESS, OneOwnerPerPartition, OneRolePerProcess",
+            "A member whose session or rebalance timeout may have passed",
+            "The coordinator may have removed it, and it learns that only from its next heartbeat"),
+
     // Tiered storage
 
     READ_FROM_LOST_COPY(
@@ -56,6 +106,21 @@ public enum Exemption {
             "The offset is beyond that replica's log until it has caught up"),
 
     // The balancer
+
+    WHOLE_RACK_VACATED(
+            "MovesKeepRacks",
+            "A replica leaves a rack whose brokers are all drained or dead",
+            "The rack has no broker that could take it"),
+
+    MOVES_OF_FENCED_BROKER(
+            "MovesArePaced",
+            "The moves of a fenced broker, and for a rebuild those that only wait for one",
+            "They copy nothing"),
+
+    SIZES_NOT_REPORTED(
+            "MovesFitDisks, OperatorWins",
+            "Neither the load reports nor the metadata reveal the true sizes on a target",
+            "The planner can act only on its input"),
 
     // Progress and latency
     ;

@@ -13,7 +13,7 @@ import java.util.ArrayDeque;
 public final class SimLoop extends SimQueue {
     /// The invariant that a loop never flushes, and outside a detached call waits neither for a
     /// disk nor for a lock that is held during disk I/O.
-    public static final String LOOPS_NEVER_WAIT = "LoopsNeverWait";
+    public static final NamedInvariant LOOPS_NEVER_WAIT = NamedInvariant.of("LoopsNeverWait");
 
     private static final long OVERDUE_MS_MIN = 20;
     private static final long OVERDUE_MS_MAX = 40;

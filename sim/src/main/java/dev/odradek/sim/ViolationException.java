@@ -7,27 +7,41 @@ import org.jspecify.annotations.Nullable;
 public final class ViolationException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    private final String invariant;
+    private final transient NamedInvariant invariant;
 
-    /// @param invariant the name of the invariant, identical for all its violations
     /// @param format a description of the observed state, for [String#format]
-    public ViolationException(String invariant, String format, @Nullable Object... values) {
+    public ViolationException(NamedInvariant invariant, String format, @Nullable Object... values) {
         super(invariant + ": " + String.format(Locale.ROOT, format, values));
         this.invariant = invariant;
     }
 
-    /// Returns a violation that an assertion or an exception has revealed.
+    public ViolationException(String invariant, String format, @Nullable Object... values) {
+        this(NamedInvariant.of(invariant), format, values);
+    }
+
     public static ViolationException causedBy(String invariant, Throwable cause) {
+        return causedBy(NamedInvariant.of(invariant), cause);
+    }
+
+    /// Returns a violation that an assertion or an exception has revealed.
+    public static ViolationException causedBy(NamedInvariant invariant, Throwable cause) {
         var violation = new ViolationException(invariant, "%s", cause.getMessage());
         violation.initCause(cause);
         return violation;
     }
 
-    public String invariant() {
+    public NamedInvariant invariant() {
         return invariant;
     }
 
     /// @throws ViolationException if `holds` is false
+    public static void check(
+            boolean holds, NamedInvariant invariant, String format, @Nullable Object... values) {
+        if (!holds) {
+            throw new ViolationException(invariant, format, values);
+        }
+    }
+
     public static void check(
             boolean holds, String invariant, String format, @Nullable Object... values) {
         if (!holds) {

@@ -25,18 +25,18 @@ final class PlantedShareBugs {
                             .describedAs(
                                     "KAFKA-18494: a new leader skips delivered records that have no persisted state")
                             .plantedBy(dropStore(IN_FLIGHT, "load", "unknownFrom"))
-                            .foundBy(ShareInvariant.NOTHING_SKIPPED.toString(), 4, LONG),
+                            .foundBy(ShareInvariant.NOTHING_SKIPPED, 4, LONG),
                     bug(SHARE_GROUPS, "HANDED_OUT_WHILE_IT_IS_WRITTEN")
                             .describedAs(
                                     "KAFKA-18084: released records are delivered before the release is persisted")
                             .plantedBy(
                                     dropLoad("broker.share.RecordRange", "isAvailable", "change"))
-                            .foundBy(ShareInvariant.ONE_HOLDER.toString(), 2, LONG),
+                            .foundBy(ShareInvariant.ONE_HOLDER, 2, LONG),
                     bug(SHARE_GROUPS, "HELD_WITHOUT_A_TIME_LIMIT")
                             .describedAs("KAFKA-18084: acquisition locks never expire")
                             .plantedBy(
                                     dropCall("broker.share.SharePartition", "acquire", "expireAt"))
-                            .foundBy(ShareInvariant.NOTHING_SKIPPED.toString(), 2, LONG),
+                            .foundBy(ShareInvariant.NOTHING_SKIPPED, 2, LONG),
                     bug(SHARE_GROUPS, "READERS_EPOCH_FORGOTTEN")
                             .describedAs(
                                     "KAFKA-17796: share coordinators do not keep the epoch of a leader that reads")
@@ -47,7 +47,7 @@ final class PlantedShareBugs {
                                     "KAFKA-19972: deliveries are not counted, so a poison record never expires")
                             .plantedBy(
                                     dropStore("broker.share.Acquisition", "lock", "deliveryCount"))
-                            .foundBy(ShareInvariant.DELIVERY_LIMIT.toString(), 1, LONG),
+                            .foundBy(ShareInvariant.DELIVERY_LIMIT, 1, LONG),
                     bug(SHARE_GROUPS, "ARCHIVED_WITHOUT_DEAD_LETTER")
                             .describedAs(
                                     "a rejected record is archived without a dead-letter record")
@@ -61,12 +61,12 @@ final class PlantedShareBugs {
                             .describedAs(
                                     "KAFKA-20742: a group skips the records that an added partition gets before the first fetch")
                             .plantedBy(dropCall(LIFECYCLE, "initialize", "isAdded"))
-                            .foundBy(ShareInvariant.NOTHING_SKIPPED.toString(), 1, LONG),
+                            .foundBy(ShareInvariant.NOTHING_SKIPPED, 1, LONG),
                     bug(LOST_POSITIONS, "DELETED_RECORDS_AWAITED")
                             .describedAs(
                                     "Kafka 4.3: a new leader keeps reading before the log start offset")
                             .plantedBy(dropCall(IN_FLIGHT, "onLogStart", "skipUnknownGaps"))
-                            .foundBy(ShareInvariant.NOTHING_SKIPPED.toString(), 9, LONG),
+                            .foundBy(ShareInvariant.NOTHING_SKIPPED, 9, LONG),
                     bug(LOST_POSITIONS, "LATE_WRITE_LOWERS_THE_START")
                             .describedAs("Kafka 4.3: a late write lowers the start offset")
                             .plantedBy(dropCall(STATE_HANDLERS, "write", "keepPosition"))

@@ -3,6 +3,8 @@ package dev.odradek.groups.consumer;
 import dev.odradek.groups.GroupScenario;
 import dev.odradek.groups.GroupScenario.CapturedResponse;
 import dev.odradek.groups.ScenarioTopics;
+import dev.odradek.sim.Exemption;
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.Apis;
@@ -26,14 +28,14 @@ import org.jspecify.annotations.Nullable;
 /// Each member acts on the last response it received, however stale.
 final class ConsumerGroupSchedule {
     /// The invariants that must hold under any schedule.
-    enum GroupInvariant {
+    enum GroupInvariant implements NamedInvariant {
         /// No two members consider themselves the owner of a partition, among the members that
         /// cannot have timed out.
         ONE_OWNER,
         /// A partition is assigned to a new member only after it has been revoked. This is the
         /// coordinator's side of `ONE_OWNER`: its records never list a partition for two members.
         REVOKED_BEFORE_ASSIGNED,
-        /// A committed offset never decreases.
+        /// A committed offset never decreases or disappears.
         OFFSETS_GO_ON,
         /// Every request completes exactly once.
         ANSWERED_ONCE,
@@ -353,7 +355,7 @@ final class ConsumerGroupSchedule {
     private void check() {
         var owners = new HashMap<TopicPartitionId, Member>();
         for (Member member : members) {
-            if (isWithinTimeouts(member)) {
+            if (!Exemption.MEMBER_MAY_HAVE_EXPIRED.appliesIf(!isWithinTimeouts(member))) {
                 for (TopicPartitionId partition : member.owned.keySet()) {
                     Member other = owners.put(partition, member);
                     require(
@@ -396,11 +398,13 @@ final class ConsumerGroupSchedule {
         if (!pending.isDone() || pending.isFailed()) {
             return;
         }
+        var missing = new HashSet<>(committed.keySet());
         for (var topic : pending.get().groups().getFirst().topics()) {
             for (var partition : topic.partitions()) {
                 var id =
                         new TopicPartitionId(
                                 ScenarioTopics.id(topic.name()), partition.partitionIndex());
+                missing.remove(id);
                 Long before = committed.put(id, partition.committedOffset());
                 require(
                         GroupInvariant.OFFSETS_GO_ON,
@@ -413,6 +417,7 @@ final class ConsumerGroupSchedule {
                                 + partition);
             }
         }
+        require(GroupInvariant.OFFSETS_GO_ON, missing.isEmpty(), "no offsets for " + missing);
     }
 
     private void settle() {
@@ -443,6 +448,6 @@ final class ConsumerGroupSchedule {
     }
 
     private static void require(GroupInvariant invariant, boolean holds, String details) {
-        ViolationException.check(holds, invariant.name(), "%s", details);
+        ViolationException.check(holds, invariant, "%s", details);
     }
 }

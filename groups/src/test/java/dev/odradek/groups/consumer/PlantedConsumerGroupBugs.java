@@ -2,13 +2,19 @@ package dev.odradek.groups.consumer;
 
 import static dev.odradek.sim.planted.CodeEdit.dropCall;
 import static dev.odradek.sim.planted.CodeEdit.dropStore;
+import static dev.odradek.sim.planted.CodeEdit.replaceCall;
 import static dev.odradek.sim.planted.PlantedBug.Tier.BUILD;
 import static dev.odradek.sim.planted.PlantedBug.Tier.LONG;
 import static dev.odradek.sim.planted.PlantedBug.bug;
 
 import dev.odradek.groups.consumer.ConsumerGroupSchedule.GroupInvariant;
+import dev.odradek.groups.directory.ClaimedMember;
+import dev.odradek.groups.directory.Group;
+import dev.odradek.groups.heartbeat.HeartbeatMember;
 import dev.odradek.sim.planted.PlantedBug;
+import dev.odradek.wire.ErrorCode;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Planted bugs in the consumer group coordinator.
 final class PlantedConsumerGroupBugs {
@@ -21,7 +27,7 @@ final class PlantedConsumerGroupBugs {
                             .plantedBy(
                                     dropCall(
                                             "groups.consumer.Reconciliation", "advance", "isOwned"))
-                            .foundBy(GroupInvariant.REVOKED_BEFORE_ASSIGNED.name(), 1, BUILD),
+                            .foundBy(GroupInvariant.REVOKED_BEFORE_ASSIGNED, 1, BUILD),
                     bug(36, "SESSIONS_FORGOTTEN_BY_A_NEW_COORDINATOR")
                             .describedAs(
                                     "KAFKA-12890: a new coordinator never expires dead members")
@@ -30,7 +36,28 @@ final class PlantedConsumerGroupBugs {
                                             "groups.consumer.ConsumerGroups",
                                             "onLoaded",
                                             "startTimers"))
-                            .foundBy(GroupInvariant.SETTLES.name(), 1, BUILD),
+                            .foundBy(GroupInvariant.SETTLES, 1, BUILD),
+                    bug(38, "REVOCATION_NOT_AWAITED")
+                            .describedAs(
+                                    "KIP-848: a partition counts as revoked before its owner confirms that")
+                            .plantedBy(
+                                    dropCall("groups.consumer.Reconciliation", "next", "mayOwnAny"))
+                            .foundBy(GroupInvariant.ONE_OWNER, 3, BUILD),
+                    bug(38, "OFFSETS_OF_ANY_MEMBER_COMMITTED")
+                            .describedAs(
+                                    "KIP-848: a removed member overwrites the offsets of its successor")
+                            .plantedBy(
+                                    replaceCall(
+                                            "groups.consumer.ConsumerGroup",
+                                            "checkCommit",
+                                            "checkCommit",
+                                            "groups.consumer.PlantedConsumerGroupBugs#acceptCommit"))
+                            .foundBy(GroupInvariant.OFFSETS_GO_ON, 9, BUILD),
+                    bug(38, "REQUESTS_DROPPED_ON_UNLOAD")
+                            .describedAs(
+                                    "a coordinator that resigns leaves requests without a response")
+                            .plantedBy(dropCall("groups.shard.ShardCore", "unload", "fail"))
+                            .foundBy(GroupInvariant.ANSWERED_ONCE, 1, BUILD),
                     bug(38, "AT_REST_FOR_EVER")
                             .describedAs("an idle member is never woken for a new assignment")
                             .plantedBy(
@@ -38,12 +65,12 @@ final class PlantedConsumerGroupBugs {
                                             "groups.consumer.HeartbeatFastPath",
                                             "invalidate",
                                             "byGroup"))
-                            .foundBy(GroupInvariant.SETTLES.name(), 1, BUILD),
+                            .foundBy(GroupInvariant.SETTLES, 1, BUILD),
                     bug(38, "NO_REBALANCE_WHEN_A_MEMBER_GOES")
                             .describedAs("the partitions of a removed member are not reassigned")
                             .plantedBy(
                                     dropCall("groups.consumer.Members", "remove", "maybeBumpEpoch"))
-                            .foundBy(GroupInvariant.SETTLES.name(), 2, BUILD));
+                            .foundBy(GroupInvariant.SETTLES, 2, BUILD));
 
     /// For [SubscriptionSchedule].
     static final List<PlantedBug> IN_SUBSCRIPTIONS =
@@ -56,7 +83,7 @@ final class PlantedConsumerGroupBugs {
                                             "groups.consumer.RegexSubscriptions",
                                             "onResolved",
                                             "hasUnsubscribedTargets"))
-                            .foundBy(GroupInvariant.SETTLES.name(), 95, LONG),
+                            .foundBy(GroupInvariant.SETTLES, 95, LONG),
                     bug(38, "NO_ASSIGNMENT_AMONG_CLASSIC_MEMBERS")
                             .describedAs(
                                     "a group with only classic members computes no new assignment")
@@ -65,7 +92,7 @@ final class PlantedConsumerGroupBugs {
                                             "groups.consumer.Members",
                                             "assignForClassicMembers",
                                             "assign"))
-                            .foundBy(GroupInvariant.SETTLES.name(), 3, BUILD),
+                            .foundBy(GroupInvariant.SETTLES, 3, BUILD),
                     bug(38, "TOPICS_UNWATCHED_AMONG_CLASSIC_MEMBERS")
                             .describedAs("a group with only classic members ignores topic changes")
                             .plantedBy(
@@ -73,7 +100,12 @@ final class PlantedConsumerGroupBugs {
                                             "groups.consumer.Members",
                                             "assignForClassicMembers",
                                             "maybeBumpEpoch"))
-                            .foundBy(GroupInvariant.SETTLES.name(), 3, BUILD));
+                            .foundBy(GroupInvariant.SETTLES, 3, BUILD));
 
     private PlantedConsumerGroupBugs() {}
+
+    static ErrorCode acceptCommit(
+            Group group, ClaimedMember caller, @Nullable HeartbeatMember member) {
+        return ErrorCode.NONE;
+    }
 }

@@ -225,7 +225,7 @@ final class SubscriptionSchedule {
                         .toList();
         if (!owned.equals(List.copyOf(subscribed))) {
             throw new ViolationException(
-                    GroupInvariant.SETTLES.name(),
+                    GroupInvariant.SETTLES,
                     "owned partitions %s differ from subscribed partitions %s",
                     owned,
                     subscribed);

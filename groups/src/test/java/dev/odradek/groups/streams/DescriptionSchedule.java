@@ -9,6 +9,7 @@ import static dev.odradek.groups.streams.StreamsRequests.joinRequest;
 import dev.odradek.groups.GroupScenario;
 import dev.odradek.groups.GroupScenario.CapturedResponse;
 import dev.odradek.groups.shard.CoordinatorRecord;
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
@@ -25,7 +26,7 @@ import java.util.Random;
 /// calls fail or overtake each other and the log is slow, fails, or moves to another node.
 final class DescriptionSchedule {
     /// The invariants that must hold under any schedule.
-    enum DescriptionInvariant {
+    enum DescriptionInvariant implements NamedInvariant {
         /// While the plug-in has a description, the log says that it may have one.
         NO_ORPHAN,
         /// While the log says that the description is stored, the plug-in has it.
@@ -142,7 +143,7 @@ final class DescriptionSchedule {
     private void require(DescriptionInvariant invariant, boolean holds) {
         ViolationException.check(
                 holds,
-                invariant.name(),
+                invariant,
                 "the log has epoch %d; the plug-in has a description: %b",
                 storedEpoch(scenario.log()),
                 plugin.isStored());

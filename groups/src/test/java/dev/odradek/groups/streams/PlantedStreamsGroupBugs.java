@@ -1,6 +1,7 @@
 package dev.odradek.groups.streams;
 
 import static dev.odradek.sim.planted.CodeEdit.dropCall;
+import static dev.odradek.sim.planted.CodeEdit.replaceCall;
 import static dev.odradek.sim.planted.PlantedBug.Tier.BUILD;
 import static dev.odradek.sim.planted.PlantedBug.bug;
 
@@ -18,7 +19,7 @@ final class PlantedStreamsGroupBugs {
                             .describedAs("KIP-345: an instance ID has two members")
                             .plantedBy(
                                     dropCall("groups.streams.StreamsGroup", "staticMember", "get"))
-                            .foundBy(GroupInvariant.ONE_MEMBER_PER_INSTANCE.name(), 1, BUILD),
+                            .foundBy(GroupInvariant.ONE_MEMBER_PER_INSTANCE, 1, BUILD),
                     bug(38, "STATIC_RESTART_REBALANCES")
                             .describedAs(
                                     "KIP-345: a static member with a new address causes a rebalance")
@@ -27,7 +28,7 @@ final class PlantedStreamsGroupBugs {
                                             "groups.streams.HeartbeatProcessor",
                                             "process",
                                             "isAssignedLike"))
-                            .foundBy(GroupInvariant.RESTART_KEEPS_TASKS.name(), 1, BUILD),
+                            .foundBy(GroupInvariant.RESTART_KEEPS_TASKS, 1, BUILD),
                     bug(38, "STATIC_TARGET_LOST")
                             .describedAs(
                                     "KIP-345: a restarted static member has no target assignment")
@@ -37,7 +38,21 @@ final class PlantedStreamsGroupBugs {
                                             "replacement",
                                             "target",
                                             "dev.odradek.groups.streams.StreamsGroup"))
-                            .foundBy(GroupInvariant.RESTART_KEEPS_TASKS.name(), 1, BUILD),
+                            .foundBy(GroupInvariant.RESTART_KEEPS_TASKS, 1, BUILD),
+                    bug(38, "REQUESTS_DROPPED_ON_UNLOAD")
+                            .describedAs(
+                                    "a coordinator that resigns leaves requests without a response")
+                            .plantedBy(dropCall("groups.shard.ShardCore", "unload", "fail"))
+                            .foundBy(GroupInvariant.ANSWERED_ONCE, 1, BUILD),
+                    bug(38, "SESSIONS_FORGOTTEN_BY_A_NEW_COORDINATOR")
+                            .describedAs(
+                                    "KAFKA-12890: a new coordinator never expires dead members")
+                            .plantedBy(
+                                    dropCall(
+                                            "groups.streams.StreamsGroups",
+                                            "onLoaded",
+                                            "startTimers"))
+                            .foundBy(GroupInvariant.SETTLES, 1, BUILD),
                     bug(38, "STANDBY_PROMOTED_TOO_EARLY")
                             .describedAs(
                                     "KIP-1071: a task becomes active while another member runs it")
@@ -46,7 +61,7 @@ final class PlantedStreamsGroupBugs {
                                             "groups.streams.TaskReconciliation",
                                             "available",
                                             "isActive"))
-                            .foundBy(GroupInvariant.ONE_WORKER.name(), 1, BUILD),
+                            .foundBy(GroupInvariant.ONE_WORKER, 1, BUILD),
                     bug(38, "ROLE_CHANGED_ACROSS_THREADS")
                             .describedAs(
                                     "KAFKA-4175: a thread gets a task that its process has in another role")
@@ -55,7 +70,7 @@ final class PlantedStreamsGroupBugs {
                                             "groups.streams.TaskReconciliation",
                                             "isHeldByAnotherThread",
                                             "hasBeyond"))
-                            .foundBy(GroupInvariant.ONCE_IN_A_PROCESS.name(), 1, BUILD));
+                            .foundBy(GroupInvariant.ONCE_IN_A_PROCESS, 1, BUILD));
 
     /// For [DescriptionSchedule].
     static final List<PlantedBug> IN_DESCRIPTIONS =
@@ -64,18 +79,38 @@ final class PlantedStreamsGroupBugs {
                             .describedAs("KIP-1331: the plug-in is called before the log says so")
                             .plantedBy(
                                     dropCall("groups.streams.DescriptionCalls", "change", "write"))
-                            .foundBy(DescriptionInvariant.NO_ORPHAN.name(), 1, BUILD),
+                            .foundBy(DescriptionInvariant.NO_ORPHAN, 1, BUILD),
                     bug(36, "DESCRIPTION_OUTLIVES_GROUP")
                             .describedAs(
                                     "KIP-1331: a group is deleted although its description remains")
                             .plantedBy(
                                     dropCall("groups.GroupDeletion", "deleteGroup", "isRequired"))
-                            .foundBy(DescriptionInvariant.NO_ORPHAN.name(), 1, BUILD),
+                            .foundBy(DescriptionInvariant.NO_ORPHAN, 1, BUILD),
+                    bug(36, "ABANDONED_CALL_NOT_REPORTED")
+                            .describedAs(
+                                    "KIP-1331: a request gets no response if its records are not committed")
+                            .plantedBy(
+                                    dropCall("groups.streams.DescriptionCalls$1", "fail", "fail"))
+                            .foundBy(DescriptionInvariant.ANSWERED_ONCE, 1, BUILD),
+                    bug(36, "REJECTED_DESCRIPTION_MARKED_STORED")
+                            .describedAs(
+                                    "KIP-1331: a description counts as stored although the plug-in rejected it")
+                            .plantedBy(
+                                    replaceCall(
+                                            "groups.streams.DescriptionUpdates",
+                                            "onOutcome",
+                                            "withFailed",
+                                            "groups.streams.PlantedStreamsGroupBugs#markStored"))
+                            .foundBy(DescriptionInvariant.STORED_IS_PRESENT, 2, BUILD),
                     bug(36, "DESCRIPTION_NEVER_EXPIRES")
                             .describedAs("KIP-1331: a group with a description never expires")
                             .plantedBy(
                                     dropCall("groups.streams.StreamsGroups", "onExpiry", "cleanUp"))
-                            .foundBy(DescriptionInvariant.CLEANED_UP.name(), 1, BUILD));
+                            .foundBy(DescriptionInvariant.CLEANED_UP, 1, BUILD));
 
     private PlantedStreamsGroupBugs() {}
+
+    static DescriptionEpochs markStored(DescriptionEpochs epochs, int epoch) {
+        return epochs.withStored(epoch);
+    }
 }

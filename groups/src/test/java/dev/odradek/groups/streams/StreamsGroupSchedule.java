@@ -5,6 +5,8 @@ import static dev.odradek.groups.streams.StreamsRequests.CHANGELOG;
 import dev.odradek.groups.GroupScenario;
 import dev.odradek.groups.GroupScenario.CapturedResponse;
 import dev.odradek.groups.shard.CoordinatorRecord;
+import dev.odradek.sim.Exemption;
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.coordinator.StreamsGroupMemberMetadataKey;
@@ -27,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// however stale.
 final class StreamsGroupSchedule {
     /// The invariants that must hold under any schedule.
-    enum GroupInvariant {
+    enum GroupInvariant implements NamedInvariant {
         /// No two members have the same active task, among the members that cannot have timed out.
         ONE_WORKER,
         /// No process has a task twice, even as a standby, because its threads share a state
@@ -288,7 +290,7 @@ final class StreamsGroupSchedule {
         var workers = new HashMap<TaskId, Member>();
         var places = new HashSet<String>();
         for (Member member : members) {
-            if (!isWithinTimeouts(member)) {
+            if (Exemption.MEMBER_MAY_HAVE_EXPIRED.appliesIf(!isWithinTimeouts(member))) {
                 continue;
             }
             for (TaskId task : member.owned.active()) {
@@ -385,6 +387,6 @@ final class StreamsGroupSchedule {
     }
 
     private static void require(GroupInvariant invariant, boolean holds, String details) {
-        ViolationException.check(holds, invariant.name(), "%s", details);
+        ViolationException.check(holds, invariant, "%s", details);
     }
 }

@@ -1,10 +1,11 @@
 package dev.odradek.log.node;
 
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import org.jspecify.annotations.Nullable;
 
 /// The invariants of [LogSchedule], [TieredLogSchedule] and [WriteBackSchedule].
-enum LogInvariant {
+enum LogInvariant implements NamedInvariant {
     /// A log that was flushed still exists after a crash, with its topic ID.
     FLUSHED_LOG_KEPT,
     /// A log still has its flushed records after a power cut, and all after a process crash.
@@ -40,11 +41,11 @@ enum LogInvariant {
         try {
             assertions.run();
         } catch (AssertionError e) {
-            throw ViolationException.causedBy(name(), e);
+            throw ViolationException.causedBy(this, e);
         }
     }
 
     void check(boolean holds, String format, @Nullable Object... values) {
-        ViolationException.check(holds, name(), format, values);
+        ViolationException.check(holds, this, format, values);
     }
 }

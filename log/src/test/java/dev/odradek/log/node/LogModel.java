@@ -2,6 +2,7 @@ package dev.odradek.log.node;
 
 import dev.odradek.log.LogOffsets;
 import dev.odradek.log.epoch.EpochEntry;
+import dev.odradek.sim.Exemption;
 import dev.odradek.sim.ViolationException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -344,7 +345,7 @@ final class LogModel {
                     offsets.logEndOffset() < endAtLeast(current, powerCut)
                             ? LogInvariant.FLUSHED_RECORDS_KEPT
                             : LogInvariant.RECOVERED_RECORDS_MATCH;
-            throw new ViolationException(broken.name(), "the recovered log %s", problem);
+            throw new ViolationException(broken, "the recovered log %s", problem);
         }
         checkRecoveredOffsets(offsets, checkedStart);
         long foundEnd = offsets.logEndOffset();
@@ -442,7 +443,8 @@ final class LogModel {
     }
 
     private boolean isLost(ModelBatch batch, Version version, boolean powerCut) {
-        return compacts && powerCut && batch.nextOffset() > version.durableOffset;
+        return Exemption.UNFLUSHED_GAP_IN_COMPACTED_LOG.appliesIf(
+                compacts && powerCut && batch.nextOffset() > version.durableOffset);
     }
 
     /// The offset below which no record of this version may be lost.

@@ -27,6 +27,7 @@ import dev.odradek.log.retain.RetentionConfig;
 import dev.odradek.log.segment.SegmentConfig;
 import dev.odradek.sim.DiskCall;
 import dev.odradek.sim.DiskError;
+import dev.odradek.sim.Exemption;
 import dev.odradek.sim.MetadataOrder;
 import dev.odradek.sim.NodeCrashed;
 import dev.odradek.sim.SimDisk;
@@ -745,7 +746,7 @@ final class LogSchedule implements DiskSchedule {
                 continue;
             }
             ModelProducers.Producer now = left.getOrDefault(found.producerId(), producer);
-            if (model.areProducersForgotten() && !lastBatchRemains(producer, left)) {
+            if (isForgotten(producer, left)) {
                 continue;
             }
             assertThat((int) found.epoch()).as("epoch: %s", found).isIn(producer.epoch, now.epoch);
@@ -768,11 +769,18 @@ final class LogSchedule implements DiskSchedule {
             }
         }
         for (ModelProducers.Producer producer : expected.values()) {
-            boolean known = !model.areProducersForgotten() || lastBatchRemains(producer, left);
-            if (known && producer.lastOffset >= model.startReached()) {
+            if (!isForgotten(producer, left)
+                    && !Exemption.STATE_OF_DELETED_RECORDS.appliesIf(
+                            producer.lastOffset < model.startReached())) {
                 assertThat(seen).as("producers").contains(producer.id);
             }
         }
+    }
+
+    private boolean isForgotten(
+            ModelProducers.Producer producer, Map<Long, ModelProducers.Producer> left) {
+        return Exemption.PRODUCER_CLEANED_AND_TRUNCATED.appliesIf(
+                model.areProducersForgotten() && !lastBatchRemains(producer, left));
     }
 
     /// Whether the producer's last batch remains in the log, possibly as an empty batch.
@@ -786,7 +794,9 @@ final class LogSchedule implements DiskSchedule {
     /// remains.
     private int forgottenSequence(ModelProducers.Producer producer) {
         ModelBatch last = producer.lastBatch;
-        return last == null || last.lastOffset() < model.startReached()
+        return last == null
+                        || Exemption.STATE_OF_DELETED_RECORDS.appliesIf(
+                                last.lastOffset() < model.startReached())
                 ? -1
                 : producer.lastSequence;
     }

@@ -1,6 +1,8 @@
 package dev.odradek.log.node;
 
 import static dev.odradek.log.node.LogInvariant.ABORTED_TRANSACTIONS_MATCH;
+import static dev.odradek.log.node.LogInvariant.COMPACTION_CORRECT;
+import static dev.odradek.log.node.LogInvariant.CONTENT_MATCHES;
 import static dev.odradek.log.node.LogInvariant.EPOCHS_MATCH;
 import static dev.odradek.log.node.LogInvariant.FLUSHED_LOG_KEPT;
 import static dev.odradek.log.node.LogInvariant.FLUSHED_RECORDS_KEPT;
@@ -29,14 +31,14 @@ final class PlantedLogBugs {
                             .describedAs(
                                     "KAFKA-3968: a flush does not sync the name of a new segment")
                             .plantedBy(dropCall("log.LogFlush", "forceFiles", "syncDirectory"))
-                            .foundBy(FLUSHED_RECORDS_KEPT.name(), 117, LONG)
+                            .foundBy(FLUSHED_RECORDS_KEPT, 117, LONG)
                             .missedByUnitTests(),
                     bug(17, "PARTITION_NAME_NOT_SYNCED")
                             .describedAs(
                                     "KAFKA-3968: a flush does not sync the name of a new log's directory")
                             .plantedBy(
                                     dropCall("log.LogFlush", "forceFiles", "syncParentDirectory"))
-                            .foundBy(FLUSHED_LOG_KEPT.name(), 91, LONG)
+                            .foundBy(FLUSHED_LOG_KEPT, 91, LONG)
                             .missedByUnitTests(),
                     bug(17, "TOPIC_ID_NOT_FLUSHED")
                             .describedAs(
@@ -47,14 +49,27 @@ final class PlantedLogBugs {
                                             "forceFiles",
                                             "force",
                                             "dev.odradek.log.checkpoint.PartitionMetadata"))
-                            .foundBy(FLUSHED_LOG_KEPT.name(), 5, BUILD)
+                            .foundBy(FLUSHED_LOG_KEPT, 5, BUILD)
                             .missedByUnitTests(),
                     bug(17, "RECOVERED_RECORDS_NOT_FLUSHED")
                             .describedAs(
                                     "KAFKA-10101: recovered records are served before they are durable")
                             .plantedBy(dropCall("log.recover.LogRecovery", "run", "forceFrom"))
-                            .foundBy(FLUSHED_RECORDS_KEPT.name(), 323, LONG)
+                            .foundBy(FLUSHED_RECORDS_KEPT, 323, LONG)
                             .missedByUnitTests(),
+                    bug(35, "OBSOLETE_RECORDS_KEPT")
+                            .describedAs(
+                                    "the cleaner advances its checkpoint but keeps superseded records")
+                            .plantedBy(dropCall("log.compact.BatchFilter", "isRetained", "get"))
+                            .foundBy(COMPACTION_CORRECT, 97, BUILD),
+                    bug(11, "START_NOT_MOVED")
+                            .describedAs(
+                                    "KAFKA-9491: a full truncation leaves the log's start where it was")
+                            .plantedBy(
+                                    dropStore("log.LogTrimmer", "begin", "startOffset"),
+                                    dropCall(
+                                            "log.LogState", "truncating", "dropRemoteUnlessTiered"))
+                            .foundBy(CONTENT_MATCHES, 3, BUILD),
                     bug(17, "INDEX_NOT_FLUSHED")
                             .describedAs("KAFKA-20979: indexes are not flushed with their segment")
                             .plantedBy(
@@ -63,7 +78,7 @@ final class PlantedLogBugs {
                                             "log.segment.SegmentIndexes",
                                             "forceWritten",
                                             "forceWritten"))
-                            .foundBy(LOOKUPS_MATCH.name(), 11, BUILD)
+                            .foundBy(LOOKUPS_MATCH, 11, BUILD)
                             .missedByUnitTests(),
                     bug(17, "CHECKPOINT_AHEAD_OF_THE_INDEXES")
                             .describedAs(
@@ -74,7 +89,7 @@ final class PlantedLogBugs {
                                             "complete",
                                             "heldBack",
                                             "log.node.PlantedCode#notHeldBack"))
-                            .foundBy(LOOKUPS_MATCH.name(), 153, LONG)
+                            .foundBy(LOOKUPS_MATCH, 153, LONG)
                             .missedByUnitTests(),
                     bug(16, "EPOCHS_OF_ROLLED_SEGMENTS_LOST")
                             .describedAs(
@@ -84,7 +99,7 @@ final class PlantedLogBugs {
                                             "log.recover.LogRecovery",
                                             "run",
                                             "readUnflushedEpochs"))
-                            .foundBy(EPOCHS_MATCH.name(), 5, BUILD)
+                            .foundBy(EPOCHS_MATCH, 5, BUILD)
                             .missedByUnitTests(),
                     bug(16, "EPOCHS_NOT_FLUSHED")
                             .describedAs(
@@ -95,7 +110,7 @@ final class PlantedLogBugs {
                                             "write",
                                             "write",
                                             "log.node.PlantedCode#writeWithoutFlush"))
-                            .foundBy(RECOVERY_REPEATABLE.name(), 18, BUILD)
+                            .foundBy(RECOVERY_REPEATABLE, 18, BUILD)
                             .missedByUnitTests(),
                     bug(13, "HIGH_WATERMARK_NOT_FLUSHED")
                             .describedAs(
@@ -106,7 +121,7 @@ final class PlantedLogBugs {
                                             "write",
                                             "write",
                                             "log.node.PlantedCode#writeHighWatermarksWithoutFlush"))
-                            .foundBy(HIGH_WATERMARK_KEPT.name(), 3, BUILD)
+                            .foundBy(HIGH_WATERMARK_KEPT, 3, BUILD)
                             .missedByUnitTests(),
                     bug(18, "CLEAN_MARK_COMES_BACK")
                             .describedAs(
@@ -116,7 +131,7 @@ final class PlantedLogBugs {
                                             "log.checkpoint.CleanShutdownMarker",
                                             "delete",
                                             "syncDirectory"))
-                            .foundBy(LOOKUPS_MATCH.name(), 1314, BUILD)
+                            .foundBy(LOOKUPS_MATCH, 1314, BUILD)
                             .missedByUnitTests(),
                     bug(18, "TRUNCATION_KEEPS_THE_RECOVERY_POINT")
                             .describedAs(
@@ -124,7 +139,7 @@ final class PlantedLogBugs {
                             .plantedBy(
                                     dropCall("log.LogTrimmer", "truncateTo", "truncateTo"),
                                     dropCall("log.node.LogDirectory", "truncated", "lower"))
-                            .foundBy(FLUSHED_RECORDS_KEPT.name(), 17, BUILD)
+                            .foundBy(FLUSHED_RECORDS_KEPT, 17, BUILD)
                             .missedByUnitTests(),
                     bug(19, "FLUSH_FAILURE_FORGOTTEN")
                             .describedAs(
@@ -132,7 +147,7 @@ final class PlantedLogBugs {
                             .plantedBy(
                                     dropStore("log.LogFlush", "force", "failed"),
                                     dropCall("log.LogFlush", "flushRolledSoon", "failed"))
-                            .foundBy(LOOKUPS_MATCH.name(), 988, LONG)
+                            .foundBy(LOOKUPS_MATCH, 988, LONG)
                             .missedByUnitTests(),
                     bug(25, "EPOCHS_OF_LOST_RECORDS")
                             .describedAs(
@@ -143,12 +158,12 @@ final class PlantedLogBugs {
                                             "recordEpoch",
                                             "confirm",
                                             "log.node.PlantedCode#onlyLaterEpochs"))
-                            .foundBy(RECOVERY_REPEATABLE.name(), 333, LONG)
+                            .foundBy(RECOVERY_REPEATABLE, 333, LONG)
                             .missedByUnitTests(),
                     bug(3, "TRUNCATION_NOT_FLUSHED")
                             .describedAs("KAFKA-7164: truncated records reappear after newer ones")
                             .plantedBy(dropCall("log.LogTrimmer", "truncateTo", "forceTruncation"))
-                            .foundBy(RECOVERED_RECORDS_MATCH.name(), 2, BUILD)
+                            .foundBy(RECOVERED_RECORDS_MATCH, 2, BUILD)
                             .missedByUnitTests(),
                     bug(25, "TRANSACTION_INDEX_NOT_TRUNCATED")
                             .describedAs(
@@ -159,7 +174,7 @@ final class PlantedLogBugs {
                                             "truncateTo",
                                             "truncateTo",
                                             "dev.odradek.log.index.TransactionIndex"))
-                            .foundBy(ABORTED_TRANSACTIONS_MATCH.name(), 131, LONG)
+                            .foundBy(ABORTED_TRANSACTIONS_MATCH, 131, LONG)
                             .missedByUnitTests(),
                     bug(30, "SNAPSHOT_OF_LOST_RECORDS")
                             .describedAs(
@@ -169,13 +184,13 @@ final class PlantedLogBugs {
                                             "log.producer.ProducerStates",
                                             "restartAt",
                                             "deleteSnapshot"))
-                            .foundBy(PRODUCERS_MATCH.name(), 1366, LONG)
+                            .foundBy(PRODUCERS_MATCH, 1366, LONG)
                             .missedByUnitTests(),
                     bug(17, "SNAPSHOT_NOT_FLUSHED")
                             .describedAs(
                                     "KAFKA-9892: a power cut loses the producer snapshot of a clean shutdown")
                             .plantedBy(dropCall("log.LogMaintenance", "close", "syncDirectory"))
-                            .foundBy(PRODUCERS_MATCH.name(), 62, LONG)
+                            .foundBy(PRODUCERS_MATCH, 62, LONG)
                             .missedByUnitTests(),
                     bug(16, "CHECKPOINTS_OF_A_DROPPED_LOG")
                             .describedAs(
@@ -189,25 +204,25 @@ final class PlantedLogBugs {
                                             "log.node.LogCheckpoints",
                                             "removeStaleEntries",
                                             "writeHighWatermarks"))
-                            .foundBy(HIGH_WATERMARK_KEPT.name(), 27, BUILD)
+                            .foundBy(HIGH_WATERMARK_KEPT, 27, BUILD)
                             .missedByUnitTests(),
                     bug(35, "CLEANED_FOR_WHAT_IS_NOT_DURABLE")
                             .describedAs(
                                     "KAFKA-5490: the cleaner drops a batch before its successor is durable")
                             .plantedBy(dropCall("log.compact.Cleaning", "endScan", "makeDurable"))
-                            .foundBy(PRODUCERS_MATCH.name(), 11004, SEARCH)
+                            .foundBy(PRODUCERS_MATCH, 11004, SEARCH)
                             .missedByUnitTests(),
                     bug(17, "SWAP_NOT_SYNCED")
                             .describedAs(
                                     "KAFKA-3968 in the cleaner: the renames of a swap are not synced")
                             .plantedBy(dropCall("log.LogCompaction", "swap", "syncDirectory"))
-                            .foundBy(LOOKUPS_MATCH.name(), 15847, SEARCH)
+                            .foundBy(LOOKUPS_MATCH, 15847, SEARCH)
                             .missedByUnitTests(),
                     bug(17, "CLEANED_SEGMENT_NOT_FLUSHED")
                             .describedAs(
                                     "KAFKA-10101 in the cleaner: a segment is swapped in before it is durable")
                             .plantedBy(dropCall("log.compact.GroupRewrite", "finish", "force"))
-                            .foundBy(LOOKUPS_MATCH.name(), 246, LONG)
+                            .foundBy(LOOKUPS_MATCH, 246, LONG)
                             .missedByUnitTests());
 
     /// For [WriteBackSchedule].
@@ -222,7 +237,7 @@ final class PlantedLogBugs {
                                             "flush",
                                             "flush",
                                             "log.node.PlantedCode#flushAndBelieve"))
-                            .foundBy(FLUSHED_RECORDS_KEPT.name(), 10, BUILD)
+                            .foundBy(FLUSHED_RECORDS_KEPT, 10, BUILD)
                             .missedByUnitTests(),
                     bug(19, "FAILURE_BEFORE_THE_START_MISSED")
                             .describedAs(
@@ -232,7 +247,7 @@ final class PlantedLogBugs {
                                             "log.LogMaintenance",
                                             "hasUnflushedFromEarlierProcess",
                                             "hasUnflushedFromEarlierProcess"))
-                            .foundBy(FLUSHED_RECORDS_KEPT.name(), 62, BUILD)
+                            .foundBy(FLUSHED_RECORDS_KEPT, 62, BUILD)
                             .missedByUnitTests(),
                     bug(19, "REFUSED_WRITES_NOT_REPEATED")
                             .describedAs(
@@ -243,13 +258,13 @@ final class PlantedLogBugs {
                                             "force",
                                             "mayHideFailedWrites"),
                                     dropCall("log.recover.LogRecovery", "force", "forceAgain"))
-                            .foundBy(FLUSHED_RECORDS_KEPT.name(), 1, BUILD)
+                            .foundBy(FLUSHED_RECORDS_KEPT, 1, BUILD)
                             .missedByUnitTests(),
                     bug(19, "WRITES_OF_THE_DEAD_NOT_REPEATED")
                             .describedAs(
                                     "PostgreSQL's fsync of 2018: an error is lost with the process that saw it")
                             .plantedBy(dropCall("log.LogFlush", "forceFiles", "repeatWrites"))
-                            .foundBy(FLUSHED_RECORDS_KEPT.name(), 7, BUILD)
+                            .foundBy(FLUSHED_RECORDS_KEPT, 7, BUILD)
                             .missedByUnitTests());
 
     private PlantedLogBugs() {}

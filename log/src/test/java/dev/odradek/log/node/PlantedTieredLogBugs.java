@@ -22,12 +22,12 @@ final class PlantedTieredLogBugs {
                             .describedAs(
                                     "like KAFKA-15351: a restart moves the log start to the first local segment")
                             .plantedBy(dropCall("log.node.LogLoading", "request", "enabled"))
-                            .foundBy(REMOTE_RECORDS_KEPT.name(), 1, BUILD),
+                            .foundBy(REMOTE_RECORDS_KEPT, 1, BUILD),
                     bug(16, "RAISED_START_NOT_CHECKPOINTED")
                             .describedAs(
                                     "like Redpanda #27952: a crash undoes the expiry of remote records")
                             .plantedBy(dropCall("log.LogStartCheckpoint", "write", "writeLogStart"))
-                            .foundBy(LOG_START_KEPT.name(), 2, BUILD),
+                            .foundBy(LOG_START_KEPT, 2, BUILD),
                     bug(16, "SEGMENTS_DELETED_BEFORE_THE_CHECKPOINT")
                             .describedAs(
                                     "after a crash, deleted records that were never copied count as remote")
@@ -36,7 +36,7 @@ final class PlantedTieredLogBugs {
                                             "log.TieredRetention",
                                             "deleteBeforeStart",
                                             "writeIfPossible"))
-                            .foundBy(REMOTE_RECORDS_EXIST.name(), 19, BUILD),
+                            .foundBy(REMOTE_RECORDS_EXIST, 19, BUILD),
                     bug(16, "EPOCHS_OF_REMOTE_RECORDS_NOT_FLUSHED")
                             .describedAs(
                                     "like KAFKA-16541: local retention deletes the only durable trace of an epoch")
@@ -46,13 +46,13 @@ final class PlantedTieredLogBugs {
                                             "deleteCopied",
                                             "writeIfPossible"),
                                     dropCall("log.TieredRetention", "deleteFirst", "flushUpTo"))
-                            .foundBy(EPOCHS_MATCH.name(), 8, BUILD),
+                            .foundBy(EPOCHS_MATCH, 8, BUILD),
                     bug(17, "SNAPSHOT_AT_THE_LOCAL_START_NOT_FLUSHED")
                             .describedAs(
                                     "like KAFKA-9892: a power cut loses the producers of remote records")
                             .plantedBy(
                                     dropCall("log.TieredRetention", "deleteFirst", "makeDurable"))
-                            .foundBy(PRODUCERS_MATCH.name(), 8, BUILD),
+                            .foundBy(PRODUCERS_MATCH, 8, BUILD),
                     bug(17, "LOCAL_DELETION_NOT_SYNCED")
                             .describedAs(
                                     "like KAFKA-3968: a segment reappears without its producer snapshot")
@@ -61,27 +61,27 @@ final class PlantedTieredLogBugs {
                                             "log.RemovedSegments",
                                             "removeAfterRecords",
                                             "syncDirectory"))
-                            .foundBy(PRODUCERS_MATCH.name(), 331, LONG),
+                            .foundBy(PRODUCERS_MATCH, 331, LONG),
                     bug(17, "UNFLUSHED_SEGMENT_COPIED")
                             .describedAs(
                                     "a power cut removes records from the log that are in remote storage")
                             .plantedBy(dropCall("log.CopyCandidates", "next", "flushUpTo"))
-                            .foundBy(FLUSHED_RECORDS_KEPT.name(), 143, LONG),
+                            .foundBy(FLUSHED_RECORDS_KEPT, 143, LONG),
                     bug(16, "RESTART_WITHOUT_DURABLE_EPOCHS")
                             .describedAs(
                                     "like KAFKA-16541: a follower loses the epochs that it took from remote storage")
                             .plantedBy(dropCall("log.LogTrimmer", "restartFrom", "write"))
-                            .foundBy(EPOCHS_MATCH.name(), 55, BUILD),
+                            .foundBy(EPOCHS_MATCH, 55, BUILD),
                     bug(17, "RESTART_WITHOUT_DURABLE_PRODUCERS")
                             .describedAs(
                                     "like KAFKA-9892: a follower loses the producers that it took from remote storage")
                             .plantedBy(dropCall("log.LogTrimmer", "restartFrom", "addSnapshot"))
-                            .foundBy(PRODUCERS_MATCH.name(), 1, BUILD),
+                            .foundBy(PRODUCERS_MATCH, 1, BUILD),
                     bug(30, "SNAPSHOT_REBUILT_FROM_LOCAL_RECORDS_ONLY")
                             .describedAs(
                                     "like Aiven issue 649: a rebuilt snapshot lacks the producers of remote records")
                             .plantedBy(dropCall("log.BoundarySnapshots", "rebuild", "resume"))
-                            .foundBy(PRODUCERS_MATCH.name(), 581, LONG));
+                            .foundBy(PRODUCERS_MATCH, 581, LONG));
 
     private PlantedTieredLogBugs() {}
 }

@@ -13,6 +13,7 @@ import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.producer.ProducerSettings;
 import dev.odradek.log.producer.ProducerStates;
 import dev.odradek.log.remote.IndexType;
+import dev.odradek.sim.Exemption;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -61,7 +62,8 @@ record TieredLogChecks(ModelLeader leader, long deletedBelow) {
         for (ModelProducers.Producer producer : expected.values()) {
             ModelBatch last = Objects.requireNonNull(producer.lastBatch);
             long open = producer.transactionFirstOffset;
-            if (last.baseOffset() >= deletedBelow && (open < 0 || open >= deletedBelow)) {
+            if (!Exemption.STATE_OF_DELETED_RECORDS.appliesIf(
+                    last.baseOffset() < deletedBelow || (open >= 0 && open < deletedBelow))) {
                 assertThat(found)
                         .as("%s at offset %d", producer, offset)
                         .anyMatch(each ->

@@ -19,6 +19,7 @@ import dev.odradek.balance.InventedCluster.Partition;
 import dev.odradek.balance.Move;
 import dev.odradek.balance.PartitionId;
 import dev.odradek.balance.Plan;
+import dev.odradek.sim.Exemption;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -135,7 +136,8 @@ final class MoveChecks {
                 || facts.isDrained(brokerId)
                 || facts.isLost(partition, brokerId)
                 || (partition.adding.contains(brokerId)
-                        && (!reports.reveal(brokerId, partition)
+                        && (Exemption.SIZES_NOT_REPORTED.appliesIf(
+                                        !reports.reveal(brokerId, partition))
                                 || facts.committedPercent(facts.directoryOf(partition, brokerId))
                                         > cluster.diskPercent));
     }
@@ -170,9 +172,11 @@ final class MoveChecks {
                 facts.racks(
                         removed.stream()
                                 .filter(id ->
-                                        facts.rackOf(id).stream()
-                                                .allMatch(it ->
-                                                        facts.isDrained(it) || facts.isDead(it))));
+                                        Exemption.WHOLE_RACK_VACATED.appliesIf(
+                                                facts.rackOf(id).stream()
+                                                        .allMatch(it ->
+                                                                facts.isDrained(it)
+                                                                        || facts.isDead(it)))));
         // A running reassignment may be redirected or abandoned, whichever racks it would have
         // gained or lost.
         long racksBefore =
@@ -216,7 +220,8 @@ final class MoveChecks {
 
     private void checkDirectory(Move move, Partition partition, int brokerId, Directory directory) {
         TARGETS_ARE_HEALTHY.check(!directory.isFailed && !directory.isCordoned, "%s", move);
-        if (partition.sizeBytes > 0 && reports.reveal(brokerId, partition)) {
+        if (partition.sizeBytes > 0
+                && !Exemption.SIZES_NOT_REPORTED.appliesIf(!reports.reveal(brokerId, partition))) {
             double percent = facts.committedPercent(directory);
             MOVES_FIT_DISKS.check(
                     percent <= cluster.diskPercent + 1e-6,
@@ -234,18 +239,20 @@ final class MoveChecks {
                 && minus(partition.adding, partition.isr).stream().allMatch(facts::isFenced);
     }
 
-    /// A fenced broker takes no part in a copy, so its moves are not limited.
     private void checkCount(Move move, int brokerId) {
         long reassignments =
                 cluster.partitions().stream()
                         .filter(it ->
                                 it.adding.contains(brokerId) != it.removing.contains(brokerId))
-                        .filter(it -> move.goal() != Goal.REBUILD || !isStalled(it))
+                        .filter(it ->
+                                !Exemption.MOVES_OF_FENCED_BROKER.appliesIf(
+                                        move.goal() == Goal.REBUILD && isStalled(it)))
                         .count();
         long directoryMoves =
                 cluster.directoryMoves.stream().filter(it -> it.brokerId() == brokerId).count();
         MOVES_ARE_PACED.check(
-                facts.isFenced(brokerId) || reassignments + directoryMoves <= MOVES_PER_BROKER_MAX,
+                Exemption.MOVES_OF_FENCED_BROKER.appliesIf(facts.isFenced(brokerId))
+                        || reassignments + directoryMoves <= MOVES_PER_BROKER_MAX,
                 "broker %d has %d moves: %s",
                 brokerId,
                 reassignments + directoryMoves,

@@ -1,10 +1,11 @@
 package dev.odradek.balance.simulation;
 
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import org.jspecify.annotations.Nullable;
 
 /// The invariants of [PlannerSchedule].
-enum PlannerInvariant {
+enum PlannerInvariant implements NamedInvariant {
     MOVES_KEEP_COPIES("MovesKeepCopies"),
     MOVES_KEEP_RACKS("MovesKeepRacks"),
     MOVES_FIT_DISKS("MovesFitDisks"),
@@ -23,7 +24,7 @@ enum PlannerInvariant {
 
     /// @throws ViolationException if `holds` is false
     void check(boolean holds, String format, @Nullable Object... values) {
-        ViolationException.check(holds, title, format, values);
+        ViolationException.check(holds, this, format, values);
     }
 
     @Override

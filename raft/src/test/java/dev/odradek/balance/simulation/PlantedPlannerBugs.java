@@ -27,54 +27,54 @@ final class PlantedPlannerBugs {
                             .plantedBy(
                                     dropCall(
                                             "balance.planner.MoveRules", "keepsRacks", "losesRack"))
-                            .foundBy(MOVES_KEEP_RACKS.toString(), 2, BUILD),
+                            .foundBy(MOVES_KEEP_RACKS, 2, BUILD),
                     bug(56, "REPLICA_LISTED_TWICE")
                             .describedAs("a replica moves to a broker that already has one")
                             .plantedBy(dropCall("balance.planner.MoveRules", "check", "hosts"))
-                            .foundBy(MOVES_KEEP_COPIES.toString(), 3, LONG),
+                            .foundBy(MOVES_KEEP_COPIES, 3, LONG),
                     bug(56, "ARRIVALS_NOT_COUNTED")
                             .describedAs(
                                     "Redpanda issue 29241: replicas that the figures do not show yet take no space")
                             .plantedBy(dropCall("balance.planner.Figures", "account", "expectRest"))
-                            .foundBy(MOVES_FIT_DISKS.toString(), 8, LONG),
+                            .foundBy(MOVES_FIT_DISKS, 8, LONG),
                     bug(56, "RUNNING_MOVES_NOT_COUNTED")
                             .describedAs("each plan starts four more moves per broker")
                             .plantedBy(dropCall("balance.planner.MoveSlots", "occupy", "forEach"))
-                            .foundBy(MOVES_ARE_PACED.toString(), 2, BUILD),
+                            .foundBy(MOVES_ARE_PACED, 2, BUILD),
                     bug(56, "HOURLY_LIMIT_IGNORED")
                             .describedAs("a partition is balanced again at once")
                             .plantedBy(dropCall("balance.planner.MoveRules", "isResting", "get"))
-                            .foundBy(MOVES_ARE_PACED.toString(), 2, LONG),
+                            .foundBy(MOVES_ARE_PACED, 2, LONG),
                     bug(56, "BALANCES_DURING_RESTART")
                             .describedAs("balancing continues while a broker is briefly away")
                             .plantedBy(dropCall("balance.planner.Hysteresis", "pursue", "pause"))
-                            .foundBy(MOVES_ARE_PACED.toString(), 2, LONG),
+                            .foundBy(MOVES_ARE_PACED, 2, LONG),
                     bug(57, "RUNNING_MOVE_REPLACED")
                             .describedAs("a goal replaces the target of a running reassignment")
                             .plantedBy(
                                     dropCall("balance.planner.MoveRules", "check", "isReassigning"))
-                            .foundBy(OPERATOR_WINS.toString(), 38, LONG),
+                            .foundBy(OPERATOR_WINS, 38, LONG),
                     bug(58, "FENCED_TAKEN_FOR_DEAD")
                             .describedAs(
                                     "Redpanda issue 5894: a broker is rebuilt as soon as it is fenced")
                             .plantedBy(
                                     dropCall("balance.planner.Outages", "judgeGone", "remainingMs"))
-                            .foundBy(NO_EARLY_REBUILD.toString(), 4, LONG),
+                            .foundBy(NO_EARLY_REBUILD, 4, LONG),
                     bug(58, "MASS_FAILURE_REBUILT")
                             .describedAs("a lost rack, or over a third of the brokers, is rebuilt")
                             .plantedBy(dropCall("balance.planner.Outages", "<init>", "brake"))
-                            .foundBy(NO_EARLY_REBUILD.toString(), 2, LONG),
+                            .foundBy(NO_EARLY_REBUILD, 2, LONG),
                     bug(56, "SLOW_BROKER_FILLED")
                             .describedAs("AutoMQ issue 1120: a slow broker attracts partitions")
                             .plantedBy(
                                     dropLoad(
                                             "balance.planner.ProjectedBroker", "mayLead", "isSlow"))
-                            .foundBy(TARGETS_ARE_HEALTHY.toString(), 9, LONG),
+                            .foundBy(TARGETS_ARE_HEALTHY, 9, LONG),
                     bug(59, "LEADER_ORDER_UNCHANGED")
                             .describedAs(
                                     "a leader change has no effect, and is planned again every hour")
                             .plantedBy(dropCall("balance.planner.Projection", "prefer", "rotate"))
-                            .foundBy(BALANCER_RESTS.toString(), 2, LONG),
+                            .foundBy(BALANCER_RESTS, 2, LONG),
                     bug(59, "FAILED_DIRECTORY_IGNORED")
                             .describedAs("the replicas of a failed log directory are not rebuilt")
                             .plantedBy(
@@ -82,12 +82,12 @@ final class PlantedPlannerBugs {
                                             "balance.planner.RebuildGoal",
                                             "isLost",
                                             "isInOfflineDirectory"))
-                            .foundBy(HEALED_OR_EXPLAINED.toString(), 7, LONG),
+                            .foundBy(HEALED_OR_EXPLAINED, 7, LONG),
                     bug(59, "OBSTACLE_NOT_REPORTED")
                             .describedAs(
                                     "a replica that cannot be rebuilt stays without an explanation")
                             .plantedBy(dropCall("balance.planner.Draft", "evacuate", "block"))
-                            .foundBy(HEALED_OR_EXPLAINED.toString(), 7, LONG));
+                            .foundBy(HEALED_OR_EXPLAINED, 7, LONG));
 
     private PlantedPlannerBugs() {}
 }

@@ -2,6 +2,7 @@ package dev.odradek.raft.simulation;
 
 import dev.odradek.raft.driver.CommittedBatch;
 import dev.odradek.raft.record.VersionedRecord;
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.metadata.ConfigRecord;
 import java.util.List;
@@ -13,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 /// contradicts it later. The records are named settings. Each batch is stored with a checksum of
 /// all settings after it.
 final class Ledger {
-    static final String COMMITTED_PREFIX = "CommittedPrefixIdentical";
-    static final String SNAPSHOT = "SnapshotIsCommittedState";
-    static final String APPLIED = "LeaderHasAppliedAll";
+    static final NamedInvariant COMMITTED_PREFIX = NamedInvariant.of("CommittedPrefixIdentical");
+    static final NamedInvariant SNAPSHOT = NamedInvariant.of("SnapshotIsCommittedState");
+    static final NamedInvariant APPLIED = NamedInvariant.of("LeaderHasAppliedAll");
 
     private final TreeMap<Long, Entry> entries = new TreeMap<>();
     private final Map<String, String> settings = new TreeMap<>();

@@ -1,6 +1,5 @@
 package dev.odradek.raft.simulation;
 
-import static dev.odradek.raft.simulation.QuorumInvariant.nameOf;
 import static dev.odradek.sim.planted.CodeEdit.dropCall;
 import static dev.odradek.sim.planted.CodeEdit.dropLoad;
 import static dev.odradek.sim.planted.CodeEdit.dropStore;
@@ -10,10 +9,6 @@ import static dev.odradek.sim.planted.PlantedBug.Tier.LONG;
 import static dev.odradek.sim.planted.PlantedBug.Tier.SEARCH;
 import static dev.odradek.sim.planted.PlantedBug.bug;
 
-import dev.odradek.raft.simulation.QuorumInvariant.LeaderCompleteness;
-import dev.odradek.raft.simulation.QuorumInvariant.MonotoneEpoch;
-import dev.odradek.raft.simulation.QuorumInvariant.NoTruncationBelowHighWatermark;
-import dev.odradek.raft.simulation.QuorumInvariant.OwnEpochCommitted;
 import dev.odradek.sim.planted.PlantedBug;
 import java.util.List;
 
@@ -29,7 +24,7 @@ final class PlantedQuorumBugs {
                                             "raft.core.LeaderState",
                                             "maybeAdvance",
                                             "epochStartOffset"))
-                            .foundBy(nameOf(OwnEpochCommitted.class), 1, BUILD),
+                            .foundBy(QuorumChecks.OWN_EPOCH_COMMITTED, 1, BUILD),
                     bug(16, "VOTE_NOT_DURABLE")
                             .describedAs(
                                     "KAFKA-16541: `quorum-state` is renamed into place before it is flushed")
@@ -50,13 +45,13 @@ final class PlantedQuorumBugs {
                                             "onFetchResponse",
                                             "add",
                                             "raft.core.PlantedCore#addAllButFlush"))
-                            .foundBy(nameOf(LeaderCompleteness.class), 3, LONG),
+                            .foundBy(QuorumChecks.LEADER_COMPLETENESS, 3, LONG),
                     bug(15, "VOTE_FOR_WHO_LACKS_RECORDS")
                             .describedAs(
                                     "KAFKA-14077: a voter without the committed records is elected")
                             .plantedBy(
                                     dropCall("raft.core.Elections", "onVoteRequested", "compareTo"))
-                            .foundBy(nameOf(LeaderCompleteness.class), 3, LONG),
+                            .foundBy(QuorumChecks.LEADER_COMPLETENESS, 3, LONG),
                     bug(3, "FOREIGN_TAIL_NOT_NOTICED")
                             .describedAs(
                                     "KAFKA-7164: a voter that missed an epoch keeps its diverged records")
@@ -89,7 +84,7 @@ final class PlantedQuorumBugs {
                     bug(17, "METADATA_SEGMENT_NAME_NOT_SYNCED")
                             .describedAs("KAFKA-3968: the name of a new segment is not synced")
                             .plantedBy(dropCall("log.LogFlush", "forceFiles", "syncDirectory"))
-                            .foundBy(nameOf(LeaderCompleteness.class), 24, LONG)
+                            .foundBy(QuorumChecks.LEADER_COMPLETENESS, 24, LONG)
                             .missedByUnitTests(),
                     bug(1, "VOTER_TRUNCATES_TO_ITS_HIGH_WATERMARK")
                             .describedAs(
@@ -100,7 +95,7 @@ final class PlantedQuorumBugs {
                                             "onFetchResponse",
                                             "truncate",
                                             "raft.core.PlantedCore#truncateToHighWatermark"))
-                            .foundBy(nameOf(LeaderCompleteness.class), 23, SEARCH),
+                            .foundBy(QuorumChecks.LEADER_COMPLETENESS, 23, SEARCH),
                     bug(9, "COMMITTED_BEFORE_DIVERGENCE")
                             .describedAs(
                                     "KAFKA-14704: a voter takes the leader's high watermark before it has truncated")
@@ -115,7 +110,7 @@ final class PlantedQuorumBugs {
                                             "onFetchResponse",
                                             "truncate",
                                             "raft.core.PlantedCore#commitThenTruncate"))
-                            .foundBy(nameOf(NoTruncationBelowHighWatermark.class), 1, BUILD)
+                            .foundBy(QuorumChecks.NO_TRUNCATION_BELOW_HIGH_WATERMARK, 1, BUILD)
                             .missedByUnitTests(),
                     bug(14, "EPOCH_START_COUNTS_AS_COMMITTED")
                             .describedAs(
@@ -126,7 +121,7 @@ final class PlantedQuorumBugs {
                                             "becomeLeader",
                                             "offset",
                                             "raft.core.PlantedCore#offsetBefore"))
-                            .foundBy(nameOf(OwnEpochCommitted.class), 1, BUILD),
+                            .foundBy(QuorumChecks.OWN_EPOCH_COMMITTED, 1, BUILD),
                     bug(16, "VOTE_NAME_NOT_SYNCED")
                             .describedAs("KAFKA-16541: the rename of `quorum-state` is not synced")
                             .plantedBy(
@@ -146,7 +141,7 @@ final class PlantedQuorumBugs {
                                             "drain",
                                             "flush",
                                             "raft.driver.PlantedDriver#countWithoutFlush"))
-                            .foundBy(nameOf(LeaderCompleteness.class), 3, LONG)
+                            .foundBy(QuorumChecks.LEADER_COMPLETENESS, 3, LONG)
                             .missedByUnitTests(),
                     bug(17, "DOWNLOADED_SNAPSHOT_NOT_FLUSHED")
                             .describedAs(
@@ -208,7 +203,7 @@ final class PlantedQuorumBugs {
                                     "KAFKA-16541: the epoch in which a voter follows is not written")
                             .plantedBy(
                                     dropCall("raft.core.QuorumState", "becomeFollower", "persist"))
-                            .foundBy(nameOf(MonotoneEpoch.class), 2, LONG)
+                            .foundBy(QuorumChecks.MONOTONE_EPOCH, 2, LONG)
                             .missedByUnitTests(),
                     bug(11, "LOG_KEPT_BESIDE_A_LATER_SNAPSHOT")
                             .describedAs(
@@ -218,7 +213,7 @@ final class PlantedQuorumBugs {
                                             "raft.store.MetadataStore",
                                             "open",
                                             "maybeTruncateToLatestSnapshot"))
-                            .foundBy(nameOf(NoTruncationBelowHighWatermark.class), 59, LONG)
+                            .foundBy(QuorumChecks.NO_TRUNCATION_BELOW_HIGH_WATERMARK, 59, LONG)
                             .missedByUnitTests(),
                     bug(11, "EPOCHS_OUTLIVE_A_FULL_TRUNCATION")
                             .describedAs(
@@ -230,7 +225,7 @@ final class PlantedQuorumBugs {
                             .describedAs(
                                     "Redpanda #9711: records written after a truncation count as flushed")
                             .plantedBy(dropCall("log.LogTrimmer", "truncateTo", "truncateTo"))
-                            .foundBy(nameOf(LeaderCompleteness.class), 132, SEARCH)
+                            .foundBy(QuorumChecks.LEADER_COMPLETENESS, 132, SEARCH)
                             .missedByUnitTests());
 
     private PlantedQuorumBugs() {}

@@ -7,11 +7,11 @@ import dev.odradek.raft.core.VoterSet;
 import dev.odradek.raft.driver.MetadataQuorum;
 import dev.odradek.raft.driver.NotLeaderException;
 import dev.odradek.raft.record.VersionedRecord;
-import dev.odradek.raft.simulation.QuorumInvariant.NoTruncationBelowHighWatermark;
 import dev.odradek.raft.store.MetadataFileException;
 import dev.odradek.sim.FaultKind;
 import dev.odradek.sim.FaultSwarm;
 import dev.odradek.sim.MetadataOrder;
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimMachine;
 import dev.odradek.sim.SimNetwork;
@@ -29,10 +29,10 @@ import java.util.function.Consumer;
 /// cluster is healed and must replicate new records within a deadline.
 final class QuorumWorld {
     static final String CLUSTER_ID = "AAAAAAAAAAAAAAAAAAAAAQ";
-    static final String PROGRESS = "ProgressWhenHealed";
+    static final NamedInvariant PROGRESS = NamedInvariant.of("ProgressWhenHealed");
 
     /// No replica finds its log or snapshots corrupt or inconsistent with each other.
-    static final String FILES_INTACT = "MetadataFilesIntact";
+    static final NamedInvariant FILES_INTACT = NamedInvariant.of("MetadataFilesIntact");
 
     private static final long FAULTS_MS = 60_000;
     private static final long PROGRESS_MS_MAX = 30_000;
@@ -44,13 +44,13 @@ final class QuorumWorld {
     final SimTasks tasks;
     final SimNetwork network;
     final Ledger ledger = new Ledger();
+    final QuorumChecks checks = new QuorumChecks(ledger);
     final List<Replica> replicas = new ArrayList<>();
     final VoterSet voters;
     final int segmentBytes;
     final long retentionBytes;
     private final TaskQueue clients;
     private final FaultSwarm faults;
-    private final List<QuorumInvariant> invariants;
 
     QuorumWorld(long seed) {
         var root = new SplittableRandom(seed);
@@ -94,7 +94,6 @@ final class QuorumWorld {
                                         FaultKind.REPLACED_DISK)),
                         this::start,
                         root.split());
-        this.invariants = QuorumInvariant.all();
     }
 
     /// Reports all further faults and frames to `lines`.
@@ -130,7 +129,7 @@ final class QuorumWorld {
             if (cause instanceof BrokenInvariantException
                     && String.valueOf(cause.getMessage()).contains("below the high watermark")) {
                 return ViolationException.causedBy(
-                        QuorumInvariant.nameOf(NoTruncationBelowHighWatermark.class), cause);
+                        QuorumChecks.NO_TRUNCATION_BELOW_HIGH_WATERMARK, cause);
             }
         }
         return failure;
@@ -168,9 +167,7 @@ final class QuorumWorld {
     private boolean checkInvariants() {
         for (Replica replica : replicas) {
             if (replica.isRunning()) {
-                for (QuorumInvariant invariant : invariants) {
-                    invariant.check(this, replica);
-                }
+                checks.check(replica);
             }
         }
         return false;

@@ -17,6 +17,7 @@ import dev.odradek.raft.driver.MetadataQuorumConfig;
 import dev.odradek.raft.store.MetadataStore;
 import dev.odradek.raft.store.PartitionMetadataLog;
 import dev.odradek.raft.store.QuorumStateFile;
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.SimAcceptor;
 import dev.odradek.sim.SimMachine;
 import dev.odradek.sim.SimProcess;
@@ -46,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 /// One replica of the quorum on its own simulated machine, across restarts.
 final class Replica {
     static final String LISTENER = "CONTROLLER";
-    static final String VOTE_DURABLE = "VoteDurableBeforeAnswer";
+    static final NamedInvariant VOTE_DURABLE = NamedInvariant.of("VoteDurableBeforeAnswer");
 
     private static final int PORT = 9093;
     private static final Path LOG_DIR = Path.of("/data");

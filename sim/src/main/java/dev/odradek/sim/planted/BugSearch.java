@@ -82,7 +82,7 @@ final class BugSearch {
 
     private static String nameOf(Throwable failure) {
         return failure instanceof ViolationException violation
-                ? violation.invariant()
+                ? violation.invariant().toString()
                 : failure.getClass().getSimpleName();
     }
 }

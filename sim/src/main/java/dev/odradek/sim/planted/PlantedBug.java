@@ -1,5 +1,6 @@
 package dev.odradek.sim.planted;
 
+import dev.odradek.sim.NamedInvariant;
 import java.util.List;
 
 /// A known bug, the edits that recreate it, and the invariant that must find it.
@@ -7,7 +8,7 @@ import java.util.List;
 /// @param fault the number of its row in `sim/faults.md`
 /// @param name unique within its [PlantedBugSuite]
 /// @param description the source of the bug, and its effect
-/// @param invariant the name that a [dev.odradek.sim.ViolationException] must have
+/// @param invariant the one that a seed must violate
 /// @param seed the first seed to try; if it no longer finds the bug, the following ones are tried
 /// @param isMissedByUnitTests whether the module's unit tests pass with the bug
 public record PlantedBug(
@@ -15,7 +16,7 @@ public record PlantedBug(
         String name,
         String description,
         List<CodeEdit> edits,
-        String invariant,
+        NamedInvariant invariant,
         long seed,
         Tier tier,
         boolean isMissedByUnitTests) {
@@ -41,6 +42,10 @@ public record PlantedBug(
         }
 
         public PlantedBug foundBy(String invariant, long seed, Tier tier) {
+            return foundBy(NamedInvariant.of(invariant), seed, tier);
+        }
+
+        public PlantedBug foundBy(NamedInvariant invariant, long seed, Tier tier) {
             return new PlantedBug(fault, name, description, edits, invariant, seed, tier, false);
         }
     }

@@ -1,6 +1,7 @@
 package dev.odradek.sim.planted;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import dev.odradek.sim.planted.PlantedBug.Tier;
@@ -42,6 +43,12 @@ public abstract class PlantedBugSuite {
     }
 
     @Test
+    protected void everyInvariantOfTheModuleCanFail() throws Exception {
+        List<String> gaps = InvariantCoverage.gaps(getClass(), _ -> true);
+        assertTrue(gaps.isEmpty(), String.join("\n", gaps));
+    }
+
+    @Test
     protected void findsCommonBugs(@TempDir Path directory) throws Exception {
         run(directory, TIER_LIMIT, List.of("tier", Tier.BUILD.name()));
     }
@@ -73,7 +80,7 @@ public abstract class PlantedBugSuite {
         System.exit(commands.run(List.of(arguments)) ? 0 : 1);
     }
 
-    private Stream<PlantedBug> bugs() {
+    final Stream<PlantedBug> bugs() {
         return simulations().stream().flatMap(simulation -> simulation.bugs().stream());
     }
 

@@ -5,6 +5,7 @@ import static dev.odradek.sim.planted.CodeEdit.dropStore;
 import static dev.odradek.sim.planted.CodeEdit.replaceCall;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.sim.planted.PlantedBug.Tier;
 import java.util.List;
@@ -14,8 +15,8 @@ import org.junit.jupiter.api.Test;
 /// fails for a different reason.
 final class AccountBugs extends PlantedBugSuite {
     private static final String ACCOUNT = "sim.planted.Account";
-    private static final String DEPOSITS_KEPT = "DepositsKept";
-    private static final String NOT_OVERDRAWN = "NotOverdrawn";
+    private static final NamedInvariant DEPOSITS_KEPT = NamedInvariant.of("DepositsKept");
+    private static final NamedInvariant NOT_OVERDRAWN = NamedInvariant.of("NotOverdrawn");
     private static final int SEEDS_MAX = 10;
     private static final long DEPOSIT = 4;
     private static final long ALWAYS_FAILING_SEED = 1_000;
@@ -61,7 +62,7 @@ final class AccountBugs extends PlantedBugSuite {
     }
 
     static boolean throwException(Account account, long amount) {
-        throw new IllegalStateException(NOT_OVERDRAWN);
+        throw new IllegalStateException(NOT_OVERDRAWN.toString());
     }
 
     static boolean throwLinkageError(Account account, long amount) {

@@ -1,5 +1,7 @@
 package dev.odradek.broker.share;
 
+import dev.odradek.sim.Exemption;
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.message.WriteShareGroupStateRequest.PartitionData;
 import java.util.HashSet;
@@ -11,20 +13,21 @@ import java.util.TreeSet;
 public final class DeadLetterHistory {
     /// A record that is archived by rejection or by the delivery limit is in the dead-letter topic.
     /// Records that were deleted from the log first are exempt.
-    public static final String AT_LEAST_ONCE = "DeadLetterAtLeastOnce";
+    public static final NamedInvariant AT_LEAST_ONCE = NamedInvariant.of("DeadLetterAtLeastOnce");
 
     /// The dead-letter topic has no record that was accepted, and only records that a member
     /// rejected or that reached the delivery limit.
-    public static final String NOT_ACCEPTED = "AcceptedNeverDeadLettered";
+    public static final NamedInvariant NOT_ACCEPTED =
+            NamedInvariant.of("AcceptedNeverDeadLettered");
 
     /// A record reaches the dead-letter topic only after ARCHIVING was stored for it.
-    static final String STORED_FIRST = "ArchivingStoredFirst";
+    static final NamedInvariant STORED_FIRST = NamedInvariant.of("ArchivingStoredFirst");
 
     /// Once faults stop, every record leaves ARCHIVING.
-    static final String ARCHIVING_ENDS = "NothingStaysArchiving";
+    static final NamedInvariant ARCHIVING_ENDS = NamedInvariant.of("NothingStaysArchiving");
 
     /// No record enters ARCHIVING while dead-letter topics are disabled.
-    static final String VERSION_KEPT = "NoArchivingBelowVersion2";
+    static final NamedInvariant VERSION_KEPT = NamedInvariant.of("NoArchivingBelowVersion2");
 
     /// The time that a change may need to reach the share coordinator after it was made.
     private static final long IN_FLIGHT_MS_MAX = 200;
@@ -108,9 +111,10 @@ public final class DeadLetterHistory {
 
     private void completed(long offset) {
         boolean needsLetter =
-                offset >= deletedBefore
-                        && !accepted.contains(offset)
-                        && (!wasDisabled || everArchiving.contains(offset));
+                !accepted.contains(offset)
+                        && !Exemption.DELETED_BEFORE_DEAD_LETTER.appliesIf(offset < deletedBefore)
+                        && !Exemption.DEAD_LETTERS_WERE_DISABLED.appliesIf(
+                                wasDisabled && !everArchiving.contains(offset));
         check(
                 !needsLetter || letters.contains(offset),
                 AT_LEAST_ONCE,
@@ -127,7 +131,7 @@ public final class DeadLetterHistory {
                 stuck == null, ARCHIVING_ENDS, "records %s stay ARCHIVING", archiving);
     }
 
-    private static void check(boolean holds, String invariant, long offset, String what) {
+    private static void check(boolean holds, NamedInvariant invariant, long offset, String what) {
         ViolationException.check(holds, invariant, "record %d %s", offset, what);
     }
 }

@@ -28,16 +28,16 @@ public final class PlantedSharePartitionBugs {
                     bug(46, "HANDED_OUT_WHILE_IT_IS_HELD")
                             .describedAs("an acquired record stays available to other members")
                             .plantedBy(dropStore("broker.share.Acquisition", "lock", "state"))
-                            .foundBy(ShareInvariant.ONE_HOLDER.toString(), 6, BUILD),
+                            .foundBy(ShareInvariant.ONE_HOLDER, 6, BUILD),
                     bug(46, "ACCEPTED_WITHOUT_BEING_WRITTEN")
                             .describedAs("acknowledgements are missing from the persisted state")
                             .plantedBy(dropCall("broker.share.StateMessages", "write", "forEach"))
-                            .foundBy(ShareInvariant.SETTLED_STAYS.toString(), 2, BUILD),
+                            .foundBy(ShareInvariant.SETTLED_STAYS, 2, BUILD),
                     bug(46, "DELIVERED_FOR_EVER")
                             .describedAs("KAFKA-19972: deliveries are not counted")
                             .plantedBy(
                                     dropStore("broker.share.Acquisition", "lock", "deliveryCount"))
-                            .foundBy(ShareInvariant.DELIVERY_LIMIT.toString(), 1, BUILD),
+                            .foundBy(ShareInvariant.DELIVERY_LIMIT, 1, BUILD),
                     bug(46, "RELEASED_AND_NOT_FOUND_AGAIN")
                             .describedAs("a released record is never delivered again")
                             .plantedBy(
@@ -45,12 +45,12 @@ public final class PlantedSharePartitionBugs {
                                             "broker.share.Settlement",
                                             "complete",
                                             "trackAvailable"))
-                            .foundBy(ShareInvariant.NOTHING_SKIPPED.toString(), 2, BUILD),
+                            .foundBy(ShareInvariant.NOTHING_SKIPPED, 2, BUILD),
                     bug(46, "LOCKS_THAT_NEVER_EXPIRE")
                             .describedAs("KAFKA-18084: acquisition locks never expire")
                             .plantedBy(
                                     dropCall("broker.share.SharePartition", "acquire", "expireAt"))
-                            .foundBy(ShareInvariant.NOTHING_SKIPPED.toString(), 26, BUILD),
+                            .foundBy(ShareInvariant.NOTHING_SKIPPED, 26, BUILD),
                     bug(47, "START_OFFSET_NOT_STORED")
                             .describedAs(
                                     "the start offset is not persisted before the first delivery")
@@ -60,7 +60,7 @@ public final class PlantedSharePartitionBugs {
                                             "storeStart",
                                             "write",
                                             "broker.share.PlantedSharePartitionBugs#skipWrite"))
-                            .foundBy(ShareInvariant.NOTHING_SKIPPED.toString(), 5, BUILD),
+                            .foundBy(ShareInvariant.NOTHING_SKIPPED, 5, BUILD),
                     bug(47, "DELETED_RECORDS_AWAITED")
                             .describedAs(
                                     "Kafka 4.3: a new leader keeps reading before the log start offset")
@@ -69,7 +69,7 @@ public final class PlantedSharePartitionBugs {
                                             "broker.share.InFlightRecords",
                                             "onLogStart",
                                             "skipUnknownGaps"))
-                            .foundBy(ShareInvariant.NOTHING_SKIPPED.toString(), 63, BUILD),
+                            .foundBy(ShareInvariant.NOTHING_SKIPPED, 63, BUILD),
                     bug(46, "ARCHIVED_AFTER_FAILED_PRODUCE")
                             .describedAs(
                                     "Kafka 4.4: a record is archived although its dead-letter record was not written")

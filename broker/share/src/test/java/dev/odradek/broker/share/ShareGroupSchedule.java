@@ -170,7 +170,7 @@ final class ShareGroupSchedule {
             }
             ViolationException.check(
                     isDone(),
-                    ShareInvariant.NOTHING_SKIPPED.toString(),
+                    ShareInvariant.NOTHING_SKIPPED,
                     "%s never finishes consuming",
                     history);
             for (int i = 0; i < DRAIN_MS / WAIT_MS; i++) {

@@ -1,5 +1,7 @@
 package dev.odradek.broker.share;
 
+import dev.odradek.sim.Exemption;
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,7 +28,7 @@ public final class ShareHistory {
     private boolean hasStarted;
 
     /// The invariants that hold regardless of member behavior.
-    public enum ShareInvariant {
+    public enum ShareInvariant implements NamedInvariant {
         /// Two members never hold the same record under the same leader.
         ONE_HOLDER("OneHolderPerRecord"),
         /// A record is never delivered again after a member's accept or reject was confirmed.
@@ -215,7 +217,7 @@ public final class ShareHistory {
     /// Records that a session has or may have closed, so other members may have acquired its
     /// records.
     public void sessionEnded(Object session) {
-        conflicts.removeIf(each -> each.involves(session));
+        conflicts.removeIf(each -> Exemption.SHARE_SESSION_ENDED.appliesIf(each.involves(session)));
     }
 
     /// Returns the first offset that the group has not completed, as far as its members know.
@@ -231,12 +233,16 @@ public final class ShareHistory {
         if (record != null && record.maybeSettled) {
             return true;
         }
-        // Each lost response may have been a delivery.
+
         int deliveries = record == null ? 0 : record.deliveries;
         long sinceMs = record == null ? 0 : record.deliveredMs;
         return offset < end
-                && deliveries + lostAtMs.stream().filter(ms -> ms + LATE_MS_MAX >= sinceMs).count()
-                        >= deliveriesMax;
+                && Exemption.DELIVERIES_IN_LOST_RESPONSES.appliesIf(
+                        deliveries
+                                        + lostAtMs.stream()
+                                                .filter(ms -> ms + LATE_MS_MAX >= sinceMs)
+                                                .count()
+                                >= deliveriesMax);
     }
 
     /// Checks that no record has stopped being delivered although the members had time to fetch it.
@@ -252,8 +258,7 @@ public final class ShareHistory {
 
     private void check(boolean holds, ShareInvariant invariant, long offset, String what) {
         if (!holds) {
-            throw new ViolationException(
-                    invariant.toString(), "%s: record %d %s", name, offset, what);
+            throw new ViolationException(invariant, "%s: record %d %s", name, offset, what);
         }
     }
 

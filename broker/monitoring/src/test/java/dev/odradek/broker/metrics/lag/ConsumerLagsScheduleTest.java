@@ -1,6 +1,8 @@
 package dev.odradek.broker.metrics.lag;
 
 import dev.odradek.groups.GroupProgress.Position;
+import dev.odradek.sim.Exemption;
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.Seeds;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.TopicPartition;
@@ -21,16 +23,27 @@ import org.junit.jupiter.api.Test;
 
 /// Runs overlapping lookups while logs change and leaders freeze, fail and throttle.
 class ConsumerLagsScheduleTest {
-    static final String LAG_IS_TRUE = "LagIsTrue";
-    static final String OTHERS_UNAFFECTED = "OthersUnaffected";
-    static final String NO_REPEATED_READ = "NoRepeatedRead";
-    static final String IDLE_WITHOUT_LOOKUPS = "IdleWithoutLookups";
+    static final NamedInvariant LAG_IS_TRUE = NamedInvariant.of("LagIsTrue");
+    static final NamedInvariant OTHERS_UNAFFECTED = NamedInvariant.of("OthersUnaffected");
+    static final NamedInvariant NO_REPEATED_READ = NamedInvariant.of("NoRepeatedRead");
+    static final NamedInvariant IDLE_WITHOUT_LOOKUPS = NamedInvariant.of("IdleWithoutLookups");
 
     private static final int LEADERS = 3;
 
     @Test
     void reportsOnlyTrueLag() {
         Seeds.forEach(100, ConsumerLagsScheduleTest::run);
+    }
+
+    @Test
+    void detectsOversizedRead() {
+        var cluster = new ModelCluster(new Random(1));
+        ModelLog log = cluster.add(0);
+        var source = ReadSource.of(log.route(), log.range(), 0);
+        var read = new RecordRead(log.route(), List.of(0L), RecordSearch.READ_BYTES_MAX + 1);
+
+        ModelCluster.READS_BOUNDED.assertViolatedBy(
+                () -> cluster.read(source, List.of(read), _ -> {}));
     }
 
     static void run(long seed) {
@@ -59,9 +72,13 @@ class ConsumerLagsScheduleTest {
                 // The two documented cases in which a record counts although it will not be read.
                 boolean mayCount =
                         entry.isAborted
-                                ? entry.offset >= lastStableMin
-                                : nowMs - 2 * RecordSearch.RECHECK_MS_MAX - ConsumerLags.WAIT_MS
-                                        <= entry.removedMs;
+                                ? Exemption.ABORTED_DURING_LAG_LOOKUP.appliesIf(
+                                        entry.offset >= lastStableMin)
+                                : Exemption.RECENTLY_COMPACTED_RECORD.appliesIf(
+                                        nowMs
+                                                        - 2 * RecordSearch.RECHECK_MS_MAX
+                                                        - ConsumerLags.WAIT_MS
+                                                <= entry.removedMs);
                 if (isUnread || mayCount) {
                     timestampsMs.add(entry.timestampMs);
                 }

@@ -2,6 +2,7 @@ package dev.odradek.broker.metrics.lag;
 
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.groups.GroupProgress.Position;
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import dev.odradek.sim.ViolationException;
@@ -24,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// Simulated leaders and disks under one [ConsumerLags]. It checks the invariants of the requests
 /// that it receives.
 final class ModelCluster implements LagSources {
-    static final String ONE_READ_PER_SOURCE = "OneReadPerSource";
-    static final String READS_BOUNDED = "ReadsBounded";
-    static final String LOOKUP_ENDS_IN_TIME = "LookupEndsInTime";
+    static final NamedInvariant ONE_READ_PER_SOURCE = NamedInvariant.of("OneReadPerSource");
+    static final NamedInvariant READS_BOUNDED = NamedInvariant.of("ReadsBounded");
+    static final NamedInvariant LOOKUP_ENDS_IN_TIME = NamedInvariant.of("LookupEndsInTime");
 
     /// Stands for this broker's log directory where a leader's ID is expected.
     static final int DISK = -1;

@@ -56,6 +56,10 @@ class PlantedLagBugsTest extends PlantedBugSuite {
                             .describedAs("searches stay cached after the last lookup")
                             .plantedBy(dropCall(LAG + "RecordSearches", "get", "scheduleExpiry"))
                             .foundBy(IDLE_WITHOUT_LOOKUPS, 1, BUILD),
+                    bug(FAULT, "LOOKUP_NEVER_ENDS")
+                            .describedAs("a lookup has no deadline and is never completed")
+                            .plantedBy(dropCall(LAG + "ConsumerLags", "start", "schedule"))
+                            .foundBy(ModelCluster.LOOKUP_ENDS_IN_TIME, 1, BUILD),
                     bug(FAULT, "READS_PILE_UP")
                             .describedAs("a source gets a request while one is in flight")
                             .plantedBy(dropLoad(LAG + "ReadQueue", "nextRequest", "inFlight"))
