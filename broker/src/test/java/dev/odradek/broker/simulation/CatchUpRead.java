@@ -6,6 +6,7 @@ import dev.odradek.broker.simulation.CommittedLog.Status;
 import dev.odradek.broker.simulation.TierLedger.Replica;
 import dev.odradek.log.remote.PartitionId;
 import dev.odradek.sim.Exemption;
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.BufferedRecords;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// A consumer that reads old records of some partitions from one broker, leader or follower, until
 /// it has left the remote tier. Every response is compared with the committed log.
 final class CatchUpRead {
-    static final String FETCH_LIMIT_KEPT = "FetchLimitKept";
+    static final NamedInvariant FETCH_LIMIT_KEPT = NamedInvariant.of("FetchLimitKept");
 
     private static final byte READ_COMMITTED = 1;
     private static final int WAIT_MS = 300;

@@ -1,6 +1,7 @@
 package dev.odradek.broker.simulation;
 
 import dev.odradek.sim.Exemption;
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.TopicPartition;
 import java.util.List;
@@ -9,7 +10,8 @@ import java.util.TreeSet;
 
 /// The records that were deleted from the start of one partition.
 final class DeletedPrefix {
-    static final String DELETED_STAY_DELETED = "DeletedRecordsStayDeleted";
+    static final NamedInvariant DELETED_STAY_DELETED =
+            NamedInvariant.of("DeletedRecordsStayDeleted");
 
     // The brokers that had to store `acknowledged` before the response.
     private final Set<Integer> holders = new TreeSet<>();

@@ -3,14 +3,17 @@ package dev.odradek.broker.simulation;
 import dev.odradek.broker.simulation.MetadataTail.Change;
 import dev.odradek.broker.simulation.MetadataTail.Epoch;
 import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /// Checks the leader changes that only the balancer makes.
 final class DemotionChecks {
-    static final String ONLY_SLOW_BROKERS_DEMOTED = "OnlySlowBrokersDemoted";
-    static final String SLOW_BROKER_LEADS_NOTHING = "SlowBrokerLeadsNothing";
+    static final NamedInvariant ONLY_SLOW_BROKERS_DEMOTED =
+            NamedInvariant.of("OnlySlowBrokersDemoted");
+    static final NamedInvariant SLOW_BROKER_LEADS_NOTHING =
+            NamedInvariant.of("SlowBrokerLeadsNothing");
 
     private static final long SLOW_AFTER_MS = 30_000;
     // Allows for the first reports, and for a repeated scan of the broker's partitions.

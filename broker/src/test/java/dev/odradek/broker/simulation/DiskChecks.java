@@ -7,6 +7,7 @@ import dev.odradek.broker.simulation.Fleet.Directory;
 import dev.odradek.broker.simulation.MetadataTail.Change;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.SimVolume;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.TopicPartition;
@@ -22,7 +23,7 @@ import java.util.stream.Stream;
 /// Samples the space of all log directories, and checks that the balancer's moves fit into them.
 /// The balancer decides on reported figures, so a move passes if it fitted at some recent time.
 final class DiskChecks {
-    static final String MOVES_FIT_DISKS = "MovesFitDisks";
+    static final NamedInvariant MOVES_FIT_DISKS = NamedInvariant.of("MovesFitDisks");
 
     /// The age up to which the balancer may rely on figures.
     private static final long FIGURES_AGE_MS_MAX = 15_000;

@@ -3,6 +3,7 @@ package dev.odradek.broker.simulation;
 import dev.odradek.broker.simulation.MetadataTail.Change;
 import dev.odradek.broker.simulation.MetadataTail.Epoch;
 import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.SimProcess;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.metadata.BrokerRegistrationChangeRecord;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Recognizes the fences that precede the session timeout, and checks their conditions.
 final class FenceChecks {
-    static final String ONE_EARLY_FENCE = "OneEarlyFence";
+    static final NamedInvariant ONE_EARLY_FENCE = NamedInvariant.of("OneEarlyFence");
 
     private static final long FENCE_GAP_MS = 30_000;
     // The time from a partner's observation until the controller no longer relies on its report.

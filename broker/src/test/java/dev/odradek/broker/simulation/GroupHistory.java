@@ -1,5 +1,6 @@
 package dev.odradek.broker.simulation;
 
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.TopicPartition;
 import java.util.ArrayList;
@@ -11,9 +12,9 @@ import java.util.TreeMap;
 /// Tracks the partitions that the members of a group own and the offsets that they commit and
 /// fetch, and checks the group invariants.
 final class GroupHistory {
-    static final String ONE_OWNER = "OneOwnerPerPartition";
-    static final String OFFSETS_KEPT = "CommittedOffsetsKept";
-    static final String GROUPS_SETTLE = "GroupsSettle";
+    static final NamedInvariant ONE_OWNER = NamedInvariant.of("OneOwnerPerPartition");
+    static final NamedInvariant OFFSETS_KEPT = NamedInvariant.of("CommittedOffsetsKept");
+    static final NamedInvariant GROUPS_SETTLE = NamedInvariant.of("GroupsSettle");
 
     private final String groupId;
     private final List<GroupMember> members = new ArrayList<>();

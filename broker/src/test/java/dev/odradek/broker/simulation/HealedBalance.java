@@ -5,6 +5,7 @@ import dev.odradek.balance.Obstacle;
 import dev.odradek.broker.simulation.Fleet.Directory;
 import dev.odradek.controller.balance.BalancerStatus;
 import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.SimVolume;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.TopicPartition;
@@ -17,8 +18,8 @@ import java.util.stream.Stream;
 /// Checks the state that a cluster must reach once the faults have ended: no more moves, and no
 /// breach of the first four goals without a reported obstacle.
 final class HealedBalance {
-    static final String BALANCER_RESTS = "BalancerRests";
-    static final String HEALED_OR_EXPLAINED = "HealedOrExplained";
+    static final NamedInvariant BALANCER_RESTS = NamedInvariant.of("BalancerRests");
+    static final NamedInvariant HEALED_OR_EXPLAINED = NamedInvariant.of("HealedOrExplained");
 
     // Longer than the time from one move to the next, which includes a report and a plan.
     private static final long QUIET_MS = 8_000;

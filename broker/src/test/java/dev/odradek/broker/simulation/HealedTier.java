@@ -12,6 +12,7 @@ import dev.odradek.log.remote.PartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.RemoteSegments;
 import dev.odradek.log.remote.SegmentState;
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.record.RecordBatchView;
@@ -27,9 +28,9 @@ import org.jspecify.annotations.Nullable;
 /// The state that tiered storage must reach once faults and writes have ended: everything is
 /// copied, retention is applied, and the catalog lists exactly the objects in the store.
 final class HealedTier {
-    static final String CATCHES_UP = "TieringCatchesUp";
-    static final String NO_ORPHANS = "NoOrphanedObjects";
-    static final String DELETIONS_DECIDED = "DeletionsDecided";
+    static final NamedInvariant CATCHES_UP = NamedInvariant.of("TieringCatchesUp");
+    static final NamedInvariant NO_ORPHANS = NamedInvariant.of("NoOrphanedObjects");
+    static final NamedInvariant DELETIONS_DECIDED = NamedInvariant.of("DeletionsDecided");
 
     private static final int RECORD_BYTES_MAX = 64 * 1024;
 

@@ -1,6 +1,7 @@
 package dev.odradek.broker.simulation;
 
 import dev.odradek.sim.Exemption;
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.TopicPartition;
 import java.util.ArrayList;
@@ -18,10 +19,10 @@ import java.util.function.ToLongFunction;
 /// written once, and encodes its producer and its sequence among that producer's values for the
 /// partition.
 final class History implements PartitionReader.Sink {
-    static final String ACKNOWLEDGED_KEPT = "AcknowledgedRecordsKept";
-    static final String WRITTEN_ONCE = "WrittenOnce";
-    static final String OFFSETS_AGREE = "OffsetsAgree";
-    static final String ORDER_KEPT = "OrderKept";
+    static final NamedInvariant ACKNOWLEDGED_KEPT = NamedInvariant.of("AcknowledgedRecordsKept");
+    static final NamedInvariant WRITTEN_ONCE = NamedInvariant.of("WrittenOnce");
+    static final NamedInvariant OFFSETS_AGREE = NamedInvariant.of("OffsetsAgree");
+    static final NamedInvariant ORDER_KEPT = NamedInvariant.of("OrderKept");
 
     private static final int NUMBER_BITS = 40;
 

@@ -2,6 +2,7 @@ package dev.odradek.broker.simulation;
 
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.broker.peer.PeerOutcome;
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// If the leader no longer has the producer's last batch, the producer fails the batches that it
 /// has sent, and continues in a new epoch (KIP-360).
 final class IdempotentProducer {
-    static final String SEQUENCES_GAPLESS = "SequencesGapless";
+    static final NamedInvariant SEQUENCES_GAPLESS = NamedInvariant.of("SequencesGapless");
 
     private static final int MAX_IN_FLIGHT = 5;
     private static final int MAX_BUFFERED = 50;

@@ -6,6 +6,7 @@ import dev.odradek.broker.partition.Partition;
 import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.message.ProduceRequest;
 import java.util.ArrayDeque;
@@ -14,13 +15,16 @@ import java.util.function.BooleanSupplier;
 
 /// The invariants about the state of a cluster during a [Slowdown]. [LatencyProbe] checks requests.
 final class IsolationChecks {
-    static final String NO_BROKER_FENCED = "NoBrokerFenced";
-    static final String HEALTHY_REPLICAS_STAY = "HealthyReplicasStay";
-    static final String HEALTHY_LOGS_FLUSHED = "HealthyLogsFlushed";
-    static final String METADATA_APPLIED = "MetadataApplied";
-    static final String STALLED_DIRECTORY_FAILS = "StalledDirectoryFails";
-    static final String NO_NEEDLESS_FAILURE = "NoNeedlessDirectoryFailure";
-    static final String REQUEST_MEMORY_RELEASED = "RequestMemoryReleased";
+    static final NamedInvariant NO_BROKER_FENCED = NamedInvariant.of("NoBrokerFenced");
+    static final NamedInvariant HEALTHY_REPLICAS_STAY = NamedInvariant.of("HealthyReplicasStay");
+    static final NamedInvariant HEALTHY_LOGS_FLUSHED = NamedInvariant.of("HealthyLogsFlushed");
+    static final NamedInvariant METADATA_APPLIED = NamedInvariant.of("MetadataApplied");
+    static final NamedInvariant STALLED_DIRECTORY_FAILS =
+            NamedInvariant.of("StalledDirectoryFails");
+    static final NamedInvariant NO_NEEDLESS_FAILURE =
+            NamedInvariant.of("NoNeedlessDirectoryFailure");
+    static final NamedInvariant REQUEST_MEMORY_RELEASED =
+            NamedInvariant.of("RequestMemoryReleased");
 
     /// `log.dir.failure.timeout.ms`.
     static final long FAILURE_TIMEOUT_MS = 3_000;
@@ -46,7 +50,11 @@ final class IsolationChecks {
 
     /// A condition that must hold by a deadline.
     private record Obligation(
-            long dueMs, BooleanSupplier isMet, String invariant, Object subject, long offset) {}
+            long dueMs,
+            BooleanSupplier isMet,
+            NamedInvariant invariant,
+            Object subject,
+            long offset) {}
 
     IsolationChecks(ClusterState cluster, List<PartitionHealth> partitions, Slowdown slowdown) {
         this.cluster = cluster;

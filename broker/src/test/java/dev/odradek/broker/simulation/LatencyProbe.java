@@ -3,6 +3,7 @@ package dev.odradek.broker.simulation;
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.broker.peer.PeerOutcome;
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
@@ -14,7 +15,8 @@ import java.util.function.ToIntFunction;
 /// of its own. A request that needs only healthy parts must succeed within [#RESPONSE_MS_MAX]; the
 /// others are load for the slow parts.
 abstract class LatencyProbe {
-    static final String HEALTHY_REQUESTS_SERVED = "HealthyRequestsServed";
+    static final NamedInvariant HEALTHY_REQUESTS_SERVED =
+            NamedInvariant.of("HealthyRequestsServed");
 
     /// Several event loops in a row may each wait 40 ms for a detached call.
     static final long RESPONSE_MS_MAX = 150;

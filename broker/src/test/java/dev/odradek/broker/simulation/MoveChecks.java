@@ -6,6 +6,7 @@ import dev.odradek.broker.simulation.MetadataTail.Change;
 import dev.odradek.broker.simulation.MetadataTail.Epoch;
 import dev.odradek.metadata.LeaderRecoveryState;
 import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.TopicPartition;
 import java.util.HashSet;
@@ -19,11 +20,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Checks each change of a partition's replicas that the operator has not requested.
 final class MoveChecks {
-    static final String MOVES_KEEP_COPIES = "MovesKeepCopies";
-    static final String MOVES_KEEP_RACKS = "MovesKeepRacks";
-    static final String OPERATOR_WINS = "OperatorWins";
-    static final String OFF_MEANS_OFF = "OffMeansOff";
-    static final String NO_EARLY_REBUILD = "NoEarlyRebuild";
+    static final NamedInvariant MOVES_KEEP_COPIES = NamedInvariant.of("MovesKeepCopies");
+    static final NamedInvariant MOVES_KEEP_RACKS = NamedInvariant.of("MovesKeepRacks");
+    static final NamedInvariant OPERATOR_WINS = NamedInvariant.of("OperatorWins");
+    static final NamedInvariant OFF_MEANS_OFF = NamedInvariant.of("OffMeansOff");
+    static final NamedInvariant NO_EARLY_REBUILD = NamedInvariant.of("NoEarlyRebuild");
 
     static final int MOVES_PER_BROKER_MAX = 4;
 
@@ -53,7 +54,7 @@ final class MoveChecks {
             return Replicas.without(after.replicas(), before.replicas());
         }
 
-        void check(boolean holds, String invariant, String breach) {
+        void check(boolean holds, NamedInvariant invariant, String breach) {
             ViolationException.check(
                     holds,
                     invariant,

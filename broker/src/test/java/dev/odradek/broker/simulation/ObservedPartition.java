@@ -3,13 +3,14 @@ package dev.odradek.broker.simulation;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.remote.PartitionId;
 import dev.odradek.log.remote.RemoteSegment;
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 
 /// The observed state of one tiered partition on all its replicas, and the invariants about its
 /// offsets.
 final class ObservedPartition {
-    static final String COMMITTED_READABLE = "CommittedRecordsReadable";
-    static final String LOG_START_JUSTIFIED = "LogStartJustified";
+    static final NamedInvariant COMMITTED_READABLE = NamedInvariant.of("CommittedRecordsReadable");
+    static final NamedInvariant LOG_START_JUSTIFIED = NamedInvariant.of("LogStartJustified");
 
     // A batch of one record, or a marker.
     private static final int BYTES_PER_OFFSET_MAX = 80;

@@ -3,6 +3,7 @@ package dev.odradek.broker.simulation;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -11,7 +12,7 @@ import java.util.Set;
 
 /// Measures how fast the replicas that are being added to each broker grow, and checks the rate.
 final class PaceCheck {
-    static final String MOVES_ARE_PACED = "MovesArePaced";
+    static final NamedInvariant MOVES_ARE_PACED = NamedInvariant.of("MovesArePaced");
 
     // A broker may save up its allowance for this long, and overdraw it by one round of fetches.
     private static final long BURST_MS = 1_000;

@@ -2,6 +2,7 @@ package dev.odradek.broker.simulation;
 
 import dev.odradek.broker.peer.PeerOutcome;
 import dev.odradek.sim.Exemption;
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
@@ -18,8 +19,8 @@ import java.util.List;
 /// that it has read are truncated. It continues at the log start after a deletion or a permitted
 /// loss, so its sink may then receive records again.
 final class PartitionReader {
-    static final String NO_TRUNCATION_SEEN = "NoTruncationSeen";
-    static final String NO_OFFSET_SKIPPED = "NoOffsetSkipped";
+    static final NamedInvariant NO_TRUNCATION_SEEN = NamedInvariant.of("NoTruncationSeen");
+    static final NamedInvariant NO_OFFSET_SKIPPED = NamedInvariant.of("NoOffsetSkipped");
 
     private static final byte READ_COMMITTED = 1;
     private static final int WAIT_MS = 500;

@@ -8,6 +8,7 @@ import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.pipeline.PendingResponse;
 import dev.odradek.broker.pipeline.PipelineObserver;
 import dev.odradek.broker.pipeline.RequestPipeline;
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.codec.UnsupportedVersionException;
@@ -18,21 +19,22 @@ import java.util.function.Consumer;
 
 /// The invariants of the request pipeline, checked on every connection of every node.
 final class PipelineChecks implements PipelineObserver<PipelineChecks.Request> {
-    static final String NO_BUG = "NoRequestEndsInABug";
+    static final NamedInvariant NO_BUG = NamedInvariant.of("NoRequestEndsInABug");
 
     /// A request starts only after all earlier ones have released their frames.
-    static final String REQUESTS_START_IN_ORDER = "RequestsStartInOrder";
+    static final NamedInvariant REQUESTS_START_IN_ORDER = NamedInvariant.of("RequestsStartInOrder");
 
     /// The frames on the wire are the responses that handlers gave, in the order of the requests.
-    static final String RESPONSES_IN_ORDER = "ResponsesInRequestOrder";
+    static final NamedInvariant RESPONSES_IN_ORDER = NamedInvariant.of("ResponsesInRequestOrder");
 
     /// No request of an open connection starts within the throttle time of an earlier response.
-    static final String THROTTLED_CLIENTS_WAIT = "ThrottledClientsWait";
+    static final NamedInvariant THROTTLED_CLIENTS_WAIT = NamedInvariant.of("ThrottledClientsWait");
 
-    static final String OUTSTANDING_BOUNDED = "OutstandingRequestsBounded";
+    static final NamedInvariant OUTSTANDING_BOUNDED =
+            NamedInvariant.of("OutstandingRequestsBounded");
 
     /// A connection without requests in flight holds no buffer and no part of a budget.
-    static final String MEMORY_RETURNED = "ConnectionMemoryReturned";
+    static final NamedInvariant MEMORY_RETURNED = NamedInvariant.of("ConnectionMemoryReturned");
 
     private static final int CORRELATION_ID_AT = 2 * Short.BYTES;
 
@@ -196,7 +198,7 @@ final class PipelineChecks implements PipelineObserver<PipelineChecks.Request> {
         return connection.isOpen() && !isClosedByNode;
     }
 
-    private void report(String invariant, String detail) {
+    private void report(NamedInvariant invariant, String detail) {
         report(new ViolationException(invariant, "connection %s: %s", connection, detail));
     }
 

@@ -13,6 +13,7 @@ import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.raft.store.BatchCodec;
 import dev.odradek.raft.store.MetadataBatch;
 import dev.odradek.raft.store.QuorumRecord;
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.sim.release.ReleaseProfile;
 import dev.odradek.sim.release.ReleaseProfile.Kind;
@@ -32,16 +33,17 @@ import java.util.function.Consumer;
 /// replicated, against the table of Kafka's releases rather than the levels in production code.
 final class ReleaseChecks {
     /// No request has an API or version that its receiver lacks, in an envelope either.
-    static final String REQUESTS_WITHIN_VERSIONS = "RequestsWithinPeerVersions";
+    static final NamedInvariant REQUESTS_WITHIN_VERSIONS =
+            NamedInvariant.of("RequestsWithinPeerVersions");
 
     /// Every request and response can be encoded for its receiver.
-    static final String NOTHING_UNENCODABLE = "NothingUnencodable";
+    static final NamedInvariant NOTHING_UNENCODABLE = NamedInvariant.of("NothingUnencodable");
 
     /// Every release that can run at the cluster's levels can read every record.
-    static final String RECORDS_WITHIN_LEVELS = "RecordsWithinLevels";
+    static final NamedInvariant RECORDS_WITHIN_LEVELS = NamedInvariant.of("RecordsWithinLevels");
 
     /// No level is finalized that the release of some node lacks.
-    static final String UPGRADE_WAITS = "UpgradeWaitsForAllNodes";
+    static final NamedInvariant UPGRADE_WAITS = NamedInvariant.of("UpgradeWaitsForAllNodes");
 
     /// The requests whose senders do without them for an older node, and the version that they
     /// need: a pre-vote, a static voter's report of its `kraft.version` range, and the verification

@@ -5,6 +5,7 @@ import dev.odradek.log.LogRead;
 import dev.odradek.log.LogSlice;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.ReadBound;
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.record.BatchScanner;
@@ -20,7 +21,7 @@ import java.util.Map;
 /// Reads all local logs at the end of a run. Checks that the committed data is byte-identical on
 /// all replicas, and that each producer's sequence numbers have no gaps.
 final class ReplicaContents {
-    static final String LOGS_MATCH = "LogsMatch";
+    static final NamedInvariant LOGS_MATCH = NamedInvariant.of("LogsMatch");
 
     private static final int READ_BYTES = 64 * 1024;
 

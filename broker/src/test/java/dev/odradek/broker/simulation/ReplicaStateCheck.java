@@ -2,6 +2,7 @@ package dev.odradek.broker.simulation;
 
 import dev.odradek.log.ActiveProducer;
 import dev.odradek.log.PartitionLog;
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import java.util.List;
 import java.util.Map;
@@ -10,8 +11,8 @@ import java.util.TreeMap;
 /// Compares the leader epochs and the producers of a replica with the committed log. A replica that
 /// was rebuilt from the remote tier never saw the records that this state stems from.
 final class ReplicaStateCheck {
-    static final String EPOCHS_MATCH = "RebuiltEpochsMatch";
-    static final String PRODUCERS_MATCH = "RebuiltProducersMatch";
+    static final NamedInvariant EPOCHS_MATCH = NamedInvariant.of("RebuiltEpochsMatch");
+    static final NamedInvariant PRODUCERS_MATCH = NamedInvariant.of("RebuiltProducersMatch");
 
     private ReplicaStateCheck() {}
 

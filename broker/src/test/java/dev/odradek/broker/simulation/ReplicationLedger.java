@@ -8,6 +8,7 @@ import dev.odradek.broker.partition.Partition;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.sim.Exemption;
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.SimProcess;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.codec.Uuid;
@@ -23,13 +24,16 @@ import org.jspecify.annotations.Nullable;
 /// checks only the replicas that have changed. After a loss that [Durability] permits, it continues
 /// from the records that are left.
 final class ReplicationLedger {
-    static final String LOG_REACHES_HIGH_WATERMARK = "LogReachesHighWatermark";
-    static final String HIGH_WATERMARK_MONOTONE = "HighWatermarkMonotone";
-    static final String ONE_LEADER_PER_EPOCH = "OneLeaderPerEpoch";
-    static final String LEADER_COMPLETENESS = "LeaderCompleteness";
-    static final String COMMITTED_EPOCHS_AGREE = "CommittedEpochsAgree";
-    static final String COMMITTED_ON_ALL_IN_SYNC = "CommittedOnAllInSync";
-    static final String COMMITTED_IS_FLUSHED = "CommittedIsFlushed";
+    static final NamedInvariant LOG_REACHES_HIGH_WATERMARK =
+            NamedInvariant.of("LogReachesHighWatermark");
+    static final NamedInvariant HIGH_WATERMARK_MONOTONE =
+            NamedInvariant.of("HighWatermarkMonotone");
+    static final NamedInvariant ONE_LEADER_PER_EPOCH = NamedInvariant.of("OneLeaderPerEpoch");
+    static final NamedInvariant LEADER_COMPLETENESS = NamedInvariant.of("LeaderCompleteness");
+    static final NamedInvariant COMMITTED_EPOCHS_AGREE = NamedInvariant.of("CommittedEpochsAgree");
+    static final NamedInvariant COMMITTED_ON_ALL_IN_SYNC =
+            NamedInvariant.of("CommittedOnAllInSync");
+    static final NamedInvariant COMMITTED_IS_FLUSHED = NamedInvariant.of("CommittedIsFlushed");
 
     private static final int NOT_COMMITTED = Integer.MIN_VALUE;
 
@@ -344,7 +348,11 @@ final class ReplicationLedger {
     }
 
     private static void check(
-            boolean holds, String invariant, ClusterNode node, Partition partition, String detail) {
+            boolean holds,
+            NamedInvariant invariant,
+            ClusterNode node,
+            Partition partition,
+            String detail) {
         if (!holds) {
             throw new ViolationException(
                     invariant,

@@ -8,6 +8,7 @@ import dev.odradek.log.ReadBound;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.metadata.MetadataVersion;
 import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import dev.odradek.sim.ViolationException;
@@ -27,8 +28,9 @@ import java.util.function.Consumer;
 /// One partition on three brokers that stop, crash and lose data, under a separate controller.
 /// Nothing is flushed in the background.
 final class RestartWorld {
-    static final String ACKNOWLEDGED_RECORDS_SURVIVE = "AcknowledgedRecordsSurvive";
-    static final String PARTITION_RECOVERS = "PartitionRecovers";
+    static final NamedInvariant ACKNOWLEDGED_RECORDS_SURVIVE =
+            NamedInvariant.of("AcknowledgedRecordsSurvive");
+    static final NamedInvariant PARTITION_RECOVERS = NamedInvariant.of("PartitionRecovers");
     static final int CONTROLLER = 1;
     static final String TOPIC = "t";
     static final Path DIRECTORY = Path.of("/data/t-0");

@@ -305,7 +305,7 @@ final class ShareFetcher {
                 for (long offset = first; offset <= last; offset++) {
                     ViolationException.check(
                             values.contains(offset),
-                            ShareInvariant.NOTHING_SKIPPED.toString(),
+                            ShareInvariant.NOTHING_SKIPPED,
                             "%s: record %d was acquired but is missing from the response",
                             shared,
                             offset);

@@ -5,6 +5,7 @@ import dev.odradek.broker.simulation.CoordinatorClient.CoordinatorCall;
 import dev.odradek.groups.sharestate.ShareStateApi.Part;
 import dev.odradek.groups.sharestate.ShareStateApis;
 import dev.odradek.groups.sharestate.ShareStates;
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.Apis;
@@ -23,7 +24,8 @@ import java.util.function.Consumer;
 /// for the deleted group reaches the share coordinator late, as happens after a timeout. Each new
 /// group must be assigned partition 0 and have state for it.
 final class ShareGroupLifecycle {
-    static final String RECREATED_GROUPS_SERVED = "RecreatedGroupsServed";
+    static final NamedInvariant RECREATED_GROUPS_SERVED =
+            NamedInvariant.of("RecreatedGroupsServed");
 
     private static final CoordinatorClient.Key GROUP =
             new CoordinatorClient.Key(CoordinatorType.GROUP, "recreated");

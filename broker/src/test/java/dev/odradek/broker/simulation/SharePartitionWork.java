@@ -5,6 +5,7 @@ import dev.odradek.groups.sharestate.ShareStateApi.Part;
 import dev.odradek.groups.sharestate.ShareStateApis;
 import dev.odradek.groups.sharestate.ShareStates;
 import dev.odradek.metadata.TopicImage;
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Uuid;
@@ -22,8 +23,9 @@ import java.util.TreeSet;
 /// replaced. Occasionally an earlier write or the initialization is delivered again, as happens
 /// after a timeout.
 final class SharePartitionWork {
-    static final String STATE_KEPT = "AcknowledgedShareStateKept";
-    static final String LEADERS_FENCED = "FencedShareLeadersWriteNothing";
+    static final NamedInvariant STATE_KEPT = NamedInvariant.of("AcknowledgedShareStateKept");
+    static final NamedInvariant LEADERS_FENCED =
+            NamedInvariant.of("FencedShareLeadersWriteNothing");
 
     private static final String TOPIC = "topic0";
     private static final long RETRY_MS = 100;

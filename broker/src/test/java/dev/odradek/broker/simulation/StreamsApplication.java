@@ -1,6 +1,7 @@
 package dev.odradek.broker.simulation;
 
 import dev.odradek.broker.simulation.StreamsMembership.Role;
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.message.StreamsGroupHeartbeatRequest.Subtopology;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// topics of the cluster -> subtopology 0 [-> repartition topic -> subtopology 1, with state]
 /// ```
 final class StreamsApplication {
-    static final String ONCE_IN_A_PROCESS = "OneRolePerProcess";
+    static final NamedInvariant ONCE_IN_A_PROCESS = NamedInvariant.of("OneRolePerProcess");
     private static final String FIRST = "0";
     private static final String SECOND = "1";
     private static final int PROCESSES = 2;

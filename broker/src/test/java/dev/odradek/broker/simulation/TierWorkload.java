@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.odradek.broker.simulation.TierLedger.Replica;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.message.Apis;
@@ -19,8 +20,8 @@ import java.util.SplittableRandom;
 /// to old records, and a [TierAdmin] interferes. The healed cluster must reach the state of
 /// [HealedTier], and every replica must serve all its records.
 final class TierWorkload implements Workload {
-    static final String STOPS_PROMPTLY = "StopsDespiteTheStore";
-    static final String BUFFERS_RELEASED = "ReadBuffersReleased";
+    static final NamedInvariant STOPS_PROMPTLY = NamedInvariant.of("StopsDespiteTheStore");
+    static final NamedInvariant BUFFERS_RELEASED = NamedInvariant.of("ReadBuffersReleased");
 
     private static final long PROGRESS_TIMEOUT_MS = 120_000;
     private static final long READS_MS_MAX = 20;

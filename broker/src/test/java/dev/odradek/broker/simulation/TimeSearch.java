@@ -4,6 +4,7 @@ import dev.odradek.broker.peer.PeerOutcome;
 import dev.odradek.broker.simulation.TierLedger.Replica;
 import dev.odradek.log.OffsetForTime;
 import dev.odradek.log.remote.PartitionId;
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.Apis;
@@ -14,7 +15,7 @@ import java.util.List;
 
 /// One ListOffsets request by time, whose response is compared with the committed log.
 final class TimeSearch {
-    static final String SEARCHES_CORRECT = "TimeSearchesCorrect";
+    static final NamedInvariant SEARCHES_CORRECT = NamedInvariant.of("TimeSearchesCorrect");
 
     private static final int TIMEOUT_MS = 1_000;
 

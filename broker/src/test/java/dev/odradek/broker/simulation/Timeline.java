@@ -1,6 +1,7 @@
 package dev.odradek.broker.simulation;
 
 import dev.odradek.base.task.TaskQueue;
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import dev.odradek.sim.ViolationException;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// Advances the virtual time of a run, checks invariants after each step, and ends the run at the
 /// first failure that a node reports.
 final class Timeline {
-    static final String PROGRESS = "ProgressWhenHealed";
+    static final NamedInvariant PROGRESS = NamedInvariant.of("ProgressWhenHealed");
 
     private final SimTasks tasks;
     private final SimClock clock;

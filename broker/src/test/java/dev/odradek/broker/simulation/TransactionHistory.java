@@ -1,5 +1,6 @@
 package dev.odradek.broker.simulation;
 
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.TopicPartition;
 import java.util.ArrayList;
@@ -15,12 +16,13 @@ import java.util.function.LongPredicate;
 /// Records the transaction outcomes that producers received and the records that `read_committed`
 /// consumers read, and checks the transaction invariants.
 final class TransactionHistory implements PartitionReader.Sink {
-    static final String WHOLE_OR_NOT_AT_ALL = "TransactionsWhole";
-    static final String ABORTED_UNREAD = "AbortedRecordsUnread";
-    static final String COMMITTED_READ = "CommittedRecordsRead";
-    static final String OFFSETS_MATCH_OUTPUT = "OffsetsMatchOutput";
-    static final String FENCED_WRITE_NOTHING = "FencedProducersWriteNothing";
-    static final String EPOCHS_MONOTONE = "ProducerEpochsMonotone";
+    static final NamedInvariant WHOLE_OR_NOT_AT_ALL = NamedInvariant.of("TransactionsWhole");
+    static final NamedInvariant ABORTED_UNREAD = NamedInvariant.of("AbortedRecordsUnread");
+    static final NamedInvariant COMMITTED_READ = NamedInvariant.of("CommittedRecordsRead");
+    static final NamedInvariant OFFSETS_MATCH_OUTPUT = NamedInvariant.of("OffsetsMatchOutput");
+    static final NamedInvariant FENCED_WRITE_NOTHING =
+            NamedInvariant.of("FencedProducersWriteNothing");
+    static final NamedInvariant EPOCHS_MONOTONE = NamedInvariant.of("ProducerEpochsMonotone");
 
     private final Map<Long, Transaction> transactionOf = new HashMap<>();
     private final List<Transaction> transactions = new ArrayList<>();

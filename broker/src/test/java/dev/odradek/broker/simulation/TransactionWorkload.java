@@ -1,12 +1,13 @@
 package dev.odradek.broker.simulation;
 
 import dev.odradek.metadata.Feature;
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import java.util.SplittableRandom;
 
 /// Runs transactions on the shared topics, and reads them with `read_committed`.
 final class TransactionWorkload implements Workload {
-    static final String TRANSACTIONS_END = "TransactionsEnd";
+    static final NamedInvariant TRANSACTIONS_END = NamedInvariant.of("TransactionsEnd");
 
     private final SimCluster cluster;
     private final TransactionalWork work;
