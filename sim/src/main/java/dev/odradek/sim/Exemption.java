@@ -71,7 +71,27 @@ public enum Exemption {
 
     // Producers and transactions
 
+    COMPACTED_RECORDS_LOST(
+            "CompactionKeepsLatestValues, AbortedRecordsUnread",
+            "a compacted partition after a permitted loss",
+            "The cleaner may have removed older values in favor of the lost ones"),
+
+    TRANSACTION_STATE_LOST(
+            "TransactionsWhole, AbortedRecordsUnread, CommittedRecordsRead, OffsetsMatchOutput, FencedProducersWriteNothing, ProducerEpochsMonotone",
+            "applications after a permitted loss in their partitions or in a coordinator's log",
+            "A lost marker or state lets a transaction hang or join the next one. The operator aborts those that hang"),
+
     // Groups and share groups
+
+    GROUP_STATE_LOST(
+            "CommittedOffsetsKept, OneOwnerPerPartition, GroupsSettle, SettledRecordsStay, NoRecordSkipped, AcknowledgedShareStateKept, DeadLetterAtLeastOnce, RecreatedGroupsServed",
+            "the groups that existed at a permitted loss in their coordinator's log",
+            "The coordinator has forgotten what it acknowledged. New consumer groups must work"),
+
+    SHARE_OFFSETS_REUSED(
+            "SettledRecordsStay, DeliveryLimitKept, OneHolderPerRecord, DeadLetterAtLeastOnce, AcceptedNeverDeadLettered",
+            "a share-partition after a permitted loss of its records or dead letters",
+            "An offset no longer identifies one record. No record may be skipped all the same"),
 
     DEAD_LETTERS_WERE_DISABLED(
             "DeadLetterAtLeastOnce",

@@ -30,6 +30,8 @@ record ClientBatch(
     }
 
     ProduceRequest request(TopicPartition partition, Uuid topicId, long timestampMs) {
+        BufferedRecords records =
+                records(timestampMs, partition.equals(CompactionWorkload.PARTITION));
         return new ProduceRequest()
                 .transactionalId(transactionalId)
                 .acks(ACKS_ALL)
@@ -43,17 +45,26 @@ record ClientBatch(
                                                 List.of(
                                                         new ProduceRequest.PartitionProduceData()
                                                                 .index(partition.partition())
-                                                                .records(records(timestampMs))))));
+                                                                .records(records)))));
     }
 
     BufferedRecords records(long timestampMs) {
+        return records(timestampMs, false);
+    }
+
+    private BufferedRecords records(long timestampMs, boolean hasKeys) {
         ByteBuf bytes = Unpooled.buffer();
         try (var builder = new RecordBatchBuilder(bytes, Codec.NONE)) {
             builder.producer(producerId, producerEpoch, sequence)
                     .transactional(transactionalId != null);
             for (int i = 0; i < count; i++) {
-                ByteBuf value = Unpooled.buffer().writeLong(firstValue + i);
-                builder.append(timestampMs, null, value);
+                long value = firstValue + i;
+                builder.append(
+                        timestampMs,
+                        hasKeys ? Unpooled.copyLong(CompactionWorkload.keyOf(value)) : null,
+                        hasKeys && CompactionWorkload.isTombstone(value)
+                                ? null
+                                : Unpooled.copyLong(value));
             }
             builder.finish();
         }

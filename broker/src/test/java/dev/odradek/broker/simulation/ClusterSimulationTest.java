@@ -26,6 +26,11 @@ class ClusterSimulationTest {
     }
 
     @Test
+    void cleanerRemovesTombstones() {
+        assertReaches(Preset.COMPACTION, Trait.COMPACTION, ClientEvent.TOMBSTONE_REMOVED);
+    }
+
+    @Test
     void timesHealthyRequestsDuringSlowdown() {
         assertReaches(Preset.SLOW, Trait.SLOWDOWN, ClientEvent.HEALTHY_REQUEST_TIMED);
     }

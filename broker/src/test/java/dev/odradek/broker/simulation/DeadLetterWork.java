@@ -14,7 +14,7 @@ import java.util.Map;
 /// Gives all share groups one dead-letter topic, which the brokers create on first use, and reads
 /// that topic as an ordinary consumer.
 final class DeadLetterWork implements PartitionReader.RecordSink {
-    private static final String TOPIC = "dlq.all";
+    static final String TOPIC = "dlq.all";
     private static final int PARTITIONS = 2;
 
     static final Map<String, String> BROKER_CONFIGS =
@@ -38,6 +38,10 @@ final class DeadLetterWork implements PartitionReader.RecordSink {
     DeadLetterWork(ClusterClient client, List<ShareGroupHistory> groups) {
         this.client = client;
         this.groups = groups;
+    }
+
+    void abandon() {
+        client.machine().kill();
     }
 
     void begin() {

@@ -89,6 +89,13 @@ final class GroupWork {
         partitions.add(partition);
     }
 
+    /// Kills all members, and drops their histories.
+    void abandon() {
+        ending = true;
+        clients.forEach(client -> client.machine().kill());
+        groups.clear();
+    }
+
     /// Stops changing the membership.
     void end() {
         ending = true;

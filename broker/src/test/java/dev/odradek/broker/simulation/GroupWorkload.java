@@ -1,22 +1,41 @@
 package dev.odradek.broker.simulation;
 
 import dev.odradek.metadata.Feature;
+import dev.odradek.sim.Exemption;
+import dev.odradek.wire.InternalTopics;
 import java.util.List;
 
 /// Runs classic, KIP-848 and Streams groups on the shared topics.
 final class GroupWorkload implements Workload {
     private final SimCluster cluster;
     private final Topics topics;
-    private final GroupWork groups;
+    private GroupWork groups;
+    private int generation;
+    private boolean isAbandoned;
     private boolean hasNewProtocols;
 
     GroupWorkload(SimCluster cluster, Topics topics) {
         this.cluster = cluster;
         this.topics = topics;
-        this.groups = new GroupWork(cluster, List.of("group0", "group1"), null);
+
         this.hasNewProtocols = cluster.setup.level(Feature.STREAMS_VERSION) > 0;
-        groups.useClassicUntil(this::hasNewProtocols);
-        topics.onPartition(groups::onPartition);
+        this.groups = newGroups();
+        cluster.durability.onLoss((partition, _) -> {
+            if (Exemption.GROUP_STATE_LOST.appliesIf(
+                    partition.topic().equals(InternalTopics.GROUP_OFFSETS))) {
+                isAbandoned = true;
+                groups.abandon();
+            }
+        });
+    }
+
+    private GroupWork newGroups() {
+        generation++;
+        var created =
+                new GroupWork(cluster, List.of("first" + generation, "second" + generation), null);
+        created.useClassicUntil(this::hasNewProtocols);
+        topics.onPartition(created::onPartition);
+        return created;
     }
 
     private boolean hasNewProtocols() {
@@ -42,6 +61,12 @@ final class GroupWorkload implements Workload {
 
     @Override
     public void checkRecovered() {
+        if (isAbandoned) {
+            isAbandoned = false;
+            groups = newGroups();
+            begin();
+            end();
+        }
         groups.checkSettled();
     }
 }

@@ -22,6 +22,13 @@ record Scenario(Set<Trait> traits, ClusterPlan layout, long faultsMs) {
                     Map.entry("replica.socket.timeout.ms", "3000"),
                     Map.entry("odradek.flush.window.ms", "300"));
 
+    private static final Map<String, String> METADATA_SNAPSHOTS =
+            Map.ofEntries(
+                    Map.entry("internal.metadata.log.segment.bytes", "2048"),
+                    Map.entry("internal.metadata.delete.delay.millis", "1000"),
+                    Map.entry("metadata.log.max.record.bytes.between.snapshots", "1024"),
+                    Map.entry("metadata.max.retention.bytes", "2048"));
+
     /// @param maxBrokers at least 1; the balancer and the slowdown choose their own number
     static Scenario draw(Preset preset, int maxBrokers, SplittableRandom random) {
         Set<Trait> traits = preset.drawTraits(random);
@@ -126,6 +133,9 @@ record Scenario(Set<Trait> traits, ClusterPlan layout, long faultsMs) {
         if (has(Trait.SHORT_TIMEOUTS)) {
             setup.settings.putAll(SHORT_TIMEOUTS);
         }
+        if (has(Trait.METADATA_SNAPSHOTS)) {
+            setup.settings.putAll(METADATA_SNAPSHOTS);
+        }
         return setup;
     }
 
@@ -140,6 +150,7 @@ record Scenario(Set<Trait> traits, ClusterPlan layout, long faultsMs) {
                         workloads.add(TransactionWorkload.plan(this, setup, random.split()));
                 case GROUPS -> workloads.add(GroupWorkload::new);
                 case SHARE_GROUPS -> workloads.add(ShareWorkload.plan(this, setup));
+                case COMPACTION -> workloads.add(CompactionWorkload.plan(this, setup));
                 case BALANCER -> workloads.add(BalancerWorkload.plan(this, setup, random.split()));
                 case TIERING -> workloads.add(TierWorkload.plan(this, setup, random.split()));
                 case SLOWDOWN -> workloads.add(SlowWorkload.plan(this, setup, random.split()));

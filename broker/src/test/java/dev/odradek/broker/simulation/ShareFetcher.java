@@ -289,11 +289,13 @@ final class ShareFetcher {
                     cursor.open(scanner.batch());
                     while (cursor.next()) {
                         values.add(cursor.offset());
-                        history.written()
-                                .read(
-                                        partition,
-                                        cursor.buffer().getLong(cursor.valueAt()),
-                                        cursor.offset());
+                        if (!scanner.batch().isControl()) {
+                            history.written()
+                                    .read(
+                                            partition,
+                                            cursor.buffer().getLong(cursor.valueAt()),
+                                            cursor.offset());
+                        }
                     }
                 }
             }

@@ -60,6 +60,11 @@ final class ShareGroupLifecycle {
         isEnding = true;
     }
 
+    void abandon() {
+        client.machine().kill();
+        isDone = true;
+    }
+
     boolean isDone() {
         return isDone;
     }

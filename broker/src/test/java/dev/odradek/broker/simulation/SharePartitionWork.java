@@ -55,6 +55,7 @@ final class SharePartitionWork {
 
     private boolean ending;
     private boolean done;
+    private boolean isAbandoned;
 
     /// @param elections the queue that elects leaders
     SharePartitionWork(
@@ -73,6 +74,17 @@ final class SharePartitionWork {
     void end() {
         ending = true;
         later(0, this::elect);
+    }
+
+    /// Elects no more leaders, and no longer checks the running ones.
+    void abandon() {
+        isAbandoned = true;
+        ending = true;
+        done = true;
+    }
+
+    private void verify(boolean holds, NamedInvariant invariant, String format, Object... values) {
+        ViolationException.check(holds || isAbandoned, invariant, format, values);
     }
 
     boolean isDone() {
@@ -191,7 +203,7 @@ final class SharePartitionWork {
                     known.add(offset);
                 }
             }
-            ViolationException.check(
+            verify(
                     known.containsAll(keptBefore),
                     STATE_KEPT,
                     "%s: writes of %s were acknowledged, but leader %d read %s",
@@ -199,7 +211,7 @@ final class SharePartitionWork {
                     keptBefore,
                     epoch,
                     state);
-            ViolationException.check(
+            verify(
                     written.containsAll(known),
                     STATE_KEPT,
                     "%s: only %s were written, but leader %d read %s",
@@ -241,7 +253,7 @@ final class SharePartitionWork {
                                         .content()
                                         .errorCode();
                         if (error == ErrorCode.NONE.code()) {
-                            ViolationException.check(
+                            verify(
                                     !isFenced,
                                     LEADERS_FENCED,
                                     "%s: leader %d wrote %s after leader %d had read the state",

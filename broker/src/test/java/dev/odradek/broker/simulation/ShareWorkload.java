@@ -1,7 +1,10 @@
 package dev.odradek.broker.simulation;
 
 import dev.odradek.broker.share.DeadLetterHistory;
+import dev.odradek.sim.Exemption;
 import dev.odradek.sim.ViolationException;
+import dev.odradek.wire.InternalTopics;
+import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +26,7 @@ final class ShareWorkload implements Workload {
     private final GroupWork groups;
     private final RecordDeletions deletions;
     private final ShareGroupLifecycle recreated;
-    private final @Nullable DeadLetterWork deadLetters;
+    private @Nullable DeadLetterWork deadLetters;
 
     static Factory plan(Scenario scenario, ClusterSetup setup) {
         boolean hasDeadLetters = scenario.has(Trait.DEAD_LETTERS);
@@ -68,6 +71,31 @@ final class ShareWorkload implements Workload {
                             cluster.newRandom()));
         }
         topics.onPartition(groups::onPartition);
+        cluster.durability.onLoss(this::onLoss);
+    }
+
+    private void onLoss(TopicPartition partition, long fromOffset) {
+        String topic = partition.topic();
+        if (Exemption.GROUP_STATE_LOST.appliesIf(
+                topic.equals(InternalTopics.GROUP_OFFSETS)
+                        || topic.equals(InternalTopics.SHARE_GROUP_STATE))) {
+            groups.abandon();
+            recreated.abandon();
+            leaders.forEach(SharePartitionWork::abandon);
+            leaders.clear();
+            abandonDeadLetters();
+        } else if (Exemption.SHARE_OFFSETS_REUSED.appliesIf(
+                Topics.NAMES.contains(topic) || topic.equals(DeadLetterWork.TOPIC))) {
+            histories.forEach(each -> each.truncatedTo(partition, fromOffset));
+            abandonDeadLetters();
+        }
+    }
+
+    private void abandonDeadLetters() {
+        if (deadLetters != null) {
+            deadLetters.abandon();
+            deadLetters = null;
+        }
     }
 
     private ShareGroupHistory newHistory(String groupId) {

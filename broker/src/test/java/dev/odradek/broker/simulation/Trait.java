@@ -19,6 +19,8 @@ enum Trait {
     FLUSHES(35),
     /// Sessions and lag limits of a second or two, so that a short run has many elections.
     SHORT_TIMEOUTS(25),
+    /// The metadata log is cut after a few kilobytes, so that nodes load and download snapshots.
+    METADATA_SNAPSHOTS(30),
     /// No faults of [dev.odradek.sim.FaultSwarm], and a good network. The workloads' own faults
     /// remain.
     CALM(0),
@@ -63,6 +65,8 @@ enum Trait {
     /// Returns the earlier traits that a seed with this one cannot have.
     Set<Trait> excluded() {
         return switch (this) {
+            // Its checks replay the whole metadata log.
+            case BALANCER -> Set.of(METADATA_SNAPSHOTS);
             // No older release has share.version 2.
             case DEAD_LETTERS -> Set.of(UPGRADE);
             // Its bounds on latency hold only while no leader changes.

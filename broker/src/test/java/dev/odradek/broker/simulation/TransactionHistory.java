@@ -81,6 +81,13 @@ final class TransactionHistory implements PartitionReader.Sink {
         return transaction;
     }
 
+    /// Drops all transactions, whose records then count as plain ones.
+    void forget() {
+        transactionOf.clear();
+        transactions.clear();
+        committedOffsets.clear();
+    }
+
     /// Records that a value is about to be written.
     void writes(Transaction transaction, long value) {
         transaction.values.add(value);

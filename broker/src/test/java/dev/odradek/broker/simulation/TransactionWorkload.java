@@ -11,6 +11,7 @@ final class TransactionWorkload implements Workload {
 
     private final SimCluster cluster;
     private final TransactionalWork work;
+    private final HangingTransactions hanging;
     private final int applicationsMax;
 
     static Factory plan(Scenario scenario, ClusterSetup setup, SplittableRandom random) {
@@ -30,6 +31,7 @@ final class TransactionWorkload implements Workload {
     private TransactionWorkload(SimCluster cluster, Topics topics, int applicationsMax) {
         this.cluster = cluster;
         this.applicationsMax = applicationsMax;
+        this.hanging = new HangingTransactions(cluster);
         this.work = new TransactionalWork("application", cluster, topics.history);
         topics.onPartition(work::onPartition);
         topics.readCommitted(work.history());
@@ -47,6 +49,7 @@ final class TransactionWorkload implements Workload {
 
     @Override
     public void checkRecovered() {
+        hanging.abortAll();
         ViolationException.check(
                 cluster.state.areTransactionsComplete(),
                 TRANSACTIONS_END,

@@ -3,8 +3,10 @@ package dev.odradek.broker.simulation;
 import dev.odradek.broker.peer.VersionCap;
 import dev.odradek.broker.simulation.TransactionalProducer.Identity;
 import dev.odradek.metadata.Feature;
+import dev.odradek.sim.Exemption;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.Api;
+import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +41,23 @@ final class TransactionalWork {
                         : List.of(cluster.newClient(OLDER_CLIENT), cluster.newClient());
         this.records = records;
         this.random = cluster.newRandom();
+        cluster.durability.onLoss((partition, _) -> {
+            if (Exemption.TRANSACTION_STATE_LOST.appliesIf(dependsOn(partition))) {
+                abandon();
+            }
+        });
+    }
+
+    private boolean dependsOn(TopicPartition partition) {
+        return partitions.contains(partition)
+                || partition.topic().equals(InternalTopics.TRANSACTION_STATE)
+                || partition.topic().equals(InternalTopics.GROUP_OFFSETS);
+    }
+
+    private void abandon() {
+        clients.forEach(client -> client.machine().kill());
+        applications.clear();
+        history.forget();
     }
 
     /// Returns the highest version of an API that clients from before KIP-890 support.

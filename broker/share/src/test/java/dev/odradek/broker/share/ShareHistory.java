@@ -26,6 +26,9 @@ public final class ShareHistory {
     private long firstUnsettled;
     private long end;
     private boolean hasStarted;
+    private boolean isTruncated;
+    // Earlier offsets may precede the start of the group or of the log.
+    private long firstExpected;
 
     /// The invariants that hold regardless of member behavior.
     public enum ShareInvariant implements NamedInvariant {
@@ -114,13 +117,23 @@ public final class ShareHistory {
     public void started(LongSupplier startOffsetMax) {
         if (!hasStarted) {
             hasStarted = true;
-            firstUnsettled = Math.max(firstUnsettled, startOffsetMax.getAsLong());
+            deletedBefore(startOffsetMax.getAsLong());
         }
     }
 
     /// Records that offsets before `offset` may have been deleted from the log.
     public void deletedBefore(long offset) {
+        firstExpected = Math.max(firstExpected, offset);
         firstUnsettled = Math.max(firstUnsettled, offset);
+    }
+
+    /// Records that the log has lost the records from `offset` on. Their successors must be
+    /// delivered.
+    public void truncatedTo(long offset) {
+        isTruncated = true;
+        records.keySet().removeIf(each -> each >= offset);
+        firstUnsettled = Math.min(firstUnsettled, Math.max(offset, firstExpected));
+        end = Math.min(end, offset);
     }
 
     /// Records that a member received the records from `first` to `last`.
@@ -257,7 +270,9 @@ public final class ShareHistory {
     }
 
     private void check(boolean holds, ShareInvariant invariant, long offset, String what) {
-        if (!holds) {
+        if (!holds
+                && !Exemption.SHARE_OFFSETS_REUSED.appliesIf(
+                        isTruncated && invariant != ShareInvariant.NOTHING_SKIPPED)) {
             throw new ViolationException(invariant, "%s: record %d %s", name, offset, what);
         }
     }

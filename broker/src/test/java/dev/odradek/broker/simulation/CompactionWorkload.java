@@ -1,0 +1,217 @@
+package dev.odradek.broker.simulation;
+
+import dev.odradek.broker.partition.Partition;
+import dev.odradek.log.PartitionLog;
+import dev.odradek.log.ReadBound;
+import dev.odradek.sim.Exemption;
+import dev.odradek.sim.ViolationException;
+import dev.odradek.wire.InternalTopics;
+import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.record.BatchScanner;
+import dev.odradek.wire.record.RecordCursor;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+
+/// Overwrites and deletes the keys of a compacted topic, also in transactions, while the cleaner
+/// runs several times per second. Afterwards every replica must have the latest value of every key.
+final class CompactionWorkload implements Workload, PartitionReader.RecordSink {
+    static final TopicPartition PARTITION = new TopicPartition("compacted", 0);
+
+    private static final int RECORDS_MAX = 6;
+    private static final long COORDINATORS_START_MS = 3_000;
+    private static final long WRITE_GAP_MS_MAX = 300;
+
+    private final SimCluster cluster;
+    private final ClusterAdmin admin;
+    private final SplittableRandom random;
+    private final ClusterClient client;
+    private final IdempotentProducer producer;
+    private final TransactionalWork transactions;
+    private final boolean hasTransactions;
+    // Every batch that was ever committed.
+    private final KeyValueLog committed = new KeyValueLog();
+    private long readTo;
+    private boolean isStopped;
+
+    static Factory plan(Scenario scenario, ClusterSetup setup) {
+        setup.settings.put("log.cleaner.backoff.ms", "300");
+        setup.settings.put("log.initial.task.delay.ms", "500");
+        setup.settings.put("log.segment.delete.delay.ms", "1000");
+        return (cluster, topics) ->
+                new CompactionWorkload(cluster, topics.admin, scenario.has(Trait.TRANSACTIONS));
+    }
+
+    private CompactionWorkload(SimCluster cluster, ClusterAdmin admin, boolean hasTransactions) {
+        this.cluster = cluster;
+        this.admin = admin;
+        this.hasTransactions = hasTransactions;
+        this.random = cluster.newRandom();
+        this.client = cluster.newClient();
+        var history = new History(cluster.durability);
+        this.producer = new IdempotentProducer(0, client, history, cluster.state::isNewestLeader);
+        this.transactions = new TransactionalWork("compacting", cluster, history);
+        transactions.onPartition(PARTITION);
+        cluster.timeline.afterEachStep(this::recordCommits);
+    }
+
+    /// A producer overwrites each key a few times and then moves on, so that no later record hides
+    /// a wrong value.
+    static long keyOf(long value) {
+        return (int) value / 4L + new SplittableRandom(value).nextInt(8);
+    }
+
+    static boolean isTombstone(long value) {
+        return new SplittableRandom(~value).nextInt(3) == 0;
+    }
+
+    private void recordCommits() {
+        for (ClusterNode node : cluster.state.nodes()) {
+            for (Partition each : node.partitions()) {
+                if (each.topicPartition().equals(PARTITION)
+                        && each.log().highWatermark() > committed.endOffset()
+                        && !hasLostRecords()) {
+                    ReplicaFiles.scan(
+                            node.machine.disk(),
+                            each.log(),
+                            committed.endOffset(),
+                            each.log().highWatermark(),
+                            committed::append);
+                }
+            }
+        }
+    }
+
+    private boolean hasLostRecords() {
+        return Exemption.COMPACTED_RECORDS_LOST.appliesIf(cluster.durability.hasLost(PARTITION));
+    }
+
+    @Override
+    public void prepare() {
+        admin.createTopic(
+                PARTITION.topic(),
+                1,
+                Map.ofEntries(
+                        Map.entry("cleanup.policy", "compact"),
+                        Map.entry(
+                                "min.cleanable.dirty.ratio", random.nextBoolean() ? "0.5" : "0.01"),
+                        Map.entry("delete.retention.ms", Integer.toString(random.nextInt(2_000))),
+                        Map.entry(
+                                "internal.segment.bytes",
+                                Integer.toString(random.nextInt(400, 1_500)))));
+        producer.begin();
+        producer.write(PARTITION, 1);
+        cluster.timeline.await(producer::isDone, "the compacted topic has a record");
+    }
+
+    @Override
+    public void begin() {
+        client.loop().schedule(COORDINATORS_START_MS, this::compactCoordinatorLogs);
+        write();
+        if (hasTransactions) {
+            transactions.begin(1);
+        }
+    }
+
+    /// Gives the coordinators' topics small segments, so that they are loaded while the cleaner
+    /// works on them.
+    private void compactCoordinatorLogs() {
+        for (String topic :
+                List.of(InternalTopics.GROUP_OFFSETS, InternalTopics.TRANSACTION_STATE)) {
+            admin.alter(topic, Map.of("segment.ms", "500", "min.cleanable.dirty.ratio", "0.1"));
+        }
+    }
+
+    private void write() {
+        if (!isStopped) {
+            if (producer.hasRoom(PARTITION)) {
+                producer.write(PARTITION, 1 + random.nextInt(RECORDS_MAX));
+            }
+            client.loop().schedule(random.nextLong(WRITE_GAP_MS_MAX), this::write);
+        }
+    }
+
+    @Override
+    public void end() {
+        isStopped = true;
+        transactions.end();
+    }
+
+    @Override
+    public void finish() {
+        producer.write(PARTITION, 1);
+        new PartitionReader(PARTITION, cluster.newClient(), this, true, cluster.durability).read();
+    }
+
+    @Override
+    public void read(TopicPartition partition, RecordCursor record) {
+        ViolationException.check(
+                !committed.isAborted(record.offset()) || hasLostRecords(),
+                TransactionHistory.ABORTED_UNREAD,
+                "%s exposes the aborted record at offset %d",
+                partition,
+                record.offset());
+    }
+
+    @Override
+    public void readTo(TopicPartition partition, long offset) {
+        readTo = offset;
+    }
+
+    @Override
+    public void checkRecovered() {
+        long end = committed.endOffset();
+        boolean isRead =
+                readTo >= end
+                        && replicas().values().stream().allMatch(log -> log.highWatermark() == end);
+        ViolationException.check(
+                producer.isDone()
+                        && transactions.areApplicationsDone()
+                        && (isRead || hasLostRecords()),
+                Timeline.PROGRESS,
+                "%s is read up to offset %d of %d in %s: %s, transactions %s",
+                PARTITION,
+                readTo,
+                end,
+                replicas(),
+                producer,
+                transactions);
+    }
+
+    @Override
+    public void check() {
+        if (hasLostRecords()) {
+            return;
+        }
+        replicas()
+                .forEach((id, log) -> {
+                    var copy = new KeyValueLog();
+                    var scanner =
+                            new BatchScanner()
+                                    .over(
+                                            ReplicaContents.read(
+                                                    log,
+                                                    ReadBound.HIGH_WATERMARK,
+                                                    log.highWatermark()));
+                    while (scanner.next()) {
+                        copy.append(scanner.batch());
+                    }
+                    committed.checkCopy(copy, PARTITION + " on broker " + id);
+                    cluster.events.count(
+                            ClientEvent.TOMBSTONE_REMOVED,
+                            committed.tombstones() - copy.tombstones());
+                });
+    }
+
+    /// Returns the logs by broker ID.
+    private Map<Integer, PartitionLog> replicas() {
+        Map<Integer, PartitionLog> logs = new TreeMap<>();
+        for (ClusterNode node : cluster.state.nodes()) {
+            node.partitions().stream()
+                    .filter(each -> each.topicPartition().equals(PARTITION))
+                    .forEach(each -> logs.put(node.id, each.log()));
+        }
+        return logs;
+    }
+}
