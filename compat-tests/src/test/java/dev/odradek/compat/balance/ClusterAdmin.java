@@ -29,6 +29,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /// The admin calls with which an operator steers and watches the balancer, on one stock client.
@@ -172,7 +173,8 @@ final class ClusterAdmin implements AutoCloseable {
     }
 
     /// A controller returns REQUEST_TIMED_OUT while an earlier change is uncommitted or the node
-    /// has not caught up, and expects the request again (KIP-853).
+    /// has not caught up, and expects the request again (KIP-853). A Kafka broker also passes on
+    /// the error of a controller that has just resigned.
     private void changeVoter(
             QuorumInfo.ReplicaState voter, boolean isVoter, Supplier<KafkaFuture<Void>> request) {
         Await.until(
@@ -187,7 +189,8 @@ final class ClusterAdmin implements AutoCloseable {
                         request.get().get();
                         return true;
                     } catch (ExecutionException e) {
-                        if (e.getCause() instanceof TimeoutException) {
+                        if (e.getCause() instanceof TimeoutException
+                                || e.getCause() instanceof NotLeaderOrFollowerException) {
                             return false;
                         }
                         throw e;
