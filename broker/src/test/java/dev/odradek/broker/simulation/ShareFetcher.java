@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 
 /// The share session of a share group member with one broker. It fetches, processes and
 /// acknowledges records, one request at a time.
@@ -38,6 +39,7 @@ final class ShareFetcher {
     private static final int RECORDS_MAX = 40;
     private static final int BYTES_MAX = 256 * 1024;
 
+    private static final byte GAP = 0;
     private static final byte ACCEPT = 1;
     private static final byte RELEASE = 2;
     private static final byte REJECT = 3;
@@ -139,6 +141,17 @@ final class ShareFetcher {
         return acknowledgments;
     }
 
+    /// An application cannot reject a transaction marker, which its consumer acknowledges as a gap.
+    private List<Byte> typesOf(Acknowledgment some) {
+        ShareOutcomes outcomes = history.outcomes(some.records.partition);
+        List<Byte> types =
+                LongStream.rangeClosed(some.records.first, some.records.last)
+                        .mapToObj(offset ->
+                                some.type == REJECT && outcomes.isMarker(offset) ? GAP : some.type)
+                        .toList();
+        return types.contains(GAP) ? types : List.of(some.type);
+    }
+
     /// Makes the next request open a new session. The old session is left to the broker.
     private void resetSession() {
         read.forEach(partition -> history.of(partition).sessionEnded(session));
@@ -229,7 +242,7 @@ final class ShareFetcher {
                                     new ShareFetchRequest.AcknowledgementBatch()
                                             .firstOffset(some.records.first)
                                             .lastOffset(some.records.last)
-                                            .acknowledgeTypes(List.of(some.type)));
+                                            .acknowledgeTypes(typesOf(some)));
                 }
                 request.topics()
                         .add(
@@ -289,7 +302,9 @@ final class ShareFetcher {
                     cursor.open(scanner.batch());
                     while (cursor.next()) {
                         values.add(cursor.offset());
-                        if (!scanner.batch().isControl()) {
+                        if (scanner.batch().isControl()) {
+                            history.outcomes(partition).markerAt(cursor.offset());
+                        } else {
                             history.written()
                                     .read(
                                             partition,
@@ -342,7 +357,7 @@ final class ShareFetcher {
                                     new ShareAcknowledgeRequest.AcknowledgementBatch()
                                             .firstOffset(some.records.first)
                                             .lastOffset(some.records.last)
-                                            .acknowledgeTypes(List.of(some.type)));
+                                            .acknowledgeTypes(typesOf(some)));
                 }
                 request.topics()
                         .add(

@@ -18,6 +18,7 @@ final class ShareOutcomes {
     private final Map<Long, Integer> accepts = new HashMap<>();
 
     private final Set<Long> rejected = new HashSet<>();
+    private final Set<Long> markers = new HashSet<>();
     private final Set<Long> deadLetters = new HashSet<>();
 
     /// The delivered records that have neither a possible accept nor a dead-letter record.
@@ -34,6 +35,14 @@ final class ShareOutcomes {
         countAccepts(first, last, 0);
     }
 
+    void markerAt(long offset) {
+        markers.add(offset);
+    }
+
+    boolean isMarker(long offset) {
+        return markers.contains(offset);
+    }
+
     void acceptSent(long first, long last) {
         countAccepts(first, last, 1);
     }
@@ -45,7 +54,9 @@ final class ShareOutcomes {
 
     private void countAccepts(long first, long last, int change) {
         for (long offset = first; offset <= last; offset++) {
-            if (accepts.merge(offset, change, Integer::sum) > 0 || deadLetters.contains(offset)) {
+            if (accepts.merge(offset, change, Integer::sum) > 0
+                    || deadLetters.contains(offset)
+                    || isMarker(offset)) {
                 open.remove(offset);
             } else {
                 open.add(offset);

@@ -2,6 +2,7 @@ package dev.odradek.broker.share.deadletter;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.odradek.log.LogFailureException;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.compress.Codec;
 import dev.odradek.wire.record.RecordBatchBuilder;
@@ -14,10 +15,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A record batch for a dead-letter topic: uncompressed, without a producer ID, and with one record
-/// for each of the first `recordCount` offsets that it was built from.
+/// for each of the first `offsetCount` offsets that it was built from, except for gaps.
 ///
+/// @param recordCount 0 if those offsets are all gaps; otherwise the first offset has a record
 /// @param hasCopies whether any record has the key or value of its original
-record DeadLetterBatch(ByteBuf bytes, int recordCount, boolean hasCopies) {
+record DeadLetterBatch(ByteBuf bytes, long offsetCount, int recordCount, boolean hasCopies) {
     /// The size up to which a batch is filled, even if the topic allows larger ones.
     static final int TARGET_BYTES = 1024 * 1024;
 
@@ -27,10 +29,10 @@ record DeadLetterBatch(ByteBuf bytes, int recordCount, boolean hasCopies) {
     private static final int HEADER_OVERHEAD_BYTES = 6;
 
     /// @param bytesMax the topic's `max.message.bytes`; the first record is included regardless
-    /// @param copiesRecords whether to read the originals, which blocks on the disk
+    /// @param copiesRecords whether to include the keys and values of the originals
     record Limits(int bytesMax, int recordsMax, boolean copiesRecords) {}
 
-    /// Builds a batch from as many of the offsets as fit, and at least one.
+    /// Builds a batch from as many of the offsets as fit, and at least one. Blocks on the disk.
     ///
     /// @param ranges in offset order, and not empty
     /// @param nowMs the timestamp of the records, in epoch ms
@@ -41,6 +43,7 @@ record DeadLetterBatch(ByteBuf bytes, int recordCount, boolean hasCopies) {
         int bytesMax = Math.min(limits.bytesMax(), TARGET_BYTES);
         ByteBuf bytes = Unpooled.buffer();
         boolean hasCopies = false;
+        long offsetCount = 0;
         try (var originals = new OriginalRecords(source);
                 var builder = new RecordBatchBuilder(bytes, Codec.NONE)) {
             filling:
@@ -51,9 +54,16 @@ record DeadLetterBatch(ByteBuf bytes, int recordCount, boolean hasCopies) {
                     }
                     RecordCursor original;
                     try {
+                        if (isGap(originals, range, offset, limits)) {
+                            offsetCount++;
+                            continue;
+                        }
+                        if (offsetCount > 0 && builder.recordCount() == 0) {
+                            break filling;
+                        }
                         original = limits.copiesRecords() ? originals.find(offset) : null;
                     } catch (NotDownloadedException e) {
-                        if (builder.recordCount() == 0) {
+                        if (offsetCount == 0) {
                             throw e;
                         }
                         break filling;
@@ -68,12 +78,32 @@ record DeadLetterBatch(ByteBuf bytes, int recordCount, boolean hasCopies) {
                         break filling;
                     }
                     builder.append(builder.nextOffset(), nowMs, key, value, headers);
+                    offsetCount++;
                     hasCopies |= key != null || value != null;
                 }
             }
             int recordCount = builder.recordCount();
-            builder.finish();
-            return new DeadLetterBatch(bytes, recordCount, hasCopies);
+            if (recordCount > 0) {
+                builder.finish();
+            }
+            return new DeadLetterBatch(bytes, offsetCount, recordCount, hasCopies);
+        }
+    }
+
+    /// A member acquires whole ranges, so an expired lock also counts deliveries for offsets
+    /// without a record.
+    private static boolean isGap(
+            OriginalRecords originals, DeadLetterRange range, long offset, Limits limits)
+            throws IOException {
+        try {
+            return range.cause() == DeadLetterRange.Cause.DELIVERY_LIMIT && originals.isGap(offset);
+        } catch (IOException | LogFailureException e) {
+            // Headers alone need not wait for a failing disk or store.
+            if (limits.copiesRecords()
+                    || (e instanceof NotDownloadedException pending && !pending.hasFailed())) {
+                throw e;
+            }
+            return false;
         }
     }
 

@@ -161,6 +161,10 @@ final class DeadLetterJob {
                 slot.end(() -> {});
                 return;
             }
+            if (batch.recordCount() == 0) {
+                slot.end(() -> continueAfter(batch));
+                return;
+            }
             int sizeBytes = batch.bytes().readableBytes();
             if (sizeBytes > limits.bytesMax()) {
                 // The leader would not even respond to a request above its own size limit.
@@ -206,8 +210,7 @@ final class DeadLetterJob {
         if (error == ErrorCode.NONE) {
             meters.records().mark(batch.recordCount());
             backoff.onSuccess();
-            take(batch.recordCount());
-            attempt();
+            continueAfter(batch);
             return;
         }
         String problem =
@@ -223,6 +226,11 @@ final class DeadLetterJob {
             case INVALID_TIMESTAMP -> retry(problem + "; check the clocks of the brokers");
             default -> retry(problem);
         }
+    }
+
+    private void continueAfter(DeadLetterBatch batch) {
+        take(batch.offsetCount());
+        attempt();
     }
 
     /// Continues with less of a batch whose size or content the topic does not allow.

@@ -1,6 +1,6 @@
 package dev.odradek.broker.share.deadletter;
 
-/// Consecutive offsets of a share-partition, each of which gets one record in the dead-letter
+/// Consecutive offsets of a share-partition, each of whose records gets one in the dead-letter
 /// topic.
 public record DeadLetterRange(long firstOffset, long lastOffset, int deliveryCount, Cause cause) {
     /// The reason why the records are no longer delivered.

@@ -45,6 +45,9 @@ final class OriginalRecords implements AutoCloseable {
 
     private long cursorOffset = EXHAUSTED;
 
+    /// Whether the most recent read returned a batch that could be decoded so far.
+    private boolean isIntact;
+
     OriginalRecords(DeadLetterSource source) {
         MessageConfig limits = source.partition().log().config().messages();
         this.source = source;
@@ -52,7 +55,7 @@ final class OriginalRecords implements AutoCloseable {
         this.cursor = new RecordCursor(decompressedBytesMax, limits.recordBytesMax());
     }
 
-    /// Finds the record at `offset`, which must be greater than in the previous call.
+    /// Finds the record at `offset`, which must not be lower than in the previous call.
     ///
     /// @return a cursor on the record, valid until the next call; null if the record was deleted or
     ///   compacted, is a control record, or cannot be decoded
@@ -70,6 +73,7 @@ final class OriginalRecords implements AutoCloseable {
                 | DecompressionLimitException
                 | OversizedRecordException
                 | CodecUnavailableException e) {
+            isIntact = false;
             cursorOffset = EXHAUSTED;
             unreadable.warn(
                     source.toString(),
@@ -81,11 +85,18 @@ final class OriginalRecords implements AutoCloseable {
         return cursorOffset == offset ? cursor : null;
     }
 
+    /// Whether the log shows that an offset is a transaction marker, or was removed by compaction.
+    boolean isGap(long offset) throws IOException {
+        return find(offset) == null && isIntact;
+    }
+
     private void read(long offset) throws IOException {
+        isIntact = false;
         cursorOffset = EXHAUSTED;
         readUntil = offset;
         var batches = new BatchScanner().over(copyBatch(offset));
-        if (batches.next()) {
+        isIntact = batches.next();
+        if (isIntact) {
             open(batches.batch());
         }
     }

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @SuppressWarnings("NullAway.Init") // initialized in open()
 class DeadLetterWriterTest {
@@ -185,6 +186,21 @@ class DeadLetterWriterTest {
         assertThat(topics.stored)
                 .extracting(Letter::value)
                 .containsExactly(null, "b", null, "d", null, null);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void writesNothingForGapsThatReachTheDeliveryLimit(boolean copiesRecords) {
+        topics.route = destination(1, 10_000, copiesRecords);
+        append("a");
+        append("b", "", "", "e", "", "g");
+        partition.deleteRecordsBefore(1, _ -> {});
+
+        write(new DeadLetterRange(0, 0, 5, DeadLetterRange.Cause.DELIVERY_LIMIT));
+        write(new DeadLetterRange(2, 6, 5, DeadLetterRange.Cause.DELIVERY_LIMIT));
+
+        assertThat(topics.offsets()).containsExactly(0L, 4L, 6L);
+        assertThat(completions).isEqualTo(2);
     }
 
     @Test
