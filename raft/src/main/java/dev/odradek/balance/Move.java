@@ -24,6 +24,9 @@ public record Move(
     public sealed interface Change {
         /// Returns the brokers to which the change copies data.
         List<Integer> receivers();
+
+        /// Returns the brokers on which the change leaves a log to be deleted.
+        List<Integer> sources();
     }
 
     /// Changes the replica list, and so possibly the preferred leader. A list with the same brokers
@@ -47,12 +50,22 @@ public record Move(
         public List<Integer> receivers() {
             return to.stream().filter(id -> !from.contains(id)).toList();
         }
+
+        @Override
+        public List<Integer> sources() {
+            return from.stream().filter(id -> !to.contains(id)).toList();
+        }
     }
 
     /// Moves a replica to another log directory of its broker.
     public record Directory(int brokerId, Uuid from, Uuid to) implements Change {
         @Override
         public List<Integer> receivers() {
+            return List.of(brokerId);
+        }
+
+        @Override
+        public List<Integer> sources() {
             return List.of(brokerId);
         }
     }

@@ -2,8 +2,10 @@ package dev.odradek.balance;
 
 import dev.odradek.wire.codec.Uuid;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
@@ -34,7 +36,15 @@ public record PlannerMemory(
     ///
     /// @param foreignBytes by the ID of the volume's first directory
     /// @param heldUntilMs figures that arrive before this time do not replace the baseline
-    public record DiskBaseline(Map<Uuid, Double> foreignBytes, long measuredMs, long heldUntilMs) {}
+    public record DiskBaseline(Map<Uuid, Double> foreignBytes, long measuredMs, long heldUntilMs) {
+        /// Exceeds the default `log.segment.delete.delay.ms` by more than a reporting interval.
+        private static final long HOLD_MS = 3 * 60_000;
+
+        /// Returns this baseline for a broker that a replica is leaving at `nowMs`.
+        public DiskBaseline heldFrom(long nowMs) {
+            return new DiskBaseline(foreignBytes, measuredMs, nowMs + HOLD_MS);
+        }
+    }
 
     /// The size of a partition on the replicas from which a move copies it. Once those have left,
     /// the only figures may be those that a new replica took during the copy.
@@ -44,7 +54,20 @@ public record PlannerMemory(
 
     /// Returns this memory with the `moves` that the controller started at `nowMs`.
     public PlannerMemory started(List<Move> moves, long nowMs) {
-        return touched(moves.stream().map(Move::partition).toList(), nowMs);
+        var held = new TreeMap<>(baselines);
+        for (Move move : moves) {
+            for (int id : move.change().sources()) {
+                held.computeIfPresent(id, (_, baseline) -> baseline.heldFrom(nowMs));
+            }
+        }
+        return new PlannerMemory(
+                        unevenSinceMs,
+                        movedMs,
+                        heldUntilMs,
+                        lostSinceMs,
+                        Collections.unmodifiableMap(held),
+                        sizes)
+                .touched(moves.stream().map(Move::partition).toList(), nowMs);
     }
 
     /// Returns this memory with `partitions` moved at `nowMs`, by the balancer or an operator.

@@ -21,9 +21,6 @@ import org.jspecify.annotations.Nullable;
 /// the number of logs, regardless of space, so there a replica must fit on every volume with an
 /// open directory.
 final class BrokerDisks {
-    /// Exceeds the default `log.segment.delete.delay.ms` by more than a reporting interval.
-    private static final long BASELINE_HOLD_MS = 3 * 60_000;
-
     /// Bounds the time for which continuous moves hide the growth of foreign data.
     private static final long BASELINE_MAX_AGE_MS = 15 * 60_000;
 
@@ -31,7 +28,7 @@ final class BrokerDisks {
     private final List<ProjectedVolume> open;
     private final boolean acceptsDirectory;
 
-    /// Whether a running or planned move takes a replica off one of the volumes.
+    /// Whether a running move takes a replica off one of the volumes.
     boolean hasDepartures;
 
     /// Whether a replica is being copied from one of the volumes to another.
@@ -188,9 +185,6 @@ final class BrokerDisks {
 
     /// Returns the baseline for the next plan, or null if the figures are incomplete.
     @Nullable DiskBaseline nextBaseline(long nowMs) {
-        return baseline == null || !hasDepartures
-                ? baseline
-                : new DiskBaseline(
-                        baseline.foreignBytes(), baseline.measuredMs(), nowMs + BASELINE_HOLD_MS);
+        return baseline == null || !hasDepartures ? baseline : baseline.heldFrom(nowMs);
     }
 }

@@ -67,9 +67,8 @@ final class Schedule {
                 directories.put(copy.target().id, directory(partition, copy));
             }
         }
-        var removed = from.stream().filter(id -> !to.contains(id)).toList();
-        removed.forEach(id -> departs(cluster.broker(id)));
         var change = new Move.Replicas(from, to, directories);
+        List<Integer> removed = change.sources();
         if (goal != Goal.REBUILD
                 && goal.compareTo(Goal.RACKS) <= 0
                 && !registration.isReassigning()
@@ -82,17 +81,12 @@ final class Schedule {
     /// Adds a move between two directories of a broker.
     void relocate(int partition, Uuid from, Copy copy, String reason) {
         rules.markPlanned(partition);
-        departs(copy.target());
         var change = new Move.Directory(copy.target().id, from, directory(partition, copy));
         add(Goal.DISKS, partition, change, List.of(copy), reason);
     }
 
     private Uuid directory(int partition, Copy copy) {
         return copy.volumes().getFirst().directoryFor(partitions.id(partition));
-    }
-
-    private void departs(ProjectedBroker broker) {
-        broker.disks.hasDepartures |= cluster.input.settings().mode().acts();
     }
 
     private void add(

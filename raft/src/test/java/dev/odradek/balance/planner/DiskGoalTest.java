@@ -234,6 +234,17 @@ class DiskGoalTest {
         assertThat(cluster.plan().ready()).hasSize(1);
     }
 
+    @Test
+    void noticesForeignDataWhilePlannedMovesDoNotStart() {
+        cluster.addBrokers(2);
+        fill(100, 100, 100, 100, 100, 100, 100, 100, 50);
+        assertThat(all(cluster.plan())).hasSize(1);
+
+        cluster.broker(1).directories.getFirst().foreignBytes = 100 * GIB;
+        cluster.nowMs += MINUTE_MS;
+        assertThat(all(cluster.plan())).hasSize(2);
+    }
+
     /// A new controller cannot tell replicas that await deletion from foreign data.
     @Test
     void forgetsDataThatIsDeletedWhileReplicasLeave() {
