@@ -93,7 +93,9 @@ final class PartitionDurability {
         if (!image.features().isElrEnabled()) {
             return 1;
         }
-        int minIsr = Math.min(config.replicas().minInsyncReplicas(), partition.replicas().size());
+        int minIsr =
+                Math.min(
+                        config.replicas().minInsyncReplicas(), Replicas.original(partition).size());
         return stored(MIN_ISR) instanceof String value
                 ? Math.min(minIsr, Integer.parseInt(value))
                 : minIsr;

@@ -30,6 +30,8 @@ public sealed interface Leadership {
     /// @param partitionEpoch incremented with each change that the controller makes to the
     ///   partition
     /// @param replicas the broker IDs of all replicas
+    /// @param establishedReplicas the number of replicas, without those that a reassignment is
+    ///   still copying
     /// @param isr the committed ISR, which includes this broker
     /// @param maximalIsr the ISR plus the replicas in a pending expansion, which the controller may
     ///   already have accepted
@@ -40,6 +42,7 @@ public sealed interface Leadership {
             int leaderId,
             int partitionEpoch,
             List<Integer> replicas,
+            int establishedReplicas,
             List<Integer> isr,
             List<Integer> maximalIsr,
             long startOffset)
@@ -50,10 +53,10 @@ public sealed interface Leadership {
             maximalIsr = List.copyOf(maximalIsr);
         }
 
-        /// The ISR size required to commit, capped at the number of replicas. Source: Kafka's
-        /// Partition.effectiveMinIsr.
+        /// The ISR size required to commit, capped at the number of established replicas. Kafka
+        /// also counts unfinished copies, so a single replica rejects `acks=all` while it moves.
         public int minInsync(ReplicaConfig config) {
-            return Math.min(config.minInsyncReplicas(), replicas.size());
+            return Math.min(config.minInsyncReplicas(), establishedReplicas);
         }
 
         /// Returns a copy with another partition epoch, committed ISR and maximal ISR.
@@ -63,6 +66,7 @@ public sealed interface Leadership {
                     leaderId,
                     newPartitionEpoch,
                     replicas,
+                    establishedReplicas,
                     newIsr,
                     newMaximalIsr,
                     startOffset);

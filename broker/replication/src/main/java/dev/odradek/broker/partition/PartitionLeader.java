@@ -75,6 +75,7 @@ final class PartitionLeader {
                         context.brokerId(),
                         registration.partitionEpoch(),
                         registration.replicas(),
+                        establishedReplicas(registration),
                         registration.isr(),
                         registration.isr(),
                         startOffset);
@@ -99,6 +100,7 @@ final class PartitionLeader {
                         before.leaderId(),
                         registration.partitionEpoch(),
                         registration.replicas(),
+                        establishedReplicas(registration),
                         registration.isr(),
                         pending == null ? registration.isr() : before.maximalIsr(),
                         before.startOffset());
@@ -111,6 +113,18 @@ final class PartitionLeader {
                             .toList());
         }
         return leading;
+    }
+
+    /// An added replica counts once it can be elected. The controller keeps it in the ELR when it
+    /// leaves a small ISR, and then nothing may be committed without it.
+    private static int establishedReplicas(PartitionRegistration registration) {
+        int count = registration.replicas().size();
+        for (int id : registration.addingReplicas()) {
+            if (!registration.isr().contains(id) && !registration.elr().contains(id)) {
+                count--;
+            }
+        }
+        return count;
     }
 
     void end() {

@@ -164,7 +164,7 @@ class BlockedWriteTest {
         gate.open();
         assertThat(blocked.get()).isEqualTo(NONE);
         assertThat(begun.get())
-                .isEqualTo(new Leadership.Leading(2, BROKER, 2, BOTH, BOTH, BOTH, 2));
+                .isEqualTo(new Leadership.Leading(2, BROKER, 2, BOTH, 2, BOTH, BOTH, 2));
         assertThat(partition.log().epochs().epochForOffset(1)).isZero();
     }
 
@@ -183,7 +183,7 @@ class BlockedWriteTest {
         gate.open();
         assertThat(truncated.get()).isTrue();
         assertThat(partition.leadership())
-                .isEqualTo(new Leadership.Leading(2, BROKER, 2, BOTH, BOTH, BOTH, 0));
+                .isEqualTo(new Leadership.Leading(2, BROKER, 2, BOTH, 2, BOTH, BOTH, 0));
     }
 
     @Test

@@ -463,6 +463,11 @@ class FollowersTest {
 
     /// Returns a reassignment that replaces this broker by broker 2.
     private static PartitionRegistration leaving(List<Integer> isr, List<Integer> adding) {
+        return leaving(0, isr, adding, List.of());
+    }
+
+    private static PartitionRegistration leaving(
+            int partitionEpoch, List<Integer> isr, List<Integer> adding, List<Integer> elr) {
         return new PartitionRegistration(
                 List.of(2, BROKER),
                 List.of(),
@@ -472,9 +477,29 @@ class FollowersTest {
                 BROKER,
                 LeaderRecoveryState.RECOVERED,
                 0,
-                0,
-                List.of(),
+                partitionEpoch,
+                elr,
                 List.of());
+    }
+
+    @Test
+    void onlyReplicaCommitsWhileItIsCopied() {
+        partition.reconfigure(LogConfig.defaults().with(new ReplicaConfig(2, false)));
+        partition.apply(leaving(List.of(BROKER), List.of(2)));
+
+        assertThat(partition.append(batch("a"), AppendOrigin.CLIENT, true))
+                .isInstanceOf(AppendOutcome.Appended.class);
+        assertThat(highWatermark()).isEqualTo(1);
+    }
+
+    @Test
+    void commitsNothingWithoutAddedReplicaInElr() {
+        partition.reconfigure(LogConfig.defaults().with(new ReplicaConfig(2, false)));
+        partition.apply(leaving(List.of(BROKER, 2), List.of(2)));
+        append();
+        partition.apply(leaving(1, List.of(BROKER), List.of(2), List.of(2)));
+
+        assertThat(highWatermark()).isZero();
     }
 
     /// Appends a record with `acks=1`, and returns the list that receives the response.
