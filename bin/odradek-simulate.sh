@@ -16,6 +16,7 @@
 #   bin/odradek-simulate.sh --slow FROM COUNT       small clusters with a slow disk, follower or client, which must
 #                                                   delay nothing else
 #   bin/odradek-simulate.sh --compaction FROM COUNT small clusters with a compacted topic
+#   bin/odradek-simulate.sh --losses FROM COUNT     short runs with frequent faults, lost disks and damage
 #   bin/odradek-simulate.sh --tiering FROM COUNT    small clusters with tiered topics and a faulty object store
 #   bin/odradek-simulate.sh --balancer FROM COUNT   small clusters with the balancer on, racks, finite disks, and
 #                                                   machines that join or never return
@@ -57,7 +58,7 @@ case ${1:-} in
         bugs=PlantedQuorumBugsTest
         shift
         ;;
-    --all | --transactions | --groups | --shares | --upgrades | --slow | --compaction | --tiering | --balancer)
+    --all | --transactions | --groups | --shares | --upgrades | --slow | --compaction | --losses | --tiering | --balancer)
         SIMULATE_OPTS="-Dpreset=${1#--} ${SIMULATE_OPTS:-}"
         shift
         ;;

@@ -17,9 +17,9 @@ public enum FaultKind {
     /// One of the next disk calls fails.
     DISK_ERROR,
 
-    /// One machine loses power and its unflushed data while all other machines have a copy. No
-    /// other process exits until it has caught up.
-    LONE_POWER_CUT,
+    /// The process is killed and restarts with a new mount, as in a new container. It loses
+    /// nothing, but cannot tell.
+    NEW_MOUNT,
 
     /// One machine loses power.
     POWER_CUT,
@@ -45,14 +45,18 @@ public enum FaultKind {
     /// The flushes of a machine are slow, and sometimes its other disk calls too.
     SLOW_DISK,
 
-    /// All calls that need a machine's disk block until the stall ends.
+    /// All calls that need one or all of a machine's disks block until the stall ends.
     STALLED_DISK,
 
     /// A client, or a broker as a follower, reads its responses slowly.
     SLOW_READER,
 
-    /// One machine restarts with empty log directories, under the conditions of [#LONE_POWER_CUT].
-    REPLACED_DISK;
+    /// One machine restarts with one or all of its directories empty. Needs [FaultSwarm#delegate].
+    REPLACED_DISK,
+
+    /// A file of one machine has wrong bytes, is too short or is missing. Needs
+    /// [FaultSwarm#delegate].
+    DAMAGED_FILE;
 
     /// Returns the kinds that only cause delays.
     public static Set<FaultKind> delays() {

@@ -3,10 +3,14 @@ package dev.odradek.sim;
 import dev.odradek.base.task.TaskQueue;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /// Injects faults into the machines of one run. The fault kinds, their frequency and their duration
@@ -17,8 +21,9 @@ public final class FaultSwarm {
     private static final Path ROOT = Path.of("/");
     private static final long CALL_MS_MAX = 30;
     private static final long FLUSH_MS_MAX = 300;
-    // Below the default of log.dir.failure.timeout.ms.
-    private static final long STALL_MS_MAX = 20_000;
+    // Beyond the default of log.dir.failure.timeout.ms.
+    private static final long LONG_STALL_MS = 40_000;
+    private static final int STALLS_PER_LONG_STALL = 12;
     private static final long READ_DELAY_MS_MAX = 1_000;
 
     private final SimNetwork network;
@@ -29,11 +34,12 @@ public final class FaultSwarm {
     private final RandomGenerator random;
     private final TaskQueue queue;
     private final List<FaultKind> kinds;
-    private final double meanGapMs;
+    private final Set<FaultKind> injected = EnumSet.noneOf(FaultKind.class);
+    private final Map<FaultKind, Predicate<SimMachine>> delegates = new EnumMap<>(FaultKind.class);
+    private double meanGapMs;
     private final double meanDurationMs;
     private boolean healed;
-    // Whether one machine has lost data that all others must keep.
-    private boolean awaitingCatchUp;
+
     private Consumer<String> notes = _ -> {};
 
     /// The nodes that run on the machines.
@@ -46,20 +52,9 @@ public final class FaultSwarm {
             machine.kill();
         }
 
-        /// Empties the log directories of a machine that is not running.
-        default void replaceDisk(SimMachine machine) {
-            throw new UnsupportedOperationException(
-                    "The disk of " + machine + " is not replaceable");
-        }
-
-        /// Returns whether any single machine can safely lose its unflushed data.
-        default boolean isFullyReplicated() {
-            return false;
-        }
-
-        /// Returns false while a crash could leave a partition without a leader for good.
-        default boolean toleratesCrashes() {
-            return true;
+        /// Returns the directories of a machine that are on separate devices.
+        default List<Path> directories(SimMachine machine) {
+            return List.of(ROOT);
         }
     }
 
@@ -106,6 +101,19 @@ public final class FaultSwarm {
         return kinds.contains(kind);
     }
 
+    /// Returns the kinds that have been injected so far.
+    public Set<FaultKind> injected() {
+        return Collections.unmodifiableSet(injected);
+    }
+
+    /// Leaves one kind of fault to code that knows the nodes' data. The swarm restarts the machine
+    /// later.
+    ///
+    /// @param injector returns whether it has injected the fault
+    public void delegate(FaultKind kind, Predicate<SimMachine> injector) {
+        delegates.put(kind, injector);
+    }
+
     /// Sets the listener that receives a description of each subsequent fault.
     public void notes(Consumer<String> notes) {
         this.notes = notes;
@@ -114,6 +122,11 @@ public final class FaultSwarm {
     /// Sets the client machines. They keep running, but their links are subject to faults.
     public void clientMachines(List<SimMachine> clients) {
         clientMachines = List.copyOf(clients);
+    }
+
+    /// Limits the mean time between two faults.
+    public void limitMeanGapMs(long limitMs) {
+        meanGapMs = Math.min(meanGapMs, limitMs);
     }
 
     public void begin() {
@@ -154,11 +167,19 @@ public final class FaultSwarm {
 
     private void inject(FaultKind kind) {
         SimMachine victim = machines.get(random.nextInt(machines.size()));
-        awaitingCatchUp &= !nodes.isFullyReplicated();
-        if ((awaitingCatchUp || !nodes.toleratesCrashes()) && endsProcesses(kind)) {
+        Predicate<SimMachine> delegate = delegates.get(kind);
+        if (delegate == null) {
+            inject(kind, victim);
+        } else if (delegate.test(victim)) {
+            recoverLater(victim);
+        } else {
             return;
         }
+        injected.add(kind);
         notes.accept(kind + " " + victim);
+    }
+
+    private void inject(FaultKind kind, SimMachine victim) {
         switch (kind) {
             case KILL -> {
                 victim.kill();
@@ -186,26 +207,13 @@ public final class FaultSwarm {
                                 DiskError.INPUT_OUTPUT);
                 recoverLater(victim);
             }
-            case LONE_POWER_CUT -> {
-                if (nodes.isFullyReplicated()) {
-                    awaitingCatchUp = true;
-                    machines.forEach(machine -> machine.disk().cancelCrash());
-                    victim.cutPower();
-                    recoverLater(victim);
-                }
+            case NEW_MOUNT -> {
+                victim.kill();
+                victim.disk().remount();
+                recoverLater(victim);
             }
-            case REPLACED_DISK -> {
-                if (nodes.isFullyReplicated()) {
-                    awaitingCatchUp = true;
-                    for (SimMachine machine : machines) {
-                        machine.disk().cancelCrash();
-                        machine.disk().cancelFailures();
-                    }
-                    victim.cutPower();
-                    nodes.replaceDisk(victim);
-                    recoverLater(victim);
-                }
-            }
+            case REPLACED_DISK, DAMAGED_FILE ->
+                    throw new IllegalStateException(kind + " has no delegate");
             case POWER_CUT -> {
                 victim.cutPower();
                 recoverLater(victim);
@@ -234,18 +242,8 @@ public final class FaultSwarm {
                 blockForAWhile(victim, others.get(random.nextInt(others.size())));
             }
             case CLOCK_JUMP -> victim.skewWallMs(random.nextLong(-JUMP_MS_MAX, JUMP_MS_MAX));
-            case SLOW_DISK -> {
-                SimDevice device = victim.device(ROOT);
-                device.slowDown(
-                        random.nextBoolean() ? 0 : random.nextLong(1, CALL_MS_MAX),
-                        random.nextLong(1, FLUSH_MS_MAX));
-                queue.schedule(drawMs(meanDurationMs), device::speedUp);
-            }
-            case STALLED_DISK -> {
-                SimDevice device = victim.device(ROOT);
-                device.stall();
-                queue.schedule(Math.min(drawMs(meanDurationMs), STALL_MS_MAX), device::resume);
-            }
+            case SLOW_DISK -> slowDown(someDevices(victim));
+            case STALLED_DISK -> stall(someDevices(victim));
             case SLOW_READER -> {
                 List<SimMachine> all = allMachines();
                 SimHost reader = all.get(random.nextInt(all.size())).host();
@@ -255,20 +253,23 @@ public final class FaultSwarm {
         }
     }
 
-    private static boolean endsProcesses(FaultKind kind) {
-        return switch (kind) {
-            case KILL,
-                    CRASH_IN_CALL,
-                    SHUTDOWN,
-                    DISK_ERROR,
-                    LONE_POWER_CUT,
-                    REPLACED_DISK,
-                    POWER_CUT,
-                    POWER_CUT_OF_ALL ->
-                    true;
-            case PAUSE, ISOLATE, SPLIT, ONE_WAY, CLOCK_JUMP, SLOW_DISK, STALLED_DISK, SLOW_READER ->
-                    false;
-        };
+    private List<SimDevice> someDevices(SimMachine machine) {
+        List<SimDevice> all = nodes.directories(machine).stream().map(machine::device).toList();
+        return random.nextBoolean() ? all : List.of(all.get(random.nextInt(all.size())));
+    }
+
+    private void slowDown(List<SimDevice> devices) {
+        long callMs = random.nextBoolean() ? 0 : random.nextLong(1, CALL_MS_MAX);
+        long flushMs = random.nextLong(1, FLUSH_MS_MAX);
+        devices.forEach(device -> device.slowDown(callMs, flushMs));
+        queue.schedule(drawMs(meanDurationMs), () -> devices.forEach(SimDevice::speedUp));
+    }
+
+    private void stall(List<SimDevice> devices) {
+        devices.forEach(SimDevice::stall);
+        queue.schedule(
+                random.nextInt(STALLS_PER_LONG_STALL) == 0 ? LONG_STALL_MS : drawMs(meanDurationMs),
+                () -> devices.forEach(SimDevice::resume));
     }
 
     private List<SimMachine> allMachines() {

@@ -51,6 +51,7 @@ public final class SimDisk {
     private boolean crashAfterCall;
     private long traceHash = 1;
     private int powerCuts;
+    private int remounts;
     private long ids;
     private boolean reportsIncarnation = true;
     private final FailedWrites failedWrites = new FailedWrites();
@@ -140,9 +141,14 @@ public final class SimDisk {
         reportsIncarnation = reports;
     }
 
-    /// Returns an identifier of the current boot, or null if it is unavailable.
+    /// Gives later processes another mount of the same file system, with the same page cache.
+    public synchronized void remount() {
+        remounts++;
+    }
+
+    /// Returns an identifier of the current boot and mount, or null if it is unavailable.
     @Nullable String incarnation() {
-        return reportsIncarnation ? "boot " + powerCuts : null;
+        return reportsIncarnation ? "boot " + (powerCuts + remounts) : null;
     }
 
     private void endProcess(String how) {

@@ -19,6 +19,7 @@ import dev.odradek.wire.message.CreateTopicsResponse;
 import dev.odradek.wire.message.DeleteTopicsRequest;
 import dev.odradek.wire.message.ElectLeadersRequest;
 import dev.odradek.wire.message.IncrementalAlterConfigsRequest;
+import dev.odradek.wire.message.UnregisterBrokerRequest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -39,35 +40,33 @@ final class ClusterAdmin {
     private static final byte BROKER = 4;
     private static final byte SET = 0;
     private static final byte PREFERRED = 0;
+    private static final byte UNCLEAN = 1;
 
     final RequestedMoves requested = new RequestedMoves();
 
     private final ClusterClient client;
     private final ClusterPlan plan;
     private final SplittableRandom random;
-    private final boolean losesNothing;
+    private final Durability durability;
     private final Consumer<TopicPartition> onPartition;
     private final Map<String, Integer> partitionCounts = new TreeMap<>();
     private final Map<String, Integer> requestedCounts = new TreeMap<>();
     private Consumer<String> notes = _ -> {};
+    private Consumer<TopicPartition> onLeaderMove = _ -> {};
     private boolean stopped;
     private int temporaryTopics;
 
-    /// @param losesNothing whether unflushed data is never lost. If it can be lost, no partition is
-    ///   reassigned, because the removed replicas could be the only complete ones, and at least two
-    ///   replicas must have each record, because a single copy could be on the machine that loses
-    ///   it
     /// @param onPartition called for each partition once it exists
     ClusterAdmin(
             ClusterClient client,
             ClusterPlan plan,
             SplittableRandom random,
-            boolean losesNothing,
+            Durability durability,
             Consumer<TopicPartition> onPartition) {
         this.client = client;
         this.plan = plan;
         this.random = random;
-        this.losesNothing = losesNothing;
+        this.durability = durability;
         this.onPartition = onPartition;
     }
 
@@ -234,7 +233,28 @@ final class ClusterAdmin {
 
     /// Requests a preferred leader election, once.
     void elect(String name, int index) {
+        var partition = new TopicPartition(name, index);
+        durability.onPreferredElection(partition);
+        onLeaderMove.accept(partition);
         send(Apis.ELECT_LEADERS, election(name, index));
+    }
+
+    /// Requests an unclean leader election, once.
+    void electUncleanly(TopicPartition partition) {
+        durability.of(partition).ifPresent(PartitionDurability::onUncleanElectionRequested);
+        send(
+                Apis.ELECT_LEADERS,
+                election(partition.topic(), partition.partition()).electionType(UNCLEAN));
+    }
+
+    /// Requests the removal of a broker's registration, once.
+    void unregister(int brokerId) {
+        send(Apis.UNREGISTER_BROKER, new UnregisterBrokerRequest().brokerId(brokerId));
+    }
+
+    /// Sets the listener that is called with each request for an election or a reassignment.
+    void onLeaderMove(Consumer<TopicPartition> listener) {
+        onLeaderMove = listener;
     }
 
     /// Requests a change of topic configs, once.
@@ -302,11 +322,9 @@ final class ClusterAdmin {
                 });
     }
 
-    /// Requests a reassignment to random brokers, once, unless that could lose records.
+    /// Requests a reassignment to random brokers, once.
     void reassign(String name, int index) {
-        if (!losesNothing) {
-            return;
-        }
+
         List<Integer> replicas = new ArrayList<>(plan.brokerIds());
         Collections.shuffle(replicas, new java.util.Random(random.nextLong()));
         int count = Math.min(replicas.size(), 1 + random.nextInt(3));
@@ -318,6 +336,7 @@ final class ClusterAdmin {
     /// @param target null to cancel the reassignment in progress
     void reassign(String name, int index, @Nullable List<Integer> target) {
         requested.onReassignment(new TopicPartition(name, index), target);
+        onLeaderMove.accept(new TopicPartition(name, index));
         var topic = new AlterPartitionReassignmentsRequest.ReassignableTopic().name(name);
         topic.partitions()
                 .add(
@@ -359,8 +378,7 @@ final class ClusterAdmin {
     }
 
     private void alterMinIsr(String name) {
-        int least = losesNothing ? 1 : Math.min(2, plan.replicas());
-        int wanted = Math.max(least, 1 + random.nextInt(plan.replicas()));
+        int wanted = 1 + random.nextInt(plan.replicas());
         alter(name, Map.of("min.insync.replicas", Integer.toString(wanted)));
     }
 }

@@ -29,7 +29,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -38,6 +37,8 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One node of the cluster on its own simulated machine, across restarts.
@@ -71,9 +72,17 @@ final class ClusterNode {
     private @Nullable SimProcess closing;
     private long shutdownMs;
     private int diskReplacements;
+    private @Nullable Maintenance maintenance;
+    private Predicate<Throwable> isExpectedFailure = _ -> false;
+    private boolean isRetired;
+
+    /// Work on the files of a stopped node.
+    interface Maintenance {
+        /// @return false to keep the node down and be called again
+        boolean run(Disk disk) throws IOException;
+    }
 
     /// @param operator the queue that starts and stops nodes
-    /// @param flushes whether records are acknowledged only after they are flushed
     /// @param onFailure receives failures that must never occur on a node
     ClusterNode(
             int id,
@@ -81,7 +90,6 @@ final class ClusterNode {
             BrokerConfig config,
             SplittableRandom random,
             TaskQueue operator,
-            boolean flushes,
             Consumer<Throwable> onFailure) {
         this.operator = operator;
 
@@ -97,9 +105,7 @@ final class ClusterNode {
     void format(List<VersionedRecord> features) {
         Disk disk = machine.disk().mount();
         try {
-            var directories = new LinkedHashSet<>(config.logDirs());
-            directories.add(config.metadataLogDir());
-            for (Path directory : directories) {
+            for (Path directory : directories()) {
                 disk.createDirectories(directory);
                 BootstrapFile.write(disk, directory, features, machine.clock().wallMs());
                 identify(disk, directory);
@@ -116,20 +122,47 @@ final class ClusterNode {
         boolean _ = disk.fileSystemFlush(directory).flush();
     }
 
-    /// Replaces the log directories of the stopped node with empty, formatted ones. The metadata
-    /// log must be elsewhere.
-    void replaceLogDirs() {
+    /// Replaces a directory of the stopped node with an empty, formatted one.
+    void replace(Disk disk, Path directory) throws IOException {
         diskReplacements++;
-        Disk disk = machine.disk().mount();
-        try {
-            for (Path directory : config.logDirs()) {
-                disk.deleteTree(directory);
-                disk.createDirectories(directory);
-                identify(disk, directory);
+        disk.deleteTree(directory);
+        disk.createDirectories(directory);
+        identify(disk, directory);
+    }
+
+    /// Runs `work` before the next start. The caller stops the node.
+    void beforeStart(Maintenance work) {
+        maintenance = work;
+    }
+
+    boolean awaitsMaintenance() {
+        return maintenance != null;
+    }
+
+    /// Lets the node exit with the failures that `isExpected` accepts.
+    void expectFailures(Predicate<Throwable> isExpected) {
+        isExpectedFailure = isExpected;
+    }
+
+    /// Cuts the power for good.
+    void retire() {
+        isRetired = true;
+        machine.cutPower();
+    }
+
+    private boolean finishMaintenance() {
+        if (maintenance != null) {
+            // Faults that were scheduled for the node must not hit the operator.
+            machine.disk().kill();
+            try {
+                if (maintenance.run(machine.disk().mount())) {
+                    maintenance = null;
+                }
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
             }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
+        return maintenance == null;
     }
 
     /// From its next start, the node offers only the API versions and feature levels of `next`.
@@ -178,6 +211,13 @@ final class ClusterNode {
     }
 
     void start() {
+        if (isRetired) {
+            return;
+        }
+        if (!finishMaintenance()) {
+            startLater();
+            return;
+        }
         release = installed;
         startedMs = machine.clock().monotonicMs();
         node = null;
@@ -221,8 +261,7 @@ final class ClusterNode {
     }
 
     /// Handles a fatal error: the process exits, and its supervisor restarts it. After a disk error
-    /// the page cache may hold data that never reached the device, so the power is cut and the node
-    /// restarts with only the data on the device.
+    /// the page cache may still hold data that never reached the device.
     private void onFatalError(SimProcess process, Throwable failure) {
         if (process.hasEnded()) {
             return;
@@ -232,14 +271,12 @@ final class ClusterNode {
             cause = cause.getCause();
         }
         String reason = String.valueOf(cause.getMessage());
-        if (reason.contains(NO_CONTROLLER) || reason.contains(NO_SPACE)) {
-            machine.kill();
-        } else {
-            if (!reason.contains(DISK_ERROR)) {
-                onFailure.accept(new AssertionError(this + " exited with a fatal error", failure));
-            }
-            machine.cutPower();
+        if (Stream.of(NO_CONTROLLER, NO_SPACE, DISK_ERROR).noneMatch(reason::contains)
+                && !isExpectedFailure.test(cause)) {
+            onFailure.accept(
+                    new AssertionError(this + " exited with a fatal error: " + cause, failure));
         }
+        machine.kill();
         startLater();
     }
 
@@ -259,6 +296,7 @@ final class ClusterNode {
         EmbeddedNode leaving = node;
         if (leaving == null) {
             machine.kill();
+            startLater();
             return;
         }
         if (isShuttingDown) {
@@ -303,6 +341,15 @@ final class ClusterNode {
 
     List<Path> logDirs() {
         return config.logDirs();
+    }
+
+    Path metadataLogDir() {
+        return config.metadataLogDir();
+    }
+
+    /// Returns the log directories and the metadata directory.
+    List<Path> directories() {
+        return Stream.concat(logDirs().stream(), Stream.of(metadataLogDir())).distinct().toList();
     }
 
     Uuid directoryId(Path directory) {
@@ -379,6 +426,11 @@ final class ClusterNode {
     /// flushes its logs, so on a slow disk it refuses connections long before it exits.
     boolean hasStoppedListening(SimProcess process) {
         return process.hasEnded() || process.equals(closing);
+    }
+
+    /// Whether the running process has loaded its metadata log.
+    boolean isOpen() {
+        return machine.isRunning() && node != null;
     }
 
     boolean isServing() {

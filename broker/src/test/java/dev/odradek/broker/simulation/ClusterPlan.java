@@ -2,12 +2,9 @@ package dev.odradek.broker.simulation;
 
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.broker.config.BrokerConfig;
-import dev.odradek.sim.FaultKind;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 
 /// The layout of a cluster: its nodes and their configs.
@@ -36,21 +33,6 @@ record ClusterPlan(
             ids.add(id);
         }
         return ids;
-    }
-
-    /// Returns the kinds of fault that this layout guarantees to survive, in a modifiable set.
-    Set<FaultKind> survivableFaults() {
-        Set<FaultKind> kinds = EnumSet.allOf(FaultKind.class);
-        // The metadata log is in the log directory, and a voter must not lose it.
-        kinds.remove(FaultKind.REPLACED_DISK);
-        if (flushes) {
-            kinds.remove(FaultKind.LONE_POWER_CUT);
-        } else {
-            kinds.remove(FaultKind.POWER_CUT_OF_ALL);
-            kinds.remove(FaultKind.POWER_CUT);
-            kinds.remove(FaultKind.DISK_ERROR);
-        }
-        return kinds;
     }
 
     int nodes() {

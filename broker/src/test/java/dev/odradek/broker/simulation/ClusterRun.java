@@ -5,7 +5,6 @@ import dev.odradek.sim.ViolationException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.stream.Stream;
 
 /// The simulation of one seed. A cluster runs the workloads of a [Scenario] under faults, and is
 /// then healed. It must finish all work within a time limit, and keep the invariants of all
@@ -37,6 +36,7 @@ final class ClusterRun {
         cluster.timeline.afterEachStep(cluster.ledger::inspect);
         var topics = new Topics(cluster, scenario);
         workloads.add(topics);
+        workloads.add(new RecoveryWorkload(cluster, topics, scenario));
         factories.forEach(factory -> workloads.add(factory.create(cluster, topics)));
     }
 
@@ -100,7 +100,7 @@ final class ClusterRun {
 
     /// Returns the faults of this run.
     List<FaultKind> faults() {
-        return Stream.of(FaultKind.values()).filter(cluster.faults::has).toList();
+        return List.copyOf(cluster.faults.injected());
     }
 
     EventCounts events() {

@@ -26,18 +26,6 @@ record ClusterState(List<ClusterNode> nodes) implements FaultSwarm.Nodes {
         node(machine).restart();
     }
 
-    @Override
-    public void replaceDisk(SimMachine machine) {
-        node(machine).replaceLogDirs();
-    }
-
-    @Override
-    public boolean isFullyReplicated() {
-        return isServing()
-                && isInSync()
-                && partitions().allMatch(partition -> partition.replicas().size() > 1);
-    }
-
     private ClusterNode node(SimMachine machine) {
         return nodes.stream()
                 .filter(node -> node.machine.equals(machine))

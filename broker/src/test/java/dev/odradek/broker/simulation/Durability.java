@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which records a cluster may lose, by the rules of `docs/operating/durability.md`, and
@@ -30,6 +31,7 @@ final class Durability implements MissingRecords {
     private final Map<TopicPartition, PartitionDurability> byName = new TreeMap<>();
     private final List<LossListener> listeners = new ArrayList<>();
     private ClusterImage image = ClusterImage.EMPTY;
+    private @Nullable Consumer<String> notes;
 
     interface LossListener {
         /// Reports a permitted loss of committed records. It is repeated while a replaced leader
@@ -156,12 +158,55 @@ final class Durability implements MissingRecords {
         return null;
     }
 
+    /// Whether each partition with a replica on this broker has another one, and none of those
+    /// counts as having lost power.
+    boolean isRedundant(int brokerId) {
+        return byName.values().stream().allMatch(each -> each.isRedundant(brokerId));
+    }
+
+    /// Returns the offset of the newest metadata that any node has had.
+    long metadataOffset() {
+        return image.provenance().offset();
+    }
+
+    /// Notes that a broker has lost a checkpoint of its log start offsets.
+    void onLogStartsLost(ClusterNode node) {
+        byName.values().forEach(each -> each.deleted.onCheckpointLost(node.id));
+    }
+
     /// Takes the image of any node.
     void onImage(ClusterImage other) {
         if (other.provenance().offset() > image.provenance().offset()) {
+            if (notes != null) {
+                noteChanges(other, notes);
+            }
             image = other;
             byId.values().forEach(each -> each.onImage(other));
         }
+    }
+
+    /// Sets the consumer that receives a trace line for each later change of a partition.
+    void notes(Consumer<String> lines) {
+        notes = lines;
+    }
+
+    private void noteChanges(ClusterImage next, Consumer<String> lines) {
+        Replicas.of(next)
+                .forEach((name, now) -> {
+                    if (!now.equals(registration(image, name))) {
+                        lines.accept(
+                                "%s: leader %d in epoch %d, replicas %s, ISR %s, ELR %s, committed %s"
+                                        .formatted(
+                                                name,
+                                                now.leader(),
+                                                now.leaderEpoch(),
+                                                now.replicas(),
+                                                now.isr(),
+                                                now.elr(),
+                                                of(name).map(each -> each.lineage.committed())
+                                                        .orElse(0L)));
+                    }
+                });
     }
 
     void onPowerCut(ClusterNode node) {

@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /// The machines of a [SimCluster]. Some join late, and some never return.
 final class Fleet implements FaultSwarm.Nodes {
@@ -103,32 +102,33 @@ final class Fleet implements FaultSwarm.Nodes {
                                                 || DirectoryId.LOST.equals(directory)));
     }
 
-    /// Whether the replicas on these brokers can vanish without a loss of committed records or of
-    /// the quorum.
-    boolean canLose(List<ClusterNode> victims) {
-        List<Integer> ids = victims.stream().map(node -> node.id).toList();
-        long voters = Stream.concat(lost.stream(), ids.stream()).filter(plan::isVoter).count();
-        return 2 * voters < plan.controllers() && areCopiedElsewhere(ids);
+    /// Whether a majority of the voters runs without these machines. No runbook recovers a lost one
+    /// safely.
+    boolean keepsQuorumWithout(List<ClusterNode> victims) {
+        List<ClusterNode> voters = present.stream().filter(node -> plan.isVoter(node.id)).toList();
+        long left =
+                voters.stream()
+                        .filter(node ->
+                                !victims.contains(node)
+                                        && node.isServing()
+                                        && node.image().provenance().offset() > 0)
+                        .count();
+        return victims.stream().noneMatch(voters::contains) || 2 * left > plan.controllers();
     }
 
-    boolean areCopiedElsewhere(List<Integer> brokerIds) {
-        return cluster.isServing()
-                && toleratesCrashes()
-                && cluster.partitions()
-                        .allMatch(partition ->
-                                partition.isr().size() >= plan.minIsr()
-                                        && !brokerIds.containsAll(partition.isr()));
+    boolean hasBrokenDirectory(ClusterNode node) {
+        return broken.stream().anyMatch(each -> each.node().equals(node));
     }
 
     void lose(ClusterNode node) {
-        cancelCrashes();
+
         present.remove(node);
         lost.add(node.id);
-        node.machine.cutPower();
+        node.retire();
     }
 
     void breakDown(Directory directory) {
-        cancelCrashes();
+
         broken.add(directory);
         directory.volume().breakDown();
     }
@@ -173,23 +173,6 @@ final class Fleet implements FaultSwarm.Nodes {
                                 !broken.contains(each) && !broker.hasOnlineDirectory(each.id()));
     }
 
-    private void cancelCrashes() {
-        for (ClusterNode node : all) {
-            node.machine.disk().cancelCrash();
-            node.machine.disk().cancelFailures();
-        }
-    }
-
-    /// A partition elects no replica that has crashed while another one is in its ISR or ELR, and
-    /// would wait forever for a lost one.
-    @Override
-    public boolean toleratesCrashes() {
-        return cluster.partitions()
-                .noneMatch(partition ->
-                        Stream.concat(partition.isr().stream(), partition.elr().stream())
-                                .anyMatch(id -> isLost(partition, id)));
-    }
-
     @Override
     public void start(SimMachine machine) {
         if (present.stream().anyMatch(node -> node.machine.equals(machine))) {
@@ -203,12 +186,11 @@ final class Fleet implements FaultSwarm.Nodes {
     }
 
     @Override
-    public void replaceDisk(SimMachine machine) {
-        cluster.replaceDisk(machine);
-    }
-
-    @Override
-    public boolean isFullyReplicated() {
-        return cluster.isFullyReplicated();
+    public List<Path> directories(SimMachine machine) {
+        return all.stream()
+                .filter(node -> node.machine.equals(machine))
+                .findFirst()
+                .orElseThrow()
+                .directories();
     }
 }

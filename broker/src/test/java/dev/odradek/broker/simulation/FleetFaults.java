@@ -7,7 +7,6 @@ import dev.odradek.sim.SimHost;
 import dev.odradek.sim.SimNetwork;
 import dev.odradek.sim.SimProcess;
 import dev.odradek.sim.SimVolume;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -29,8 +28,7 @@ final class FleetFaults {
     private final TaskQueue queue;
     private final EventCounts events;
     private final SplittableRandom random;
-    // The hosts that cannot reach the controller, once for each pause or blocked link.
-    private final List<SimHost> silent = new ArrayList<>();
+
     private Consumer<String> notes = _ -> {};
     private boolean isHealed;
 
@@ -136,7 +134,7 @@ final class FleetFaults {
         notes.accept(victim + " freezes for " + durationMs + " ms");
         SimProcess process = victim.machine.process();
         process.pause();
-        silence(victim.machine.host(), durationMs, process::resume);
+        queue.schedule(durationMs, process::resume);
     }
 
     /// The broker keeps replicating with the other brokers, so they have no reason to report it.
@@ -148,34 +146,9 @@ final class FleetFaults {
             SimHost voter = node.machine.host();
             if (plan.cluster().isVoter(node.id) && !voter.equals(victim)) {
                 network.block(victim, voter);
-                silence(victim, durationMs, () -> network.unblock(victim, voter));
+                queue.schedule(durationMs, () -> network.unblock(victim, voter));
             }
         }
-    }
-
-    private void silence(SimHost host, long durationMs, Runnable recovery) {
-        silent.add(host);
-        queue.schedule(
-                durationMs,
-                () -> {
-                    silent.remove(host);
-                    recovery.run();
-                });
-    }
-
-    /// Whether the victims could become a whole ISR of the minimum size, because its other members
-    /// are about to be fenced. Those would not join the ELR, so no clean election would be
-    /// possible.
-    private boolean mayBecomeWholeIsr(List<ClusterNode> victims) {
-        return fleet.cluster()
-                .partitions()
-                .map(partition -> partition.isr().stream().map(fleet::node).toList())
-                .filter(isr ->
-                        isr.stream().filter(victims::contains).count() >= plan.cluster().minIsr())
-                .anyMatch(isr ->
-                        isr.stream()
-                                .filter(node -> !victims.contains(node))
-                                .allMatch(node -> silent.contains(node.machine.host())));
     }
 
     /// Loses one machine, or two that are in the same rack if there are racks.
@@ -193,9 +166,7 @@ final class FleetFaults {
                                                         == 0))
                         .limit(2)
                         .toList();
-        if (brokers.size() - victims.size() >= 2
-                && fleet.canLose(victims)
-                && !mayBecomeWholeIsr(victims)) {
+        if (brokers.size() - victims.size() >= 2 && fleet.keepsQuorumWithout(victims)) {
             notes.accept(victims + " never return");
             events.count(BalancerEvent.BROKER_LOST, victims.size());
             victims.forEach(fleet::lose);
@@ -208,7 +179,7 @@ final class FleetFaults {
         boolean leavesAnother =
                 fleet.directories(id).stream().filter(each -> !each.volume().isBroken()).count()
                         > 1;
-        if (leavesAnother && fleet.areCopiedElsewhere(List.of(id))) {
+        if (leavesAnother && !directory.node().awaitsMaintenance()) {
             notes.accept(directory + " fails");
             events.count(BalancerEvent.DIRECTORY_FAILED);
             fleet.breakDown(directory);

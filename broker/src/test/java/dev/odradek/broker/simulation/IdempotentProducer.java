@@ -36,7 +36,7 @@ final class IdempotentProducer {
     private final History history;
     private final Leaders leaders;
     private final Map<TopicPartition, PartitionQueue> queues = new TreeMap<>();
-    private int maxInFlight = MAX_IN_FLIGHT;
+
     private long id = -1;
     private short epoch;
 
@@ -51,13 +51,6 @@ final class IdempotentProducer {
         this.client = client;
         this.history = history;
         this.leaders = leaders;
-    }
-
-    /// Sends a batch only once the previous one is acknowledged. This is needed if records can
-    /// expire before that, because a replica may then no longer recognize the retry of an earlier
-    /// batch.
-    void sendOneAtATime() {
-        maxInFlight = 1;
     }
 
     /// Requests a producer ID, retrying until it succeeds.
@@ -189,7 +182,7 @@ final class IdempotentProducer {
                 }
                 boolean first = unfinished.firstKey() == batch.sequence;
                 boolean elsewhere = inFlight > 0 && !leader.address().equals(sentTo);
-                if (inFlight >= maxInFlight || elsewhere || (batch.tried && !first)) {
+                if (inFlight >= MAX_IN_FLIGHT || elsewhere || (batch.tried && !first)) {
                     return;
                 }
                 send(batch, leader);

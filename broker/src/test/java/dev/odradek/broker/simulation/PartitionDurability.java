@@ -259,6 +259,15 @@ final class PartitionDurability {
                         && retention.retentionMs() < RetentionConfig.DEFAULTS.retentionMs());
     }
 
+    /// See [Durability#isRedundant].
+    boolean isRedundant(int brokerId) {
+        List<Integer> replicas = registration == null ? List.of() : registration.replicas();
+        return !replicas.contains(brokerId)
+                || (replicas.size() > 1
+                        && replicas.stream()
+                                .noneMatch(id -> id != brokerId && exposure.isImpaired(id)));
+    }
+
     boolean isCompacted() {
         return isCompacted;
     }

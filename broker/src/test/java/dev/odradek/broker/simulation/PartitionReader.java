@@ -1,5 +1,6 @@
 package dev.odradek.broker.simulation;
 
+import dev.odradek.base.net.PeerAddress;
 import dev.odradek.broker.peer.PeerOutcome;
 import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NamedInvariant;
@@ -14,6 +15,7 @@ import dev.odradek.wire.record.BatchScanner;
 import dev.odradek.wire.record.RecordBatchView;
 import dev.odradek.wire.record.RecordCursor;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Reads a partition from the beginning, and reports a violation if offsets are skipped, or records
 /// that it has read are truncated. It continues at the log start after a deletion or a permitted
@@ -33,6 +35,8 @@ final class PartitionReader {
     private final MissingRecords missing;
     private final RecordCursor cursor = new RecordCursor(BYTES_MAX);
     private long position;
+    private @Nullable PeerAddress replica;
+    private long endOffset = Long.MAX_VALUE;
     private int lastEpoch = -1;
 
     /// Receives the records that were read.
@@ -77,14 +81,33 @@ final class PartitionReader {
         this.committedOnly = committedOnly;
     }
 
+    /// Reads a range of offsets from one replica, and then stops.
+    void readReplica(PeerAddress broker, long from, long until) {
+        replica = broker;
+        position = from;
+        endOffset = until;
+        read();
+    }
+
+    boolean isDone() {
+        return position >= endOffset;
+    }
+
     void read() {
+        if (isDone()) {
+            return;
+        }
         ClusterClient.Leader leader = client.leader(partition);
         if (leader == null) {
             client.refresh();
             readLater();
             return;
         }
-        client.send(leader.address(), Apis.FETCH, _ -> request(leader.epoch()), this::onOutcome);
+        client.send(
+                replica == null ? leader.address() : replica,
+                Apis.FETCH,
+                _ -> request(leader.epoch()),
+                this::onOutcome);
     }
 
     private void readLater() {
@@ -149,12 +172,17 @@ final class PartitionReader {
                 partition,
                 position,
                 data.divergingEpoch());
-        if (data.records() instanceof BufferedRecords(var buffer)) {
-            readBatches(
-                    new BatchScanner().over(buffer), new AbortFilter(data.abortedTransactions()));
-        }
+        boolean isValid =
+                !(data.records() instanceof BufferedRecords(var buffer))
+                        || readBatches(
+                                new BatchScanner().over(buffer),
+                                new AbortFilter(data.abortedTransactions()));
         sink.readTo(partition, position);
-        read();
+        if (isValid) {
+            read();
+        } else {
+            readLater();
+        }
     }
 
     /// A stale leader may not have reached the log start of the newest one.
@@ -164,9 +192,13 @@ final class PartitionReader {
                 || Exemption.PERMITTED_LOSS.appliesIf(missing.isLost(partition, position - 1));
     }
 
-    private void readBatches(BatchScanner scanner, AbortFilter filter) {
+    /// @return false if it has stopped at a damaged batch
+    private boolean readBatches(BatchScanner scanner, AbortFilter filter) {
         while (scanner.next()) {
             RecordBatchView batch = scanner.batch();
+            if (!batch.isCrcValid()) {
+                return false;
+            }
             ViolationException.check(
                     batch.baseOffset() <= position || missing.isCompacted(partition),
                     NO_OFFSET_SKIPPED,
@@ -180,6 +212,7 @@ final class PartitionReader {
             position = batch.nextOffset();
             lastEpoch = batch.partitionLeaderEpoch();
         }
+        return scanner.end() != BatchScanner.End.MALFORMED;
     }
 
     private void read(RecordBatchView batch) {

@@ -24,6 +24,17 @@ enum Preset {
                     entry(Trait.TRANSACTIONS, 40),
                     entry(Trait.SHORT_TIMEOUTS, 80),
                     entry(Trait.ONE_CONTROLLER, 100))),
+    LOSSES(
+            15_000,
+            Map.ofEntries(
+                    entry(Trait.FREQUENT_FAULTS, 80),
+                    entry(Trait.DATA_LOSS, 35),
+                    entry(Trait.SHORT_TIMEOUTS, 90),
+                    entry(Trait.ONE_CONTROLLER, 75),
+                    entry(Trait.METADATA_DIR, 60),
+                    entry(Trait.FLUSHES, 20),
+                    entry(Trait.SMALL_SEGMENTS, 50),
+                    entry(Trait.RECORD_DELETIONS, 35))),
     TIERING(
             12_000,
             Map.ofEntries(

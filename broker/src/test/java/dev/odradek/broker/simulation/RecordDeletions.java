@@ -1,17 +1,20 @@
 package dev.odradek.broker.simulation;
 
+import dev.odradek.broker.peer.PeerOutcome;
+import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.DeleteRecordsRequest;
 import dev.odradek.wire.message.DeleteRecordsRequest.DeleteRecordsPartition;
 import dev.odradek.wire.message.DeleteRecordsRequest.DeleteRecordsTopic;
+import dev.odradek.wire.message.DeleteRecordsResponse;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.ToLongFunction;
 
-/// Moves log start offsets into the records that share groups have in flight, as retention does
-/// when a group falls behind. Only records that the plain consumer has read are deleted, so the
-/// invariants of [History] still apply.
-final class RecordDeletions {
+/// Deletes records with DeleteRecords. Only records that the plain consumer has read are deleted,
+/// so the invariants of [History] still apply.
+final class RecordDeletions implements Workload {
     private static final long GAP_MS_MAX = 2_000;
     private static final int RECORDS_MAX = 10;
     private static final int TIMEOUT_MS = 500;
@@ -19,33 +22,50 @@ final class RecordDeletions {
     private final ClusterClient client;
     private final Topics topics;
     private final Durability durability;
-    private final List<ShareGroupHistory> groups;
+    private final ToLongFunction<TopicPartition> offsets;
     private final SplittableRandom random;
     private boolean isStopped;
 
+    private RecordDeletions(
+            SimCluster cluster, Topics topics, ToLongFunction<TopicPartition> offsets) {
+        this.client = cluster.newClient();
+        this.topics = topics;
+        this.durability = cluster.durability;
+        this.offsets = offsets;
+        this.random = cluster.newRandom();
+    }
+
+    /// Deletes about the older half of the records.
+    static RecordDeletions ofReadRecords(SimCluster cluster, Topics topics) {
+        return new RecordDeletions(
+                cluster, topics, partition -> topics.history.readTo(partition) / 2);
+    }
+
+    /// Moves log start offsets into the records that share groups have in flight, as retention does
+    /// when a group falls behind.
+    ///
     /// @param groups a live view of the share groups, which is not empty once the workload has
     ///   started
-    RecordDeletions(
-            ClusterClient client,
-            Topics topics,
-            Durability durability,
-            List<ShareGroupHistory> groups,
-            SplittableRandom random) {
-        this.client = client;
-        this.topics = topics;
-        this.durability = durability;
-        this.groups = groups;
-        this.random = random;
+    static RecordDeletions ofSharedRecords(
+            SimCluster cluster, Topics topics, List<ShareGroupHistory> groups) {
+        SplittableRandom random = cluster.newRandom();
+        return new RecordDeletions(
+                cluster,
+                topics,
+                partition ->
+                        groups.get(random.nextInt(groups.size())).of(partition).firstUnsettled());
     }
 
     /// Deletes nothing in a third of the runs, because a deletion can hide a skipped record.
-    void begin() {
+    @Override
+    public void begin() {
         if (random.nextInt(3) > 0) {
             scheduleNext();
         }
     }
 
-    void end() {
+    @Override
+    public void end() {
         isStopped = true;
     }
 
@@ -60,12 +80,11 @@ final class RecordDeletions {
         List<TopicPartition> partitions = topics.partitions();
         if (!partitions.isEmpty()) {
             TopicPartition partition = partitions.get(random.nextInt(partitions.size()));
-            long firstOpen =
-                    groups.get(random.nextInt(groups.size())).of(partition).firstUnsettled();
+
             delete(
                     partition,
                     Math.min(
-                            firstOpen + random.nextInt(RECORDS_MAX),
+                            offsets.applyAsLong(partition) + random.nextInt(RECORDS_MAX),
                             topics.history.readTo(partition)));
         }
         scheduleNext();
@@ -78,12 +97,26 @@ final class RecordDeletions {
             return;
         }
         topics.discardBefore(partition, offset);
-        durability.onDeleteRecords(partition, offset);
+        Runnable onDeleted = durability.onDeleteRecords(partition, offset);
         client.send(
                 leader.address(),
                 Apis.DELETE_RECORDS,
                 _ -> request(partition, offset),
-                _ -> client.refresh());
+                outcome -> {
+                    if (outcome instanceof PeerOutcome.Responded<DeleteRecordsResponse> responded
+                            && responded
+                                            .response()
+                                            .topics()
+                                            .getFirst()
+                                            .partitions()
+                                            .getFirst()
+                                            .errorCode()
+                                    == ErrorCode.NONE.code()) {
+                        onDeleted.run();
+                    } else {
+                        client.refresh();
+                    }
+                });
     }
 
     static DeleteRecordsRequest request(TopicPartition partition, long offset) {

@@ -8,8 +8,10 @@ import dev.odradek.log.ReadBound;
 import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.InternalTopics;
+import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.record.BatchScanner;
 import dev.odradek.wire.record.RecordBatchView;
+import dev.odradek.wire.record.RecordCursor;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -17,15 +19,21 @@ import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Reads all local logs at the end of a run. Checks that the committed data is byte-identical on
-/// all replicas, and that each producer's sequence numbers have no gaps.
+/// all replicas, and that each producer's sequence numbers have no gaps. Replicas compact at their
+/// own times, so of a compacted log, only the records that two of them have must be equal.
 final class ReplicaContents {
     static final NamedInvariant LOGS_MATCH = NamedInvariant.of("LogsMatch");
 
     private static final int READ_BYTES = 64 * 1024;
 
     private final Map<Object, Committed> known = new HashMap<>();
+    private final Map<TopicPartition, Map<Long, StoredRecord>> compacted = new HashMap<>();
+
+    private record StoredRecord(
+            int epoch, long timestampMs, @Nullable ByteBuf key, @Nullable ByteBuf value) {}
 
     /// @param startOffset the local log start offset, which lies in the first batch
     private record Committed(long startOffset, ByteBuf batches) {
@@ -58,13 +66,45 @@ final class ReplicaContents {
                 checkSequences(partition, content.batches());
                 Committed other = known.putIfAbsent(partition.topicPartition(), content);
                 ViolationException.check(
-                        other == null || content.matches(other),
+                        isCompacted(partition)
+                                ? recordsMatch(partition.topicPartition(), content.batches())
+                                : other == null || content.matches(other),
                         LOGS_MATCH,
                         "%s on %s differs from another replica",
                         partition.topicPartition(),
                         node);
             }
         }
+    }
+
+    private static boolean isCompacted(Partition partition) {
+        return partition.log().config().compaction().enabled();
+    }
+
+    private boolean recordsMatch(TopicPartition partition, ByteBuf batches) {
+        Map<Long, StoredRecord> records =
+                compacted.computeIfAbsent(partition, _ -> new HashMap<>());
+        var scanner = new BatchScanner().over(batches);
+        var cursor = new RecordCursor(READ_BYTES);
+        while (scanner.next()) {
+            cursor.open(scanner.batch());
+            while (cursor.next()) {
+                var record =
+                        new StoredRecord(
+                                scanner.batch().partitionLeaderEpoch(),
+                                cursor.timestamp(),
+                                copy(cursor.key()),
+                                copy(cursor.value()));
+                if (!records.computeIfAbsent(cursor.offset(), _ -> record).equals(record)) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    private static @Nullable ByteBuf copy(@Nullable ByteBuf bytes) {
+        return bytes == null ? null : Unpooled.copiedBuffer(bytes);
     }
 
     private static ByteBuf committed(PartitionLog log) {
@@ -124,7 +164,10 @@ final class ReplicaContents {
                     next.remove(batch.producerId());
                 }
             }
-            if (batch.producerId() >= 0 && !batch.isControl() && !isInternal) {
+            if (batch.producerId() >= 0
+                    && !batch.isControl()
+                    && !isInternal
+                    && !isCompacted(partition)) {
                 Integer expected =
                         next.put(batch.producerId(), batch.baseSequence() + batch.recordCount());
                 ViolationException.check(

@@ -1,6 +1,5 @@
 package dev.odradek.broker.simulation;
 
-import dev.odradek.sim.FaultKind;
 import dev.odradek.sim.MetadataOrder;
 import java.util.ArrayList;
 import java.util.List;
@@ -118,14 +117,16 @@ record Scenario(Set<Trait> traits, ClusterPlan layout, long faultsMs) {
         setup.faultsMs = faultsMs;
         setup.metadataOrder = random.nextInt(4) == 0 ? MetadataOrder.ANY : MetadataOrder.JOURNALLED;
         if (!has(Trait.CALM)) {
-            setup.faults.addAll(layout.survivableFaults());
+            setup.faults.addAll(StorageFaults.kindsFor(this));
         }
         if (has(Trait.TWO_LOG_DIRS)) {
             setup.settings.put("log.dirs", "/disk0,/disk1");
-            setup.faults.remove(FaultKind.DISK_ERROR);
         }
-        if (layout.minIsr() == 1 || hasAny(Trait.UPGRADE, Trait.BALANCER)) {
-            setup.faults.remove(FaultKind.LONE_POWER_CUT);
+        if (has(Trait.SMALL_SEGMENTS)) {
+            setup.topicConfigs.put("internal.segment.bytes", "2000");
+        }
+        if (has(Trait.SHORT_TIMEOUTS) && !has(Trait.CALM)) {
+            setup.settings.put("log.dir.failure.timeout.ms", "3000");
         }
         if (has(Trait.METADATA_DIR)) {
             setup.settings.put("metadata.log.dir", ClusterSetup.METADATA_DIR.toString());
@@ -148,6 +149,7 @@ record Scenario(Set<Trait> traits, ClusterPlan layout, long faultsMs) {
                 case UPGRADE -> workloads.add(RollingUpgrade.plan(this, setup, random.split()));
                 case TRANSACTIONS ->
                         workloads.add(TransactionWorkload.plan(this, setup, random.split()));
+                case RECORD_DELETIONS -> workloads.add(RecordDeletions::ofReadRecords);
                 case GROUPS -> workloads.add(GroupWorkload::new);
                 case SHARE_GROUPS -> workloads.add(ShareWorkload.plan(this, setup));
                 case COMPACTION -> workloads.add(CompactionWorkload.plan(this, setup));

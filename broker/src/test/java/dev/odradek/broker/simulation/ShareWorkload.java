@@ -47,13 +47,7 @@ final class ShareWorkload implements Workload {
         this.cluster = cluster;
         this.topics = topics;
         this.groups = new GroupWork(cluster, GROUP_IDS, this::newHistory);
-        this.deletions =
-                new RecordDeletions(
-                        cluster.newClient(),
-                        topics,
-                        cluster.durability,
-                        histories,
-                        cluster.newRandom());
+        this.deletions = RecordDeletions.ofSharedRecords(cluster, topics, histories);
         this.recreated =
                 new ShareGroupLifecycle(
                         cluster.newClient(),

@@ -3,7 +3,6 @@ package dev.odradek.broker.simulation;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.peer.VersionCap;
 import dev.odradek.raft.record.VersionedRecord;
-import dev.odradek.sim.FaultKind;
 import dev.odradek.sim.FaultSwarm;
 import dev.odradek.sim.LinkQuality;
 import dev.odradek.sim.MetadataOrder;
@@ -86,13 +85,7 @@ final class SimCluster implements AutoCloseable {
                 new SimMachine(
                         tasks, network, ClusterPlan.host(id), random.split(), setup.metadataOrder);
         return new ClusterNode(
-                id,
-                machine,
-                setup.config(id),
-                random.split(),
-                operator,
-                setup.layout.flushes(),
-                timeline::fail);
+                id, machine, setup.config(id), random.split(), operator, timeline::fail);
     }
 
     /// Formats all nodes, and starts those that are not spares.
@@ -144,7 +137,7 @@ final class SimCluster implements AutoCloseable {
                         newClient(),
                         setup.layout,
                         random.split(),
-                        !faults.has(FaultKind.LONE_POWER_CUT),
+                        ledger.durability(),
                         onPartition);
         admin.notes(this::note);
         return admin;
@@ -159,6 +152,7 @@ final class SimCluster implements AutoCloseable {
     /// Reports all later notes to `target`, and with `-Dframes=true` all frames.
     void trace(Consumer<String> target) {
         lines = line -> target.accept("---- " + clock.monotonicMs() + " ms: " + line);
+        ledger.durability().notes(lines);
         if (Boolean.getBoolean("frames")) {
             network.trace(target);
         }

@@ -26,7 +26,15 @@ enum Trait {
     CALM(0),
     /// An operator reassigns, moves, elects and reconfigures.
     TOPIC_CHANGES(100),
-    UNCLEAN_ELECTIONS(0),
+    /// Any number of machines may lose their data at once.
+    DATA_LOSS(25),
+    /// At least two faults per second on average, so that they overlap.
+    FREQUENT_FAULTS(10),
+    /// One more producer uses `acks=1`.
+    ACKS_ONE(40),
+    SMALL_SEGMENTS(25),
+    RECORD_DELETIONS(20),
+    UNCLEAN_ELECTIONS(10),
     UPGRADE(0),
     TRANSACTIONS(0),
     GROUPS(0),
@@ -70,7 +78,16 @@ enum Trait {
             // No older release has share.version 2.
             case DEAD_LETTERS -> Set.of(UPGRADE);
             // Its bounds on latency hold only while no leader changes.
-            case SLOWDOWN -> Set.of(TOPIC_CHANGES, UNCLEAN_ELECTIONS, UPGRADE, BALANCER, TIERING);
+            case SLOWDOWN ->
+                    Set.of(
+                            TOPIC_CHANGES,
+                            DATA_LOSS,
+                            ACKS_ONE,
+                            RECORD_DELETIONS,
+                            UNCLEAN_ELECTIONS,
+                            UPGRADE,
+                            BALANCER,
+                            TIERING);
             default -> Set.of();
         };
     }

@@ -87,7 +87,8 @@ final class QuorumWorld {
                                 EnumSet.of(
                                         FaultKind.SHUTDOWN,
                                         FaultKind.DISK_ERROR,
-                                        FaultKind.LONE_POWER_CUT,
+                                        FaultKind.NEW_MOUNT,
+                                        FaultKind.DAMAGED_FILE,
                                         FaultKind.SLOW_DISK,
                                         FaultKind.STALLED_DISK,
                                         FaultKind.SLOW_READER,

@@ -1,0 +1,226 @@
+package dev.odradek.broker.simulation;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.odradek.base.disk.Disk;
+import dev.odradek.broker.partition.Partition;
+import dev.odradek.log.LogConfig;
+import dev.odradek.log.PartitionLog;
+import dev.odradek.log.checkpoint.EpochCheckpoint;
+import dev.odradek.log.checkpoint.OffsetCheckpoint;
+import dev.odradek.log.segment.SegmentFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/// Damages the files of replicas in the ways for which `docs/reference/damage.md` and
+/// `elections.md` promise a result.
+final class LogDamage {
+    private static final String CLEAN_SHUTDOWN = ".kafka_cleanshutdown";
+
+    private final SimCluster cluster;
+    private final Topics topics;
+    private final SplittableRandom random;
+    private final List<DamagedSegment> segments = new ArrayList<>();
+
+    /// A replica on a stopped broker.
+    ///
+    /// @param batches its committed batches; not empty
+    private record Target(
+            ClusterNode node,
+            PartitionDurability partition,
+            Path directory,
+            List<StoredBatch> batches) {
+        Path logDir() {
+            return requireNonNull(directory.getParent());
+        }
+
+        List<Path> segments() {
+            return ReplicaFiles.segments(node.machine.disk(), directory);
+        }
+    }
+
+    LogDamage(SimCluster cluster, Topics topics) {
+        this.cluster = cluster;
+        this.topics = topics;
+        this.random = cluster.newRandom();
+    }
+
+    /// Returns the damaged segments that serving brokers still have, and those of the other
+    /// brokers.
+    List<DamagedSegment> segments() {
+        for (DamagedSegment each : List.copyOf(segments)) {
+            if (cluster.fleet.isLost(each.node.id) || (each.node.isServing() && !each.remains())) {
+                segments.remove(each);
+                cluster.ledger
+                        .durability()
+                        .of(each.partition)
+                        .orElseThrow()
+                        .exposure
+                        .onDamageRemoved(each.node.id);
+            }
+        }
+        return List.copyOf(segments);
+    }
+
+    /// Stops a broker, mostly cleanly, and damages one of its replicas before it starts again.
+    ///
+    /// @return false if it has no undamaged replica with committed records
+    boolean inject(ClusterNode node) {
+        List<Partition> candidates =
+                node.partitions().stream()
+                        .filter(each -> each.log().highWatermark() > 0)
+                        .filter(each ->
+                                segments.stream()
+                                        .noneMatch(known ->
+                                                known.node.equals(node)
+                                                        && known.partition.equals(
+                                                                each.topicPartition())))
+                        .sorted(Comparator.comparing(Partition::topicPartition))
+                        .toList();
+        if (candidates.isEmpty()) {
+            return false;
+        }
+        Partition replica = any(candidates);
+        node.beforeStart(disk -> {
+            PartitionLog log = replica.log();
+            List<StoredBatch> batches =
+                    StoredBatch.between(
+                            node.machine.disk(),
+                            log.directory(),
+                            log.logStartOffset(),
+                            log.highWatermark());
+            if (!batches.isEmpty()
+                    && log.directory().equals(ReplicaFiles.directory(node, log.topicPartition()))) {
+                var target =
+                        new Target(node, cluster.durability.of(replica), log.directory(), batches);
+                damage(disk, target, log.config());
+                boolean _ = disk.fileSystemFlush(target.logDir()).flush();
+            }
+            return true;
+        });
+        if (random.nextInt(4) == 0) {
+            node.machine.kill();
+        } else {
+            node.restart();
+        }
+        return true;
+    }
+
+    private void damage(Disk disk, Target target, LogConfig config) throws IOException {
+        boolean isClean = disk.exists(target.logDir().resolve(CLEAN_SHUTDOWN));
+        // The checks of tiered topics read the segments themselves.
+        boolean isLocal =
+                !cluster.setup.topicConfigs.containsKey("remote.storage.enable")
+                        && Topics.NAMES.contains(target.partition.name.topic());
+        int choice = random.nextInt(8);
+        if (choice < 2) {
+            damageAuxiliaryFile(disk, target, isLocal);
+        } else if (choice < 4 || !isLocal) {
+            shortenLog(disk, target, isClean);
+        } else if (choice < 7 || config.compaction().enabled()) {
+            damageSegment(disk, target, isClean);
+        } else {
+            deleteOldestSegment(disk, target);
+        }
+    }
+
+    /// Deletes or shortens a checkpoint or an index, which loses no record.
+    private void damageAuxiliaryFile(Disk disk, Target target, boolean isLocal) throws IOException {
+        long baseOffset = ReplicaFiles.baseOffset(any(target.segments()));
+        List<Path> files =
+                new ArrayList<>(
+                        List.of(
+                                SegmentFiles.path(
+                                        target.directory,
+                                        baseOffset,
+                                        SegmentFiles.Kind.OFFSET_INDEX),
+                                SegmentFiles.path(
+                                        target.directory, baseOffset, SegmentFiles.Kind.TIME_INDEX),
+                                target.logDir().resolve(OffsetCheckpoint.RECOVERY_POINT.fileName()),
+                                target.logDir()
+                                        .resolve(OffsetCheckpoint.HIGH_WATERMARK.fileName())));
+        Path logStarts = target.logDir().resolve(OffsetCheckpoint.LOG_START.fileName());
+        if (isLocal) {
+            files.addAll(List.of(logStarts, target.directory.resolve(EpochCheckpoint.FILE_NAME)));
+        }
+        Path file = any(files);
+        if (!disk.exists(file)) {
+            return;
+        }
+        if (file.equals(logStarts)) {
+            cluster.durability.onLogStartsLost(target.node);
+        }
+        long sizeBytes = random.nextBoolean() ? -1 : random.nextLong(disk.sizeBytes(file) + 1);
+        if (sizeBytes < 0) {
+            disk.delete(file);
+        } else {
+            DamagedSegment.truncate(disk, file, sizeBytes);
+        }
+        note(RecoveryEvent.AUXILIARY_FILE_DAMAGED, target, file + " to " + sizeBytes + " bytes");
+    }
+
+    /// After a crash, only a cut within a batch is certain to be noticed.
+    private void shortenLog(Disk disk, Target target, boolean isClean) throws IOException {
+        Path last = target.segments().getLast();
+        List<StoredBatch> tail =
+                target.batches.stream().filter(batch -> batch.file().equals(last)).toList();
+        if (isClean && (tail.isEmpty() || random.nextInt(3) == 0)) {
+            disk.deleteTree(target.directory);
+            target.partition.onDiskReplaced(target.node);
+            note(RecoveryEvent.LOG_SHORTENED, target, "the directory is deleted");
+        } else if (!tail.isEmpty()) {
+            StoredBatch batch = any(tail);
+            DamagedSegment.truncate(
+                    disk,
+                    last,
+                    isClean && random.nextBoolean()
+                            ? batch.position()
+                            : random.nextInt(batch.position() + 1, batch.end()));
+            target.partition.exposure.onShortened(target.node.id, batch.baseOffset());
+            note(RecoveryEvent.LOG_SHORTENED, target, batch);
+        }
+    }
+
+    private void damageSegment(Disk disk, Target target, boolean isClean) throws IOException {
+        StoredBatch batch = any(target.batches);
+        List<DamagedSegment.Kind> kinds = new ArrayList<>(List.of(DamagedSegment.Kind.values()));
+        if (!isClean || batch.file().equals(target.segments().getLast())) {
+            kinds.remove(DamagedSegment.Kind.SHORTENED);
+        }
+        var segment = new DamagedSegment(target.node, target.partition.name, batch, any(kinds));
+        segment.inflict(disk);
+        segments.add(segment);
+        target.partition.exposure.onDamaged(target.node.id, batch.baseOffset());
+        note(RecoveryEvent.SEGMENT_DAMAGED, target, segment);
+    }
+
+    /// Deletes a segment with its indexes, as operators do to free a disk.
+    private void deleteOldestSegment(Disk disk, Target target) throws IOException {
+        List<Path> files = target.segments();
+        if (files.getFirst().equals(target.batches.getLast().file())) {
+            return;
+        }
+        long nextOffset = ReplicaFiles.baseOffset(files.get(1));
+        topics.discardBefore(target.partition.name, nextOffset);
+        target.partition.deleted.onRequested(nextOffset);
+        for (SegmentFiles.Kind kind : SegmentFiles.Kind.values()) {
+            disk.delete(
+                    SegmentFiles.path(
+                            target.directory, ReplicaFiles.baseOffset(files.getFirst()), kind));
+        }
+        note(RecoveryEvent.SEGMENTS_DELETED_BY_HAND, target, files.getFirst());
+    }
+
+    private void note(RecoveryEvent event, Target target, Object detail) {
+        cluster.events.count(event);
+        cluster.note("%s in %s of %s: %s".formatted(event, target.directory, target.node, detail));
+    }
+
+    private <T> T any(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+}

@@ -1,0 +1,145 @@
+package dev.odradek.broker.simulation;
+
+import dev.odradek.raft.store.MetadataFileException;
+import dev.odradek.sim.NamedInvariant;
+import dev.odradek.sim.ViolationException;
+import dev.odradek.wire.record.BatchLayout;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Damages metadata logs, and replaces them as `docs/operating/runbook-recovery.md` prescribes.
+/// There is no safe recovery from a lost majority, so one voter at a time loses its log.
+final class MetadataLosses {
+    static final NamedInvariant DAMAGED_VOTER_STOPS =
+            NamedInvariant.of("DamagedVoterRefusesToStart");
+
+    private static final String LOG = "__cluster_metadata-0";
+    // The operator takes longer than the last messages of the stopped voter.
+    private static final long REACTION_MS = 2_000;
+
+    private final SimCluster cluster;
+    private final SplittableRandom random;
+    private @Nullable ClusterNode recovering;
+    // The offset at which that voter has all that it ever acknowledged.
+    private long recoveredOffset;
+    private @Nullable ClusterNode damaged;
+
+    MetadataLosses(SimCluster cluster) {
+        this.cluster = cluster;
+        this.random = cluster.newRandom();
+        cluster.timeline.afterEachStep(() -> {
+            if (damaged != null && damaged.isOpen()) {
+                throw new ViolationException(
+                        DAMAGED_VOTER_STOPS, "%s has started without flushed metadata", damaged);
+            }
+        });
+    }
+
+    boolean isRecovering(ClusterNode node) {
+        return node.equals(recovering) && offsetOf(node) <= recoveredOffset;
+    }
+
+    boolean isReplaceable(ClusterNode node) {
+        return !isVoter(node) || (areVotersWhole() && hasMajorityWithout(node));
+    }
+
+    private boolean isVoter(ClusterNode node) {
+        return cluster.setup.layout.isVoter(node.id);
+    }
+
+    private boolean areVotersWhole() {
+        return recovering == null || !isRecovering(recovering);
+    }
+
+    private boolean hasMajorityWithout(ClusterNode voter) {
+        return offsetOf(voter) > 0
+                && 2 * otherVoters(voter).count() > cluster.setup.layout.controllers();
+    }
+
+    private Stream<ClusterNode> otherVoters(ClusterNode voter) {
+        return cluster.state.nodes().stream().filter(node -> isVoter(node) && !node.equals(voter));
+    }
+
+    private static long offsetOf(ClusterNode node) {
+        return node.image().provenance().offset();
+    }
+
+    /// Delays the replacement of a voter's log until the others have committed records without it.
+    ClusterNode.Maintenance onceMajorityRuns(
+            ClusterNode node, ClusterNode.Maintenance replacement) {
+        if (!isVoter(node)) {
+            return replacement;
+        }
+        recovering = node;
+        recoveredOffset = Long.MAX_VALUE;
+        cluster.operator.schedule(
+                REACTION_MS, () -> recoveredOffset = cluster.durability.metadataOffset());
+        return disk -> {
+            if (otherVoters(node).anyMatch(other -> offsetOf(other) <= recoveredOffset)) {
+                return false;
+            }
+            cluster.events.count(RecoveryEvent.VOTER_REPLACED);
+            return replacement.run(disk);
+        };
+    }
+
+    /// Kills a serving node, and flips a bit in a batch that it has committed.
+    ///
+    /// @return false if it has no such batch, or another voter is recovering
+    boolean damage(ClusterNode node) {
+        Path directory = node.metadataLogDir().resolve(LOG);
+        List<StoredBatch> batches =
+                StoredBatch.between(node.machine.disk(), directory, 0, offsetOf(node));
+        // A follower may apply the latest batches before it has flushed them.
+        if (batches.size() < 2 || !areVotersWhole()) {
+            return false;
+        }
+        StoredBatch batch = batches.get(random.nextInt(batches.size() / 2));
+        long bit =
+                random.nextLong(
+                        Byte.SIZE * (batch.position() + (long) BatchLayout.CRC_AT),
+                        Byte.SIZE * (long) batch.end());
+        ClusterNode.Maintenance flip =
+                _ -> {
+                    node.machine.disk().flipBit(batch.file(), bit);
+                    return true;
+                };
+        if (isVoter(node)) {
+            expectRefusal(node, directory, flip);
+        }
+        node.machine.kill();
+        node.beforeStart(disk -> disk.fileSystemFlush(directory).flush() && flip.run(disk));
+        node.start();
+        cluster.note("flipped a bit in " + batch + " of " + node);
+        cluster.events.count(RecoveryEvent.METADATA_LOG_DAMAGED);
+        return true;
+    }
+
+    /// @param restore restores the file, which is the remedy without a majority
+    private void expectRefusal(ClusterNode voter, Path directory, ClusterNode.Maintenance restore) {
+        boolean hasMajority = hasMajorityWithout(voter);
+        long offset = offsetOf(voter);
+        damaged = voter;
+        recovering = voter;
+        recoveredOffset = offset;
+        voter.expectFailures(failure -> {
+            if (!voter.equals(damaged) || !(failure instanceof MetadataFileException)) {
+                return false;
+            }
+            damaged = null;
+            voter.beforeStart(
+                    hasMajority
+                            ? onceMajorityRuns(
+                                    voter,
+                                    disk -> {
+                                        disk.deleteTree(directory);
+                                        return disk.fileSystemFlush(voter.metadataLogDir()).flush();
+                                    })
+                            : restore);
+            return true;
+        });
+    }
+}

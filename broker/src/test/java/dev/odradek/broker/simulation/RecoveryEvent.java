@@ -1,0 +1,20 @@
+package dev.odradek.broker.simulation;
+
+/// The losses, the damage and the operator's remedies that [EventCounts] counts.
+enum RecoveryEvent {
+    RUN_WITH_LOSS,
+    LEADER_ONLY_ACKNOWLEDGED,
+    REPLICA_READ_AGAIN,
+    DISK_REPLACED,
+    VOTER_REPLACED,
+    METADATA_LOG_DAMAGED,
+    AUXILIARY_FILE_DAMAGED,
+    LOG_SHORTENED,
+    SEGMENT_DAMAGED,
+    SEGMENTS_DELETED_BY_HAND,
+    DAMAGED_REPLICA_REASSIGNED,
+    SEGMENT_RESTORED,
+    UNCLEAN_ELECTION_REQUESTED,
+    EMPTY_RESTART_ALLOWED,
+    BROKER_UNREGISTERED
+}

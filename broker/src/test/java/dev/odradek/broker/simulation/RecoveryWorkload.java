@@ -1,0 +1,105 @@
+package dev.odradek.broker.simulation;
+
+import dev.odradek.broker.partition.Partition;
+import dev.odradek.sim.ViolationException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Destroys data with [StorageFaults], lets an operator follow the [Runbooks], and finally reads
+/// every partition again from every replica.
+final class RecoveryWorkload implements Workload {
+    private static final long CHECK_MS = 100;
+    private static final long FREQUENT_GAP_MS = 500;
+
+    private final SimCluster cluster;
+    private final Topics topics;
+    private final StorageFaults faults;
+    private final Runbooks runbooks;
+    private final @Nullable LeaderOnlyProducer producer;
+    private final boolean actsDuringFaults;
+    private boolean hasLost;
+
+    RecoveryWorkload(SimCluster cluster, Topics topics, Scenario scenario) {
+        var damage = new LogDamage(cluster, topics);
+        this.cluster = cluster;
+        this.topics = topics;
+        if (scenario.has(Trait.FREQUENT_FAULTS)) {
+            cluster.faults.limitMeanGapMs(FREQUENT_GAP_MS);
+        }
+        this.faults = new StorageFaults(cluster, scenario, damage);
+        this.runbooks = new Runbooks(cluster, topics.admin, damage);
+        this.producer =
+                scenario.has(Trait.ACKS_ONE) ? new LeaderOnlyProducer(cluster, topics) : null;
+        this.actsDuringFaults = !scenario.has(Trait.CALM) && cluster.newRandom().nextBoolean();
+        cluster.ledger
+                .durability()
+                .onLoss((partition, offset) -> {
+                    hasLost = true;
+                    cluster.note(partition + " has lost its records from offset " + offset);
+                });
+    }
+
+    @Override
+    public void begin() {
+        faults.begin();
+        if (producer != null) {
+            producer.begin();
+        }
+        if (actsDuringFaults) {
+            runbooks.follow();
+        }
+    }
+
+    @Override
+    public void end() {
+        if (producer != null) {
+            producer.end();
+        }
+        if (!actsDuringFaults) {
+            runbooks.follow();
+        }
+    }
+
+    @Override
+    public void checkRecovered() {
+        ViolationException.check(
+                runbooks.isDone(), Timeline.PROGRESS, "the runbooks have not repaired the cluster");
+        for (ClusterNode node : cluster.state.nodes()) {
+            for (Partition each : node.partitions()) {
+                ViolationException.check(
+                        !topics.partitions().contains(each.topicPartition())
+                                || each.log().highWatermark() == each.log().logEndOffset(),
+                        Timeline.PROGRESS,
+                        "%s on %s has uncommitted records",
+                        each.log(),
+                        node);
+            }
+        }
+    }
+
+    @Override
+    public void check() {
+        ClusterClient client = cluster.newClient();
+        List<ReplicaRead> reads = new ArrayList<>();
+        for (ClusterNode node : cluster.state.nodes()) {
+            node.partitions().stream()
+                    .sorted(Comparator.comparing(Partition::topicPartition))
+                    .forEach(replica ->
+                            reads.add(new ReplicaRead(node, replica, client, cluster.durability)));
+        }
+        cluster.timeline.awaitPassing(
+                CHECK_MS,
+                () ->
+                        reads.forEach(read ->
+                                ViolationException.check(
+                                        read.isDone(),
+                                        Timeline.PROGRESS,
+                                        "the healed cluster does not serve %s",
+                                        read)));
+        reads.forEach(read -> read.check(topics.history));
+        cluster.events.count(RecoveryEvent.REPLICA_READ_AGAIN, reads.size());
+        cluster.events.count(RecoveryEvent.RUN_WITH_LOSS, hasLost ? 1 : 0);
+    }
+}

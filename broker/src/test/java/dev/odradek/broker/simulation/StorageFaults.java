@@ -1,0 +1,108 @@
+package dev.odradek.broker.simulation;
+
+import dev.odradek.sim.FaultKind;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.Predicate;
+
+/// Injects the faults of [FaultSwarm] that destroy data. Without [Trait#DATA_LOSS] they hit one
+/// machine at a time, because a run that loses nothing checks the most.
+final class StorageFaults {
+    private final SimCluster cluster;
+    private final SplittableRandom random;
+    private final MetadataLosses metadata;
+    private final LogDamage damage;
+    private final boolean hitsAnyMachine;
+
+    StorageFaults(SimCluster cluster, Scenario scenario, LogDamage damage) {
+        this.cluster = cluster;
+        this.random = cluster.newRandom();
+        this.metadata = new MetadataLosses(cluster);
+        this.damage = damage;
+        this.hitsAnyMachine = scenario.has(Trait.DATA_LOSS);
+    }
+
+    /// Returns the kinds of fault from which a scenario draws.
+    static Set<FaultKind> kindsFor(Scenario scenario) {
+        Set<FaultKind> kinds = EnumSet.allOf(FaultKind.class);
+        if (!scenario.hasAny(Trait.DATA_LOSS, Trait.FLUSHES)) {
+            kinds.remove(FaultKind.POWER_CUT_OF_ALL);
+        }
+        return kinds;
+    }
+
+    void begin() {
+        if (!cluster.setup.layout.flushes()) {
+            delegate(FaultKind.POWER_CUT, this::cutPower);
+        }
+        delegate(FaultKind.REPLACED_DISK, this::replaceDisk);
+        delegate(FaultKind.DAMAGED_FILE, this::damageFile);
+    }
+
+    private void delegate(FaultKind kind, Predicate<ClusterNode> injector) {
+        cluster.faults.delegate(
+                kind,
+                machine ->
+                        cluster.state.nodes().stream()
+                                .filter(node -> node.machine.equals(machine) && mayHit(node))
+                                .anyMatch(injector));
+    }
+
+    private boolean mayHit(ClusterNode victim) {
+        return hitsAnyMachine
+                || (cluster.durability.isRedundant(victim.id)
+                        && cluster.state.nodes().stream()
+                                .noneMatch(ClusterNode::awaitsMaintenance));
+    }
+
+    private boolean cutPower(ClusterNode node) {
+        node.machine.cutPower();
+        return true;
+    }
+
+    private boolean replaceDisk(ClusterNode node) {
+        List<Path> directories = new ArrayList<>(node.directories());
+        if (random.nextBoolean()) {
+            directories.retainAll(List.of(directories.get(random.nextInt(directories.size()))));
+        }
+        if (!metadata.isReplaceable(node)) {
+            directories.remove(node.metadataLogDir());
+        }
+        if (directories.isEmpty() || !isAvailable(node)) {
+            return false;
+        }
+        ClusterNode.Maintenance replacement =
+                disk -> {
+                    cluster.note("replacing " + directories + " of " + node);
+                    cluster.events.count(RecoveryEvent.DISK_REPLACED);
+                    for (Path directory : directories) {
+                        node.replace(disk, directory);
+                    }
+                    return true;
+                };
+        node.beforeStart(
+                directories.contains(node.metadataLogDir())
+                        ? metadata.onceMajorityRuns(node, replacement)
+                        : replacement);
+        return cutPower(node);
+    }
+
+    private boolean damageFile(ClusterNode node) {
+        if (!isAvailable(node) || !node.isServing()) {
+            return false;
+        }
+        return (random.nextInt(5) == 0 || node.partitions().isEmpty())
+                ? metadata.damage(node)
+                : damage.inject(node);
+    }
+
+    private boolean isAvailable(ClusterNode node) {
+        return !node.awaitsMaintenance()
+                && !metadata.isRecovering(node)
+                && !cluster.fleet.hasBrokenDirectory(node);
+    }
+}
