@@ -92,11 +92,17 @@ public final class HandoverControl implements Handovers, HeartbeatHandler {
 
     @Override
     public boolean mustWait(PartitionId id, int leader) {
-        return cooperates.getOrDefault(leader, true) || settlingUntilMs.containsKey(id);
+        return mayCooperate(leader) || settlingUntilMs.containsKey(id);
+    }
+
+    /// Whether the broker prepares for leader changes, or has not sent this controller a heartbeat
+    /// yet.
+    boolean mayCooperate(int brokerId) {
+        return cooperates.getOrDefault(brokerId, true);
     }
 
     /// Whether the broker is known to prepare for leader changes.
-    boolean cooperates(int brokerId) {
+    private boolean cooperates(int brokerId) {
         return cooperates.getOrDefault(brokerId, false);
     }
 

@@ -41,7 +41,7 @@ public final class RequestedElections {
                 var id = new PartitionId(change.topicId(), change.partitionId());
                 var partition = view.image().topics().partition(id.topicId(), id.index());
                 if (partition != null
-                        && handovers.cooperates(partition.leader())
+                        && handovers.mayCooperate(partition.leader())
                         && handovers.deferElection(id, partition, (_, _) -> true)) {
                     deferred.add(id);
                 }

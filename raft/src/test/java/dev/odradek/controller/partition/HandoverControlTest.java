@@ -148,6 +148,22 @@ class HandoverControlTest {
     }
 
     @Test
+    void newControllerWaitsForHandoverBeforeFirstHeartbeat() {
+        create(1, 2);
+        cluster.reassign("t", List.of(2, 1));
+        cluster.loseLeadership(2);
+        cluster.lead(3);
+
+        var _ =
+                cluster.submit(
+                        Apis.ELECT_LEADERS, 2, new ElectLeadersRequest().topicPartitions(null));
+
+        assertThat(heartbeat(1)).containsExactly(new PartitionId(topicId, 0));
+        handOver(1, 2);
+        assertThat(partition().leader()).isEqualTo(2);
+    }
+
+    @Test
     void replacesKafkaLeaderAtOnceIfItsHighWatermarkAdvances() {
         create(3);
         cluster.reassign("t", List.of(1));
