@@ -134,4 +134,21 @@ class UncleanRecoveryTest {
         assertThat(world.partition().hasLeader()).isFalse();
         world.recoverAndCheck();
     }
+
+    @Test
+    void electsOnlyReplicaIfItsNewDirectoryIsReportedAfterUnfencing() {
+        for (long seed = 1; seed <= 4; seed++) {
+            world = new RestartWorld(seed, true, Map.of(), List.of(LEADER));
+            ClusterNode node = world.node(LEADER);
+            killInTurn(LEADER);
+            node.beforeStart(disk -> {
+                node.replace(disk, node.metadataLogDir());
+                return true;
+            });
+
+            startAndWait(LEADER);
+
+            assertThat(world.partition().leader()).as("seed %d", seed).isEqualTo(LEADER);
+        }
+    }
 }

@@ -85,7 +85,7 @@ public final class DirectoryAssignments {
         submit(new Replica(topicId, partition), directory, false, done);
     }
 
-    /// Like [#assign], for a replica that may have been reported as being in a lost directory. The
+    /// Like [#assign], for a replica that may be assigned to a lost or replaced directory. The
     /// assignment is sent twice, because the controller does not elect a replica in the same change
     /// that restores its directory. Without the second request, a partition with no other in-sync
     /// replica would stay without a leader.

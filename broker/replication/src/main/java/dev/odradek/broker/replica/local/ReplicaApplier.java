@@ -428,9 +428,13 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
             existing.reconfigure(keepTieredIfOutdated(existing, config, image));
         }
         Uuid directory = logs.directoryIdOf(existing);
-        if (directory != null && pendingCreation.contains(id)) {
-            // A log created late may have been reported as lost, even if the image does not show
-            // that yet.
+        // A log created late may have been reported as lost, even if the image does not show that
+        // yet.
+        boolean mayCountAsOffline =
+                pendingCreation.contains(id)
+                        || DirectoryId.LOST.equals(assigned)
+                        || DirectoryId.isMissing(assigned, logs.directoryIds());
+        if (directory != null && mayCountAsOffline) {
             assignments.restore(replica.topicId(), id.partition(), directory);
         } else if (directory != null && !directory.equals(assigned)) {
             assignments.assign(replica.topicId(), id.partition(), directory, () -> {});
