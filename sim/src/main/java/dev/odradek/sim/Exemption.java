@@ -125,6 +125,26 @@ public enum Exemption {
             "OFFSET_OUT_OF_RANGE from a broker whose replica was replaced or cut during the read",
             "The offset is beyond that replica's log until it has caught up"),
 
+    FORKED_TIERED_LOG(
+            "CommittedRecordsReadable, LogStartJustified, TimeSearchesCorrect, RebuiltEpochsMatch, RebuiltProducersMatch",
+            "A tiered partition after a permitted loss, until the cluster has healed",
+            "Its replicas may be on different branches. The last branch and all deletions are checked afterward"),
+
+    CATALOG_LOST(
+            "CommittedRecordsReadable, NoOrphanedObjects",
+            "Segments that __remote_log_metadata does not list after a permitted loss",
+            "Their objects must stay in the bucket, and readers wait until the operator gives the records up"),
+
+    LARGEST_TIMESTAMP_OUTSIDE_LOG(
+            "TimeSearchesCorrect",
+            "A search for the largest timestamp that returns no offset of the log",
+            "As in Kafka, the record may be a deleted one in a local segment, or be uncommitted"),
+
+    TRANSACTION_START_EXPIRED(
+            "RebuiltProducersMatch",
+            "The first offset of an open transaction whose first record is deleted",
+            "A replica that started later never saw that record"),
+
     // The balancer
 
     WHOLE_RACK_VACATED(

@@ -1,29 +1,19 @@
 package dev.odradek.broker.simulation;
 
-import static java.util.Objects.requireNonNull;
-
-import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.simulation.TierLedger.Replica;
-import dev.odradek.broker.tier.topic.CatalogRecord;
-import dev.odradek.broker.tier.topic.CatalogRecords;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.TieringConfig;
 import dev.odradek.log.remote.PartitionId;
 import dev.odradek.log.remote.RemoteSegment;
-import dev.odradek.log.remote.RemoteSegments;
 import dev.odradek.log.remote.SegmentState;
+import dev.odradek.log.remote.TierCoverage;
+import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
-import dev.odradek.wire.InternalTopics;
-import dev.odradek.wire.record.RecordBatchView;
-import dev.odradek.wire.record.RecordCursor;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// The state that tiered storage must reach once faults and writes have ended: everything is
 /// copied, retention is applied, and the catalog lists exactly the objects in the store.
@@ -31,8 +21,6 @@ final class HealedTier {
     static final NamedInvariant CATCHES_UP = NamedInvariant.of("TieringCatchesUp");
     static final NamedInvariant NO_ORPHANS = NamedInvariant.of("NoOrphanedObjects");
     static final NamedInvariant DELETIONS_DECIDED = NamedInvariant.of("DeletionsDecided");
-
-    private static final int RECORD_BYTES_MAX = 64 * 1024;
 
     private final ClusterState cluster;
     private final TierPlan plan;
@@ -55,35 +43,43 @@ final class HealedTier {
 
     /// @throws ViolationException if the state has not been reached yet
     void check() {
+        var catalog = new CatalogReplay(cluster);
+        ledger.noteDeletedTopics();
+        catalog.deletions().forEach(this::checkDecided);
         Map<PartitionId, Replica> leaders = new HashMap<>();
         for (Replica replica : ledger.replicas()) {
             checkTiers(replica);
+            TierCoverage.Gap gap = catalog.coverageOf(replica).firstGap();
+            ViolationException.check(
+                    gap == null,
+                    ObservedPartition.COMMITTED_READABLE,
+                    "the catalog has %s for %s",
+                    gap,
+                    replica);
             if (replica.local().isLeader()) {
                 leaders.put(replica.partition().id, replica);
             }
         }
         ViolationException.check(store.isSettled(), NO_ORPHANS, "the store keeps changing");
-        ledger.noteDeletedTopics();
         Set<String> names = new TreeSet<>();
-        for (RemoteSegments segments : readCatalog().values()) {
-            for (RemoteSegment segment : segments.all()) {
-                Replica leader = leaders.get(segment.partition());
-                ViolationException.check(
-                        segment.state() == SegmentState.COPY_FINISHED
-                                && leader != null
-                                && leader.log().config().tiering().enabled()
-                                && segment.endOffset() >= leader.log().logStartOffset(),
-                        NO_ORPHANS,
-                        "the catalog still has %s as %s; the leader is %s",
-                        segment,
-                        segment.state(),
-                        leader);
-                names.add(StoredSegments.nameOf(segment));
-            }
+        for (RemoteSegment segment : catalog.segments()) {
+            Replica leader = leaders.get(segment.partition());
+            ViolationException.check(
+                    segment.state() == SegmentState.COPY_FINISHED
+                            && leader != null
+                            && leader.log().config().tiering().enabled()
+                            && segment.endOffset() >= leader.log().logStartOffset(),
+                    NO_ORPHANS,
+                    "the catalog still has %s as %s; the leader is %s",
+                    segment,
+                    segment.state(),
+                    leader);
+            names.add(StoredSegments.nameOf(segment));
         }
         for (String key : store.keys()) {
             ViolationException.check(
-                    names.contains(StoredSegments.nameOf(key)),
+                    names.contains(StoredSegments.nameOf(key))
+                            || Exemption.CATALOG_LOST.appliesIf(ledger.hasCatalogLost()),
                     NO_ORPHANS,
                     "the catalog does not know %s",
                     key);
@@ -154,51 +150,15 @@ final class HealedTier {
     }
 
     /// A finished copy may be deleted only on a decision, even if no log has its records any more.
-    private void checkDecided(@Nullable RemoteSegment deleted, long atMs) {
+    private void checkDecided(CatalogReplay.Deletion deletion) {
+        RemoteSegment deleted = deletion.segment();
         ViolationException.check(
-                deleted == null
-                        || deleted.state() != SegmentState.COPY_FINISHED
-                        || ledger.partitions().stream()
-                                .anyMatch(each ->
-                                        each.id.equals(deleted.partition())
-                                                && each.mayDelete(deleted, atMs)),
+                ledger.partitions().stream()
+                        .anyMatch(each ->
+                                each.id.equals(deleted.partition())
+                                        && each.mayDelete(deleted, deletion.atMs())),
                 DELETIONS_DECIDED,
                 "%s was deleted, although no retention limit or request covers it",
                 deleted);
-    }
-
-    /// Replays the leaders' copies of the remote log metadata.
-    private Map<PartitionId, RemoteSegments> readCatalog() {
-        Map<PartitionId, RemoteSegments> catalog = new LinkedHashMap<>();
-        var cursor = new RecordCursor(RECORD_BYTES_MAX);
-        Consumer<RecordBatchView> replay =
-                batch -> {
-                    cursor.open(batch);
-                    while (cursor.next()) {
-                        CatalogRecord record =
-                                requireNonNull(
-                                        CatalogRecords.decode(
-                                                requireNonNull(cursor.value()), id -> id));
-                        RemoteSegments before =
-                                catalog.getOrDefault(record.partition(), RemoteSegments.EMPTY);
-                        if (record instanceof CatalogRecord.SegmentUpdated update
-                                && update.state() == SegmentState.DELETE_STARTED) {
-                            checkDecided(before.get(update.id()), update.eventTimestampMs());
-                        }
-                        catalog.put(record.partition(), record.applyTo(before));
-                    }
-                };
-        for (ClusterNode node : cluster.nodes()) {
-            for (Partition each : node.partitions()) {
-                if (each.isLeader()
-                        && each.topicPartition()
-                                .topic()
-                                .equals(InternalTopics.REMOTE_LOG_METADATA)) {
-                    ReplicaFiles.scan(
-                            node.machine.disk(), each.log(), 0, each.log().highWatermark(), replay);
-                }
-            }
-        }
-        return catalog;
     }
 }

@@ -4,13 +4,12 @@ import dev.odradek.log.PartitionLog;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.record.RecordBatchView;
 import io.netty.buffer.ByteBuf;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
-/// All batches that the leaders of one partition have appended. Unclean elections make them a tree,
-/// in which an epoch and an offset identify a batch, and the epochs of a log select a branch.
+/// All batches that the leaders of one partition have appended. Elections make them a tree, in
+/// which an epoch and an offset identify a batch, and the epochs of a log select a branch.
 final class LogBranches {
     // By epoch, and then by base offset.
     private final Map<Integer, TreeMap<Long, ByteBuf>> batches = new TreeMap<>();
@@ -20,12 +19,20 @@ final class LogBranches {
                 .put(batch.baseOffset(), batch.slice());
     }
 
-    /// Whether two leaders have written different records at the same offset.
-    boolean hasForked() {
-        Set<Long> offsets = new HashSet<>();
-        return !batches.values().stream()
-                .flatMap(epoch -> epoch.keySet().stream())
-                .allMatch(offsets::add);
+    /// Whether the last batch of a log is known, and with it all earlier ones.
+    boolean includes(PartitionLog log) {
+        long last = log.logEndOffset() - 1;
+        return find(log.epochs().epochForOffset(last), last) != null;
+    }
+
+    private @Nullable RecordBatchView find(int epoch, long offset) {
+        Map.Entry<Long, ByteBuf> found =
+                batches.getOrDefault(epoch, new TreeMap<>()).floorEntry(offset);
+        if (found == null) {
+            return null;
+        }
+        RecordBatchView batch = new RecordBatchView().wrap(found.getValue(), 0);
+        return batch.nextOffset() > offset ? batch : null;
     }
 
     /// Returns the committed batches of a log's branch, from its log start on.
@@ -33,14 +40,11 @@ final class LogBranches {
     /// @throws ViolationException if the log's epochs select no branch
     CommittedLog branchOf(PartitionLog log) {
         var branch = new CommittedLog();
-        var batch = new RecordBatchView();
         for (long offset = log.logStartOffset();
                 offset < log.highWatermark();
-                offset = batch.nextOffset()) {
-            Map.Entry<Long, ByteBuf> found =
-                    batches.getOrDefault(log.epochs().epochForOffset(offset), new TreeMap<>())
-                            .floorEntry(offset);
-            if (found == null || batch.wrap(found.getValue(), 0).nextOffset() <= offset) {
+                offset = branch.endOffset()) {
+            RecordBatchView batch = find(log.epochs().epochForOffset(offset), offset);
+            if (batch == null) {
                 throw new ViolationException(
                         ReplicaStateCheck.EPOCHS_MATCH,
                         "%s has %s, but that epoch never had offset %d",

@@ -3,6 +3,7 @@ package dev.odradek.broker.simulation;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.remote.PartitionId;
 import dev.odradek.log.remote.RemoteSegment;
+import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 
@@ -17,34 +18,34 @@ final class ObservedPartition {
 
     final PartitionId id;
     final LogBranches branches = new LogBranches();
-    // With unclean elections, empty until settleOn is called.
+    // After a loss, outdated until settleOn is called.
     CommittedLog committed = new CommittedLog();
     private final TierPlan plan;
     private final StoredSegments stored;
     // The highest offsets that any replica has had.
     private long logStart;
     private long localStart;
-    // Unlike logStart, this includes the branches that unclean elections have abandoned.
+    // Unlike logStart, this includes the branches that were lost.
     private long logStartOfAnyBranch;
     // The offset before which the operator has given up the records.
     private long discardedBefore;
     // An upper bound of the bytes that any replica has received, including uncommitted ones.
     private long receivedBytes;
     private boolean isTopicDeleted;
-    private boolean mayFork;
+    private int losses;
+    private boolean isUnsettled;
 
     ObservedPartition(PartitionId id, TierPlan plan, StoredSegments stored) {
         this.id = id;
         this.plan = plan;
         this.stored = stored;
-        this.mayFork = plan.hasUncleanElections();
     }
 
     /// Returns the offset from which all committed records must be readable. A replica may still
     /// report a lower log start offset, because the replicas do not agree on it at once.
     long retainedFrom() {
         // A request may have discarded the records of another branch.
-        return plan.hasUncleanElections() ? logStart : Math.max(logStart, discardedBefore);
+        return hasLost() ? logStart : Math.max(logStart, discardedBefore);
     }
 
     /// Records a DeleteRecords request.
@@ -65,12 +66,22 @@ final class ObservedPartition {
         return isTopicDeleted;
     }
 
-    /// Whether [#committed] and [#retainedFrom] determine what brokers must respond.
-    boolean isPredictable() {
-        return !isTopicDeleted && !mayFork;
+    /// @param count the number of permitted losses of committed records so far
+    void onLosses(int count) {
+        isUnsettled |= count > losses;
+        losses = count;
     }
 
-    /// Ends the unclean elections, and takes the branch of the last leader as the committed log.
+    boolean hasLost() {
+        return losses > 0;
+    }
+
+    /// Whether [#committed] and [#retainedFrom] determine what brokers must respond.
+    boolean isPredictable() {
+        return !isTopicDeleted && !Exemption.FORKED_TIERED_LOG.appliesIf(isUnsettled);
+    }
+
+    /// Takes the branch of the last leader as the committed log.
     void settleOn(PartitionLog leader) {
         ViolationException.check(
                 leader.logStartOffset() == 0
@@ -82,7 +93,7 @@ final class ObservedPartition {
                 leader);
         committed = branches.branchOf(leader);
         logStart = leader.logStartOffset();
-        mayFork = false;
+        isUnsettled = false;
     }
 
     void onAppend(PartitionLog log) {
@@ -140,7 +151,9 @@ final class ObservedPartition {
     void checkStored() {
         long missing = stored.firstMissing(id, retainedFrom());
         ViolationException.check(
-                missing >= localStart || isTopicDeleted,
+                missing >= localStart
+                        || isTopicDeleted
+                        || Exemption.FORKED_TIERED_LOG.appliesIf(hasLost()),
                 COMMITTED_READABLE,
                 "offset %d of %s is not in the store, although the log starts at %d and the local log of a replica at %d",
                 missing,

@@ -2,6 +2,7 @@ package dev.odradek.broker.simulation;
 
 import dev.odradek.log.ActiveProducer;
 import dev.odradek.log.PartitionLog;
+import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import java.util.List;
@@ -47,9 +48,10 @@ final class ReplicaStateCheck {
     }
 
     private static boolean endsWith(ActiveProducer producer, CommittedLog.Batch last, long from) {
-        // A replica need not know where a transaction began if that record has expired.
         boolean isSameTransaction =
-                (last.transactionFirstOffset >= 0 && last.transactionFirstOffset < from)
+                Exemption.TRANSACTION_START_EXPIRED.appliesIf(
+                                last.transactionFirstOffset >= 0
+                                        && last.transactionFirstOffset < from)
                         ? producer.transactionFirstOffset() >= 0
                         : producer.transactionFirstOffset() == last.transactionFirstOffset;
         return producer.producerId() == last.producerId

@@ -3,6 +3,8 @@ package dev.odradek.broker.simulation;
 import dev.odradek.broker.simulation.TierLedger.Replica;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.TierCoverage;
+import dev.odradek.sim.Exemption;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.message.Apis;
 import java.nio.file.Path;
@@ -102,6 +104,23 @@ final class TierAdmin {
 
     void end() {
         isStopped = true;
+        giveUpUnlistedRecords();
+    }
+
+    /// Follows "When the metadata is missing" in `docs/operating/tiered-storage.md`.
+    private void giveUpUnlistedRecords() {
+        client.loop().schedule(GAP_MS_MAX, this::giveUpUnlistedRecords);
+        if (!Exemption.CATALOG_LOST.appliesIf(ledger.hasCatalogLost())) {
+            return;
+        }
+        var catalog = new CatalogReplay(cluster.state);
+        for (Replica replica : ledger.replicas()) {
+            if (replica.local().isLeader()
+                    && catalog.coverageOf(replica).firstGap() instanceof TierCoverage.Gap gap) {
+                cluster.note("admin: giving up " + gap + " of " + replica);
+                deleteRecords(replica, gap.lastOffset() + 1);
+            }
+        }
     }
 
     private void run(Operation operation, Replica replica) {
@@ -160,6 +179,11 @@ final class TierAdmin {
                 random.nextLong(
                         log.logStartOffset(),
                         1 + (random.nextBoolean() ? log.localStartOffset() : log.highWatermark()));
+        deleteRecords(replica, offset);
+    }
+
+    private void deleteRecords(Replica replica, long offset) {
+        TopicPartition partition = replica.local().topicPartition();
         topics.discardBefore(partition, offset);
         cluster.durability.onDeleteRecords(partition, offset);
         cluster.events.count(TierEvent.RECORDS_DELETED);

@@ -4,7 +4,9 @@ import dev.odradek.broker.partition.Partition;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.remote.PartitionId;
 import dev.odradek.metadata.ClusterImage;
+import dev.odradek.sim.Exemption;
 import dev.odradek.sim.ViolationException;
+import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.TopicPartition;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -21,12 +23,15 @@ import org.jspecify.annotations.Nullable;
 /// changed.
 final class TierLedger {
     private final ClusterState cluster;
+    private final Durability durability;
     private final Topics topics;
     private final TierPlan plan;
     private final StoredSegments stored;
     private final EventCounts events;
     private final Map<PartitionId, ObservedPartition> partitions = new LinkedHashMap<>();
     private final Map<Partition, Observation> replicas = new IdentityHashMap<>();
+    private final Map<ObservedPartition, PartitionDurability> durabilities =
+            new IdentityHashMap<>();
     private @Nullable Consumer<String> notes;
     private long latestWallMs;
     private long checkedDeletions;
@@ -62,18 +67,17 @@ final class TierLedger {
         boolean needsStateCheck;
     }
 
-    TierLedger(
-            ClusterState cluster,
-            Topics topics,
-            TierPlan plan,
-            StoredSegments stored,
-            EventCounts events) {
+    TierLedger(SimCluster cluster, Topics topics, TierPlan plan, StoredSegments stored) {
         this.topics = topics;
-        this.cluster = cluster;
+        this.cluster = cluster.state;
+        this.durability = cluster.durability;
         this.plan = plan;
         this.stored = stored;
-        this.events = events;
+        this.events = cluster.events;
         topics.onDiscard(this::onDiscard);
+        durability.onLoss((_, _) ->
+                durabilities.forEach(
+                        (partition, known) -> partition.onLosses(known.losses.size())));
     }
 
     /// Sets the consumer that receives a trace line whenever a replica's start offsets change.
@@ -89,6 +93,11 @@ final class TierLedger {
     /// Records that a replica may start without the leader epochs of its remote records.
     void onCheckpointsLost() {
         mayLackEpochs = true;
+    }
+
+    /// Whether `__remote_log_metadata` has lost committed records, as permitted.
+    boolean hasCatalogLost() {
+        return durability.hasLostIn(InternalTopics.REMOTE_LOG_METADATA);
     }
 
     /// Returns all partitions that have existed.
@@ -136,9 +145,7 @@ final class TierLedger {
         if (hasChanged) {
             checkedDeletions = stored.deletions();
             noteDeletedTopics();
-            if (!plan.hasUncleanElections()) {
-                partitions.values().forEach(ObservedPartition::checkStored);
-            }
+            partitions.values().forEach(ObservedPartition::checkStored);
         }
     }
 
@@ -153,6 +160,7 @@ final class TierLedger {
                         partitions.computeIfAbsent(
                                 new PartitionId(local.topicId(), local.topicPartition()),
                                 id -> new ObservedPartition(id, plan, stored));
+                durabilities.put(partition, durability.of(local));
                 seen.replica = new Replica(node, local, partition);
             }
         }
@@ -183,14 +191,15 @@ final class TierLedger {
     private void inspectRecords(Replica replica, Observation seen) {
         PartitionLog log = replica.log();
         ObservedPartition partition = replica.partition();
-        if (!plan.hasUncleanElections()) {
+        if (!partition.hasLost()) {
             if (log.highWatermark() > partition.committed.endOffset()) {
                 recordCommits(replica);
             }
             if (log.logEndOffset() != seen.logEnd) {
                 partition.onAppend(log);
             }
-        } else if (log.logEndOffset() > seen.logEnd) {
+        }
+        if (log.logEndOffset() > seen.logEnd && !partition.branches.includes(log)) {
             ReplicaFiles.scan(
                     replica.node().machine.disk(),
                     log,
@@ -216,7 +225,7 @@ final class TierLedger {
         ObservedPartition partition = replica.partition();
         seen.logStart = replica.log().logStartOffset();
         noteDeletedTopics();
-        if (!plan.hasUncleanElections()
+        if (!Exemption.FORKED_TIERED_LOG.appliesIf(partition.hasLost())
                 && !partition.isTopicDeleted()
                 && seen.logStart > partition.retainedFrom()) {
             partition.checkExpired(replica.node(), seen.logStart, latestWallMs);
@@ -260,13 +269,13 @@ final class TierLedger {
         }
     }
 
-    /// Takes the logs of the leaders as the committed ones. Called after the last unclean election.
+    /// Takes the leader's log as the committed one in each partition that has lost records.
     ///
     /// @throws ViolationException if a follower does not agree with its leader
     void settle() {
         List<Replica> all = replicas();
         for (Replica leader : all) {
-            if (leader.local().isLeader()) {
+            if (leader.local().isLeader() && leader.partition().hasLost()) {
                 settle(
                         leader,
                         all.stream()

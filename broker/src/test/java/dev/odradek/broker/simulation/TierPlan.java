@@ -7,14 +7,12 @@ import java.util.SplittableRandom;
 /// The settings of one [TierWorkload].
 ///
 /// @param hasOnlyStoreFaults whether machines, links and leaders stay undisturbed
-/// @param hasUncleanElections whether the tiered topics may lose committed records
 /// @param retentionMs -1 for no limit, like the other three retention limits
 /// @param copyLagMs `remote.copy.lag.ms` (KIP-1241)
 /// @param chunkBytes the size of compressed chunks, or 0 for plain objects
 /// @param startsAtLastTiered `follower.fetch.last.tiered.offset.enable` (KIP-1023)
 record TierPlan(
         boolean hasOnlyStoreFaults,
-        boolean hasUncleanElections,
         int segmentBytes,
         long localRetentionMs,
         long localRetentionBytes,
@@ -29,7 +27,6 @@ record TierPlan(
         boolean isLocalBySize = random.nextBoolean();
         return new TierPlan(
                 scenario.isDisturbedOnlyBy(Trait.TIERING),
-                scenario.has(Trait.UNCLEAN_ELECTIONS),
                 random.nextInt(300, 900),
                 isLocalBySize ? UNLIMITED : random.nextLong(200, 1_500),
                 isLocalBySize ? random.nextLong(1, 1_000) : UNLIMITED,

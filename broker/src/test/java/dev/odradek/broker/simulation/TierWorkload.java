@@ -70,7 +70,7 @@ final class TierWorkload implements Workload {
         this.topics = topics;
         this.plan = plan;
         this.random = cluster.newRandom();
-        this.ledger = new TierLedger(cluster.state, topics, plan, stored, cluster.events);
+        this.ledger = new TierLedger(cluster, topics, plan, stored);
         this.storeFaults =
                 new StoreFaults(cluster.operator, cluster.setup.layout.nodes(), random.split());
         var store =
@@ -176,16 +176,15 @@ final class TierWorkload implements Workload {
 
     @Override
     public void checkRecovered() {
-        if (plan.hasUncleanElections()) {
-            ledger.settle();
-        }
+        ledger.settle();
         healed.check();
     }
 
     @Override
     public void check() {
-        // After unclean elections, the remote segments may not determine the lost epochs.
-        if (!plan.hasUncleanElections() && random.nextInt(3) == 0) {
+        // After a loss, the remote segments may not determine the lost epochs.
+        if (ledger.partitions().stream().noneMatch(ObservedPartition::hasLost)
+                && random.nextInt(3) == 0) {
             loseCheckpoints();
         }
         readEverything();
@@ -245,7 +244,7 @@ final class TierWorkload implements Workload {
         for (ObservedPartition partition : ledger.partitions()) {
             long copies = stored.copies(partition.id);
             cluster.events.count(TierEvent.SEGMENT_COPIED, copies);
-            cluster.events.count(TierEvent.LOG_FORKED, partition.branches.hasForked() ? 1 : 0);
+            cluster.events.count(TierEvent.LOG_FORKED, partition.hasLost() ? 1 : 0);
             cluster.events.count(
                     TierEvent.DELETED_TOPIC_REMOVED,
                     partition.isTopicDeleted() && copies > 0 ? 1 : 0);

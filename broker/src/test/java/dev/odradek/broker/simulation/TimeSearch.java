@@ -4,6 +4,7 @@ import dev.odradek.broker.peer.PeerOutcome;
 import dev.odradek.broker.simulation.TierLedger.Replica;
 import dev.odradek.log.OffsetForTime;
 import dev.odradek.log.remote.PartitionId;
+import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.ErrorCode;
@@ -78,8 +79,8 @@ final class TimeSearch {
                     "the error is unexpected");
             return;
         }
-        if (timestampMs == OffsetForTime.MAX_TIMESTAMP && found.offset() < logStart) {
-            // As in Kafka, the record may be a deleted one in a local segment, or be uncommitted.
+        if (Exemption.LARGEST_TIMESTAMP_OUTSIDE_LOG.appliesIf(
+                timestampMs == OffsetForTime.MAX_TIMESTAMP && found.offset() < logStart)) {
             return;
         }
         CommittedLog committed = leader.partition().committed;
