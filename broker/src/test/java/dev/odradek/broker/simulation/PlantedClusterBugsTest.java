@@ -20,6 +20,7 @@ class PlantedClusterBugsTest extends PlantedBugSuite {
                 cluster(Preset.SHARES, PlantedShareBugs.ALL),
                 cluster(Preset.UPGRADES, PlantedUpgradeBugs.ALL),
                 cluster(Preset.SLOW, PlantedSlowBugs.ALL),
+                cluster(Preset.COMPACTION, PlantedCompactionBugs.ALL),
                 cluster(Preset.TIERING, PlantedTierBugs.ALL),
                 cluster(Preset.BALANCER, PlantedBalancerBugs.ALL));
     }

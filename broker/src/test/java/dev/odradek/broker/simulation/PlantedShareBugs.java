@@ -4,6 +4,7 @@ import static dev.odradek.sim.planted.CodeEdit.dropCall;
 import static dev.odradek.sim.planted.CodeEdit.dropLoad;
 import static dev.odradek.sim.planted.CodeEdit.dropStore;
 import static dev.odradek.sim.planted.PlantedBug.Tier.LONG;
+import static dev.odradek.sim.planted.PlantedBug.Tier.SEARCH;
 import static dev.odradek.sim.planted.PlantedBug.bug;
 
 import dev.odradek.broker.share.DeadLetterHistory;
@@ -26,6 +27,11 @@ final class PlantedShareBugs {
                                     "KAFKA-18494: a new leader skips delivered records that have no persisted state")
                             .plantedBy(dropStore(IN_FLIGHT, "load", "unknownFrom"))
                             .foundBy(ShareInvariant.NOTHING_SKIPPED, 4, LONG),
+                    bug(LOST_POSITIONS, "STATE_KEPT_FOR_REUSED_OFFSETS")
+                            .describedAs(
+                                    "After an unclean election, a group skips the new records at offsets that it had settled")
+                            .plantedBy(dropCall(STATE_HANDLERS, "read", "find"))
+                            .foundBy(ShareInvariant.NOTHING_SKIPPED, 1, SEARCH),
                     bug(SHARE_GROUPS, "HANDED_OUT_WHILE_IT_IS_WRITTEN")
                             .describedAs(
                                     "KAFKA-18084: released records are delivered before the release is persisted")

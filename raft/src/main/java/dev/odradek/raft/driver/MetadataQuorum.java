@@ -38,7 +38,6 @@ import org.slf4j.LoggerFactory;
 public final class MetadataQuorum implements MetadataAppender, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(MetadataQuorum.class);
     private static final int QUEUE_CAPACITY = 10_000;
-    private static final int CLEAN_INTERVAL_MS = 60_000;
 
     private final MetadataQuorumConfig config;
     private final Clock clock;
@@ -113,14 +112,14 @@ public final class MetadataQuorum implements MetadataAppender, AutoCloseable {
                         core.epoch() + 1);
             }
             loop.start();
-            queue.schedule(CLEAN_INTERVAL_MS, this::clean);
+            queue.schedule(config.cleanIntervalMs(), this::clean);
         });
     }
 
     private void clean() {
         loop.execute(() -> {
             // Schedule the next run first, so that a failure in this run does not stop future runs.
-            queue.schedule(CLEAN_INTERVAL_MS, this::clean);
+            queue.schedule(config.cleanIntervalMs(), this::clean);
             OffsetAndEpoch latest = store.latestSnapshot();
             // After a restart, wait until the high watermark is known again, because the log start
             // offset must not exceed it.
