@@ -163,6 +163,11 @@ public enum Exemption {
             "The planner can act only on its input"),
 
     // Progress and latency
+
+    AWAITS_VERIFICATION(
+            "RequestMemoryReleased",
+            "a transactional produce request during a slowdown",
+            "Its append waits for a coordinator, which may be slow. The frame must be released after recovery"),
     ;
 
     private final String invariants;

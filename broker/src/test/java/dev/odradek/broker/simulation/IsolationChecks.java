@@ -6,6 +6,7 @@ import dev.odradek.broker.partition.Partition;
 import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.message.ProduceRequest;
@@ -150,7 +151,10 @@ final class IsolationChecks {
                             ? APPEND_MS_MAX
                             : 0;
             ViolationException.check(
-                    frame.heldMs() <= diskMs + LatencyProbe.RESPONSE_MS_MAX,
+                    frame.heldMs() <= diskMs + LatencyProbe.RESPONSE_MS_MAX
+                            || Exemption.AWAITS_VERIFICATION.appliesIf(
+                                    frame.request() instanceof ProduceRequest request
+                                            && request.transactionalId() != null),
                     REQUEST_MEMORY_RELEASED,
                     "%s has held the frame of a request for %d ms",
                     node,
