@@ -231,8 +231,11 @@ public final class BatchValidator {
                             || isOutOfBounds(maxTimestamp, rules, nowMs))) {
                 return rejected(
                         ErrorCode.INVALID_TIMESTAMP,
-                        "timestamps from %d to %d are out of range"
-                                .formatted(batch.baseTimestamp(), maxTimestamp));
+                        "timestamps from %d to %d are out of range; %s"
+                                .formatted(
+                                        batch.baseTimestamp(),
+                                        maxTimestamp,
+                                        TimestampRange.accepted(rules, nowMs).hint()));
             }
         }
         if (logAppendTime) {
@@ -293,7 +296,12 @@ public final class BatchValidator {
                 addRecordError(index, "a record for a compacted topic must have a key");
             } else if (createTime && isOutOfBounds(timestamp, rules, nowMs)) {
                 hasInvalidTimestamp = true;
-                addRecordError(index, "timestamp " + timestamp + " is out of range");
+                addRecordError(
+                        index,
+                        "timestamp "
+                                + timestamp
+                                + " is out of range; "
+                                + TimestampRange.accepted(rules, nowMs).hint());
             }
             if (timestamp > maxTimestamp) {
                 maxTimestamp = timestamp;

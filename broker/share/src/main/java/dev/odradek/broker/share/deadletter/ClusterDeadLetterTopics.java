@@ -25,6 +25,8 @@ import dev.odradek.wire.message.ProduceRequest.PartitionProduceData;
 import dev.odradek.wire.message.ProduceRequest.TopicProduceData;
 import dev.odradek.wire.message.ProduceResponse;
 import io.netty.buffer.ByteBuf;
+import javax.security.auth.callback.Callback;
+import org.jspecify.annotations.Nullable;
 
 /// Appends to the dead-letter partitions that this broker leads, and sends Produce requests to
 /// other leaders. These use the inter-broker listener, so the leader authorizes this broker's
@@ -167,7 +169,7 @@ public final class ClusterDeadLetterTopics implements DeadLetterTopics {
                                     result ->
                                             callback.onResult(
                                                     ErrorCode.of(result.errorCode()),
-                                                    result.errorMessage()),
+                                                    messageOf(result)),
                                     () ->
                                             callback.onResult(
                                                     ErrorCode.UNKNOWN_SERVER_ERROR,
@@ -177,5 +179,12 @@ public final class ClusterDeadLetterTopics implements DeadLetterTopics {
             case PeerOutcome.Failed<ProduceResponse> failed ->
                     callback.onResult(ErrorCode.NETWORK_EXCEPTION, failed.reason());
         }
+    }
+
+    /// Prefers the first record's error, because only that one names the accepted timestamps.
+    private static @Nullable String messageOf(ProduceResponse.PartitionProduceResponse result) {
+        return result.recordErrors().isEmpty()
+                ? result.errorMessage()
+                : result.recordErrors().getFirst().batchIndexErrorMessage();
     }
 }

@@ -13,6 +13,7 @@ import dev.odradek.broker.partition.DirectoryPools;
 import dev.odradek.broker.share.deadletter.DeadLetterRoute.Destination;
 import dev.odradek.log.LogFailureException;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.record.TimestampRange;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -61,6 +62,9 @@ final class DeadLetterJob {
     /// Whether the next record is sent alone and without its key and value, because the topic does
     /// not allow it with them.
     private boolean omitsCopy;
+
+    /// Added to this broker's clock once the leader has rejected its time. Read by workers.
+    private volatile long clockCorrectionMs;
 
     DeadLetterJob(
             Context context,
@@ -155,7 +159,9 @@ final class DeadLetterJob {
             return;
         }
         try {
-            var batch = DeadLetterBatch.build(source, ranges, limits, context.clock().wallMs());
+            var batch =
+                    DeadLetterBatch.build(
+                            source, ranges, limits, context.clock().wallMs() + clockCorrectionMs);
             if (!source.isActive().getAsBoolean()) {
                 // The log may have been truncated during the read.
                 slot.end(() -> {});
@@ -222,8 +228,10 @@ final class DeadLetterJob {
             case TOPIC_AUTHORIZATION_FAILED ->
                     giveUp(Long.MAX_VALUE, problem + "; allow the brokers to write to the topic");
             case INVALID_TOPIC_EXCEPTION -> giveUp(Long.MAX_VALUE, problem);
-            // Each attempt has a new timestamp, so one succeeds once the clocks agree again.
-            case INVALID_TIMESTAMP -> retry(problem + "; check the clocks of the brokers");
+            case INVALID_TIMESTAMP -> {
+                correctClock(TimestampRange.find(message));
+                retry(problem + "; check the clocks of the brokers");
+            }
             default -> retry(problem);
         }
     }
@@ -231,6 +239,16 @@ final class DeadLetterJob {
     private void continueAfter(DeadLetterBatch batch) {
         take(batch.offsetCount());
         attempt();
+    }
+
+    /// Records without a timestamp would always be accepted, but could expire at once with the
+    /// older records of their segment.
+    ///
+    /// @param accepted null if the leader has not reported it; the clocks must then agree again
+    private void correctClock(@Nullable TimestampRange accepted) {
+        long nowMs = context.clock().wallMs();
+        clockCorrectionMs =
+                accepted == null ? 0 : accepted.nearest(nowMs, context.attemptTimeoutMs()) - nowMs;
     }
 
     /// Continues with less of a batch whose size or content the topic does not allow.

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -285,6 +286,35 @@ class DeadLetterWriterTest {
         assertThat(topics.offsets()).containsExactly(0L, 1L);
         assertThat(completions).isEqualTo(1);
         assertThat(meters().failures().count()).isBetween(120L, 130L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "7200000, 9223372036854775807, 3600000",
+        "-7200000, 3600000, 9223372036854775807",
+        "7200000, 1000, 1000"
+    })
+    void adoptsTimestampThatLeaderAccepts(long aheadMs, long beforeMaxMs, long afterMaxMs) {
+        topics.leader =
+                (batch, callback) -> {
+                    long leaderMs = clock.wallMs() - aheadMs;
+                    long ageMs = leaderMs - batch.getFirst().timestampMs();
+                    if (ageMs <= beforeMaxMs && -ageMs <= afterMaxMs) {
+                        topics.store(batch, callback);
+                    } else {
+                        // Kafka's bounds overflow in the same way.
+                        callback.onResult(
+                                ErrorCode.INVALID_TIMESTAMP,
+                                "The timestamp should be within [%d, %d]"
+                                        .formatted(leaderMs - beforeMaxMs, leaderMs + afterMaxMs));
+                    }
+                };
+
+        write(rejected(0, 1));
+        tasks.runForMs(1_000);
+
+        assertThat(topics.offsets()).containsExactly(0L, 1L);
+        assertThat(log.lines()).singleElement().asString().contains("check the clocks");
     }
 
     @Test

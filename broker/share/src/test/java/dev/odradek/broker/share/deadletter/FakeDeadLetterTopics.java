@@ -40,7 +40,10 @@ public final class FakeDeadLetterTopics implements DeadLetterTopics {
 
     /// A record in the topic.
     public record Letter(
-            @Nullable String key, @Nullable String value, Map<String, String> headers) {
+            @Nullable String key,
+            @Nullable String value,
+            Map<String, String> headers,
+            long timestampMs) {
         public String header(String name) {
             return Objects.requireNonNull(headers.get("__dlq.errors." + name));
         }
@@ -109,7 +112,12 @@ public final class FakeDeadLetterTopics implements DeadLetterTopics {
                     headers.put(
                             cursor.headerKey(), Objects.requireNonNull(text(cursor.headerValue())));
                 }
-                letters.add(new Letter(text(cursor.key()), text(cursor.value()), headers));
+                letters.add(
+                        new Letter(
+                                text(cursor.key()),
+                                text(cursor.value()),
+                                headers,
+                                cursor.timestamp()));
             }
         }
         leader.accept(letters, callback);
