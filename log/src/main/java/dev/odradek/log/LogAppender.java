@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /// Appends to a log and rolls its segments. Every call must hold the log's lock.
 ///
-/// This class never syncs a file or a directory; [LogFlush] does that on a worker thread.
+/// [LogFlush] syncs files and directories on a worker thread. The one exception is
+/// [LogFlush#secureFirstSegment].
 final class LogAppender {
     private static final Logger log = LoggerFactory.getLogger(LogAppender.class);
 
@@ -158,6 +159,7 @@ final class LogAppender {
         tornTail.cut();
         end.segment().file().ensureCreated();
         end.segment().writeForClose();
+        flush.secureFirstSegment();
         Segment segment = newSegment(baseOffset);
         end.segment().seal();
         state.segments = state.segments.with(segment);

@@ -2,6 +2,7 @@ package dev.odradek.log;
 
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskFailureKind;
+import dev.odradek.base.task.LoopGuard;
 import dev.odradek.log.checkpoint.PartitionMetadata;
 import dev.odradek.log.recover.RecoveredLog;
 import dev.odradek.log.segment.Segment;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// continue meanwhile. One flush runs at a time and covers all requests made before it started.
 ///
 /// For the active segment only the records are synced: recovery rebuilds its indexes, because the
-/// segment that contains the checkpointed offset is never trusted. A roll syncs nothing, so
+/// segment that contains the checkpointed offset is never trusted. A roll syncs no file, so
 /// [#checkpointOffset] stays inside a segment until a flush has also synced its indexes.
 final class LogFlush {
     private static final long NO_NAME = -1;
@@ -391,6 +392,23 @@ final class LogFlush {
     void makeDirectoryDurable() throws IOException {
         if (!directoryDurable) {
             force(state.end.offset());
+        }
+    }
+
+    /// Syncs the name of a log's only segment before a second one is created, unless a flush has
+    /// done so. A file system that reorders directory changes could otherwise keep only the second.
+    /// Recovery would take that for a deletion, and the other replicas could adopt the log start.
+    ///
+    /// The caller holds the log's lock.
+    void secureFirstSegment() throws IOException {
+        long baseOffset = state.segments.first().baseOffset();
+        boolean isDurable =
+                state.segments.size() > 1
+                        || recoveryPoint > baseOffset
+                        || (newestDurableName == baseOffset
+                                && truncationsAtDurableName == state.truncations);
+        if (!isDurable) {
+            LoopGuard.allowingForce(() -> disk.syncDirectory(state.directory));
         }
     }
 

@@ -10,6 +10,11 @@ import java.util.List;
 public enum Exemption {
     // Logs
 
+    ROLL_BEFORE_FIRST_FLUSH(
+            "LoopsNeverWait",
+            "A detached append syncs the directory of a log that rolls before its first flush",
+            "The second segment must not exist without the first, and the loop continues on another thread"),
+
     STATE_OF_DELETED_RECORDS(
             "PRODUCERS_MATCH",
             "A producer whose last batch or open transaction is below an earlier log start offset",

@@ -1,5 +1,6 @@
 package dev.odradek.sim;
 
+import dev.odradek.base.task.LoopGuard;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -33,7 +34,12 @@ final class SimDevices {
         if (task == null) {
             return;
         }
-        boolean isForbidden = task.ownsLoop() || (task.isDetached && call.isFlush());
+        boolean isForbidden =
+                task.ownsLoop()
+                        || (task.isDetached
+                                && call.isFlush()
+                                && !Exemption.ROLL_BEFORE_FIRST_FLUSH.appliesIf(
+                                        LoopGuard.isForceAllowed()));
         if (isForbidden && !task.lane.process.hasEnded()) {
             tasks.runner()
                     .report(

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /// Checks the rules for invariants and exemptions that span modules.
 class SimulationSourcesTest {
-    /// The test code that uses this module, by module directory.
+    /// This module, and the test code that uses it, by test directory.
     private static final Map<Path, String> SOURCES = new TreeMap<>();
 
     @BeforeAll
@@ -27,7 +27,8 @@ class SimulationSourcesTest {
             for (Path pom : poms.toList()) {
                 Path tests = pom.resolveSibling("src/test/java");
                 if (Files.isDirectory(tests)) {
-                    SOURCES.put(tests, read(tests));
+                    boolean isThisModule = pom.endsWith("sim/pom.xml");
+                    SOURCES.put(tests, read(isThisModule ? pom.resolveSibling("src") : tests));
                 }
             }
         }
@@ -38,7 +39,7 @@ class SimulationSourcesTest {
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 String source = Files.readString(file);
-                if (source.contains("import dev.odradek.sim.")) {
+                if (source.contains("dev.odradek.sim")) {
                     all.append(source);
                 }
             }

@@ -2,6 +2,7 @@ package dev.odradek.base.task;
 
 import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.logging.RateLimitedLog;
+import java.io.IOException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -18,6 +19,14 @@ public final class LoopGuard {
     private static final RateLimitedLog violations =
             RateLimitedLog.forFailures(LoggerFactory.getLogger(LoopGuard.class));
     private static final AtomicReference<@Nullable Throwable> first = new AtomicReference<>();
+
+    private static final ScopedValue<Boolean> FORCE_ALLOWED = ScopedValue.newInstance();
+
+    /// An operation that waits for the device.
+    @FunctionalInterface
+    public interface Force {
+        void run() throws IOException;
+    }
 
     private LoopGuard() {}
 
@@ -36,9 +45,25 @@ public final class LoopGuard {
     /// operation is not allowed in a detached call either, because the event loop waits a few
     /// milliseconds for a blocked call before it continues on another thread.
     public static void checkForce(Object subject) {
-        if (Thread.currentThread() instanceof LoopThread) {
+        if (Thread.currentThread() instanceof LoopThread
+                && (LoopThread.isOwner() || !isForceAllowed())) {
             report("forces", subject);
         }
+    }
+
+    /// Lets a detached call wait for the device, as it may for any write. Only for an operation
+    /// that does not recur with the load, and that the call cannot continue without.
+    public static void allowingForce(Force force) throws IOException {
+        ScopedValue.where(FORCE_ALLOWED, true)
+                .call(() -> {
+                    force.run();
+                    return true;
+                });
+    }
+
+    /// Whether the current thread is within [#allowingForce].
+    public static boolean isForceAllowed() {
+        return FORCE_ALLOWED.isBound();
     }
 
     /// Returns the first violation since the last call, with its stack trace, or null if there was

@@ -311,20 +311,10 @@ final class LogModel {
     ///
     /// @param powerCut false if only the process crashed
     /// @param durableBelow the offset below which the log reports its data as durable
-    /// @param checkedStart whether the file system preserves the order of directory changes, so
-    ///   that deleted records must not reappear
     /// @throws ViolationException if the model does not allow the recovered state
     void recovered(
-            List<ModelBatch> found,
-            LogOffsets offsets,
-            boolean powerCut,
-            long durableBelow,
-            boolean checkedStart) {
-        if (powerCut && !checkedStart && current.durableOffset == 0) {
-            // Nothing was flushed, and such a file system may keep only the directory entry of a
-            // later segment.
-            current.startAtMost = Long.MAX_VALUE;
-        }
+            List<ModelBatch> found, LogOffsets offsets, boolean powerCut, long durableBelow) {
+
         String problem = mismatch(current, found, offsets, powerCut);
         Version matched = problem == null ? current : null;
         if (cleaning.isInProgress() && matched == null) {
@@ -347,7 +337,7 @@ final class LogModel {
                             : LogInvariant.RECOVERED_RECORDS_MATCH;
             throw new ViolationException(broken, "the recovered log %s", problem);
         }
-        checkRecoveredOffsets(offsets, checkedStart);
+        checkRecoveredOffsets(offsets);
         long foundEnd = offsets.logEndOffset();
         long foundStart = offsets.logStartOffset();
         long high = offsets.highWatermark();
@@ -391,11 +381,11 @@ final class LogModel {
         highWatermarkAtLeast = Math.min(highWatermarkAtLeast, high);
     }
 
-    private void checkRecoveredOffsets(LogOffsets offsets, boolean checkedStart) {
+    private void checkRecoveredOffsets(LogOffsets offsets) {
         long foundEnd = offsets.logEndOffset();
         long foundStart = offsets.logStartOffset();
         LogInvariant.LOG_START_KEPT.check(
-                !checkedStart || foundStart >= Math.min(startAtLeast, foundEnd),
+                foundStart >= Math.min(startAtLeast, foundEnd),
                 "recovered %s, but the start offset %d was checkpointed",
                 offsets,
                 startAtLeast);

@@ -58,7 +58,7 @@ final class LogSchedule implements DiskSchedule {
 
     private final SplittableRandom random;
     private final LogConfig config;
-    private final MetadataOrder order;
+
     private final SimulatedNode node;
     private final SimDisk disk;
     private final LogModel model;
@@ -78,7 +78,7 @@ final class LogSchedule implements DiskSchedule {
         random = new SplittableRandom(seed);
         // Only one run in four reorders metadata, because most bugs show up with an ordered
         // journal, as on ext4.
-        order = random.nextInt(4) == 0 ? MetadataOrder.ANY : MetadataOrder.JOURNALLED;
+        MetadataOrder order = random.nextInt(4) == 0 ? MetadataOrder.ANY : MetadataOrder.JOURNALLED;
         int segmentBytes = 700 + random.nextInt(3000);
         int indexIntervalBytes = random.nextInt(600);
         int indexBytes = 36 + random.nextInt(200);
@@ -641,12 +641,7 @@ final class LogSchedule implements DiskSchedule {
     }
 
     private void checkRecovered(boolean powerCut) {
-        model.recovered(
-                content(),
-                log.offsets(),
-                powerCut,
-                log.recoveryPoint(),
-                order == MetadataOrder.JOURNALLED);
+        model.recovered(content(), log.offsets(), powerCut, log.recoveryPoint());
         checkAll();
         try {
             checkCleanedOffset();

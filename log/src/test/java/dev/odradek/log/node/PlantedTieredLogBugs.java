@@ -18,6 +18,11 @@ import java.util.List;
 final class PlantedTieredLogBugs {
     static final List<PlantedBug> ALL =
             List.of(
+                    bug(17, "FIRST_SEGMENT_NAME_NOT_SYNCED")
+                            .describedAs(
+                                    "like KAFKA-3968: a power loss keeps a log's second segment without its first")
+                            .plantedBy(dropCall("log.LogAppender", "rollTo", "secureFirstSegment"))
+                            .foundBy(REMOTE_RECORDS_EXIST, 139, BUILD),
                     bug(16, "TIERED_LOG_LOADED_AS_LOCAL")
                             .describedAs(
                                     "like KAFKA-15351: a restart moves the log start to the first local segment")
@@ -36,7 +41,7 @@ final class PlantedTieredLogBugs {
                                             "log.TieredRetention",
                                             "deleteBeforeStart",
                                             "writeIfPossible"))
-                            .foundBy(REMOTE_RECORDS_EXIST, 19, BUILD),
+                            .foundBy(REMOTE_RECORDS_EXIST, 31, BUILD),
                     bug(16, "EPOCHS_OF_REMOTE_RECORDS_NOT_FLUSHED")
                             .describedAs(
                                     "like KAFKA-16541: local retention deletes the only durable trace of an epoch")
@@ -46,13 +51,13 @@ final class PlantedTieredLogBugs {
                                             "deleteCopied",
                                             "writeIfPossible"),
                                     dropCall("log.TieredRetention", "deleteFirst", "flushUpTo"))
-                            .foundBy(EPOCHS_MATCH, 8, BUILD),
+                            .foundBy(EPOCHS_MATCH, 39, BUILD),
                     bug(17, "SNAPSHOT_AT_THE_LOCAL_START_NOT_FLUSHED")
                             .describedAs(
                                     "like KAFKA-9892: a power cut loses the producers of remote records")
                             .plantedBy(
                                     dropCall("log.TieredRetention", "deleteFirst", "makeDurable"))
-                            .foundBy(PRODUCERS_MATCH, 8, BUILD),
+                            .foundBy(PRODUCERS_MATCH, 41, BUILD),
                     bug(17, "LOCAL_DELETION_NOT_SYNCED")
                             .describedAs(
                                     "like KAFKA-3968: a segment reappears without its producer snapshot")
@@ -61,17 +66,17 @@ final class PlantedTieredLogBugs {
                                             "log.RemovedSegments",
                                             "removeAfterRecords",
                                             "syncDirectory"))
-                            .foundBy(PRODUCERS_MATCH, 331, LONG),
+                            .foundBy(PRODUCERS_MATCH, 410, LONG),
                     bug(17, "UNFLUSHED_SEGMENT_COPIED")
                             .describedAs(
                                     "a power cut removes records from the log that are in remote storage")
                             .plantedBy(dropCall("log.CopyCandidates", "next", "flushUpTo"))
-                            .foundBy(FLUSHED_RECORDS_KEPT, 143, LONG),
+                            .foundBy(FLUSHED_RECORDS_KEPT, 214, LONG),
                     bug(16, "RESTART_WITHOUT_DURABLE_EPOCHS")
                             .describedAs(
                                     "like KAFKA-16541: a follower loses the epochs that it took from remote storage")
                             .plantedBy(dropCall("log.LogTrimmer", "restartFrom", "write"))
-                            .foundBy(EPOCHS_MATCH, 55, BUILD),
+                            .foundBy(EPOCHS_MATCH, 60, BUILD),
                     bug(17, "RESTART_WITHOUT_DURABLE_PRODUCERS")
                             .describedAs(
                                     "like KAFKA-9892: a follower loses the producers that it took from remote storage")
@@ -81,7 +86,7 @@ final class PlantedTieredLogBugs {
                             .describedAs(
                                     "like Aiven issue 649: a rebuilt snapshot lacks the producers of remote records")
                             .plantedBy(dropCall("log.BoundarySnapshots", "rebuild", "resume"))
-                            .foundBy(PRODUCERS_MATCH, 581, LONG));
+                            .foundBy(PRODUCERS_MATCH, 2188, LONG));
 
     private PlantedTieredLogBugs() {}
 }

@@ -81,7 +81,7 @@ final class TieredLogSchedule implements DiskSchedule {
         node.createDirectory();
         node.boot();
         log = node.directories.create(SimulatedNode.ORDERS, new Uuid(7, 7), config);
-        anchor();
+        flush();
         for (int i = 0; i < STEPS; i++) {
             step();
         }
@@ -292,20 +292,10 @@ final class TieredLogSchedule implements DiskSchedule {
                 reconcile();
                 disk.cancelCrash();
                 check();
-                anchor();
                 return;
             } catch (NodeCrashed e) {
                 end(random.nextBoolean());
             }
-        }
-    }
-
-    /// Makes the first segment of an empty log durable. Until then, a file system that reorders
-    /// directory changes may keep only a later segment, which recovery cannot tell from retention.
-    private void anchor() {
-        if (log.logStartOffset() == log.logEndOffset()) {
-            replicate();
-            flush();
         }
     }
 

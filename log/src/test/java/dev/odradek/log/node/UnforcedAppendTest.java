@@ -29,7 +29,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Checks that an append never forces data to disk, and that recovery is still correct.
+/// Checks that an append to a log that has been flushed once forces nothing, and that recovery is
+/// still correct.
 @SuppressWarnings("NullAway.Init") // each test calls start()
 final class UnforcedAppendTest {
     private static final Set<DiskCall> FORCES =
@@ -57,6 +58,10 @@ final class UnforcedAppendTest {
     }
 
     private void assertForcesNothing(Runnable action) {
+        assertThat(forcesOf(action)).isEmpty();
+    }
+
+    private List<String> forcesOf(Runnable action) {
         List<String> forced = new ArrayList<>();
         node.disk.onCall((call, path) -> {
             if (FORCES.contains(call)) {
@@ -65,7 +70,7 @@ final class UnforcedAppendTest {
         });
         action.run();
         node.disk.onCall((_, _) -> {});
-        assertThat(forced).isEmpty();
+        return forced;
     }
 
     private long checkpoint() throws IOException {
@@ -151,9 +156,24 @@ final class UnforcedAppendTest {
     }
 
     @Test
+    void onlyTheFirstRollOfAnUnflushedLogSyncsItsDirectory() {
+        start(1, MetadataOrder.ANY);
+        append(0, 0);
+
+        assertThat(forcesOf(log::roll))
+                .containsExactly("SYNC_DIRECTORY " + SimulatedNode.PARTITION);
+        append(0, 1);
+        append(0, 4 * SEGMENT_MS);
+
+        assertThat(log.segmentCount()).isEqualTo(3);
+    }
+
+    @Test
     void processCrashAfterRollsKeepsTheEpochsOfRolledSegments() {
         start(1, MetadataOrder.JOURNALLED);
-        for (int i = 0; i < 6; i++) {
+        append(0, 0);
+        log.maintenance().flush();
+        for (int i = 1; i < 6; i++) {
             append(i, i / 2 * 2 * SEGMENT_MS);
         }
         List<EpochEntry> epochs = log.epochs().entries();
