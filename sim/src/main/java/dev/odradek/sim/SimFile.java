@@ -21,6 +21,7 @@ final class SimFile extends SimNode {
     /// `position`.
     private record Change(int position, byte[] bytes, boolean isTruncation) {}
 
+    // Both arrays hold only zeros after their content.
     private byte[] live = new byte[0];
     private int liveBytes;
     private byte[] durable = new byte[0];
@@ -139,8 +140,10 @@ final class SimFile extends SimNode {
             for (int s = touched.nextSetBit(0); s >= 0; s = touched.nextSetBit(s + 1)) {
                 copySector(s, live, liveBytes);
             }
+            if (liveBytes < durableBytes) {
+                Arrays.fill(durable, liveBytes, durableBytes, (byte) 0);
+            }
             durableBytes = liveBytes;
-            Arrays.fill(durable, durableBytes, durable.length, (byte) 0);
             changes.clear();
         }
     }

@@ -5,6 +5,7 @@ import dev.odradek.log.PartitionLog;
 import dev.odradek.log.remote.PartitionId;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.sim.Exemption;
+import dev.odradek.sim.SimProcess;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.TopicPartition;
@@ -32,6 +33,7 @@ final class TierLedger {
     private final Map<Partition, Observation> replicas = new IdentityHashMap<>();
     private final Map<ObservedPartition, PartitionDurability> durabilities =
             new IdentityHashMap<>();
+    private final Map<SimProcess, Long> inspectedSteps = new IdentityHashMap<>();
     private @Nullable Consumer<String> notes;
     private long latestWallMs;
     private long checkedDeletions;
@@ -132,9 +134,13 @@ final class TierLedger {
 
     /// @throws ViolationException if an invariant does not hold
     void inspect() {
-        boolean hasChanged = checkedDeletions != stored.deletions();
+        boolean hasDeletions = checkedDeletions != stored.deletions();
+        boolean hasChanged = hasDeletions;
         for (ClusterNode node : cluster.nodes()) {
             latestWallMs = Math.max(latestWallMs, node.machine.clock().wallMs());
+            if (!hasRunSinceInspection(node.machine.process()) && !hasDeletions) {
+                continue;
+            }
             for (Partition each : node.partitions()) {
                 Observation seen = observation(node, each);
                 if (seen.replica != null) {
@@ -147,6 +153,11 @@ final class TierLedger {
             noteDeletedTopics();
             partitions.values().forEach(ObservedPartition::checkStored);
         }
+    }
+
+    private boolean hasRunSinceInspection(SimProcess process) {
+        Long before = inspectedSteps.put(process, process.steps());
+        return before == null || before != process.steps();
     }
 
     private Observation observation(ClusterNode node, Partition local) {
