@@ -79,6 +79,14 @@ if [ ! -d "$module/target/test-classes" ] || [ ! -d broker/target/lib ]; then
     echo "Odradek is not built yet. Run: mvn -q package -DskipTests" >&2
     exit 1
 fi
+jvm=(-XX:+UseSerialGC -Xms512m -Xmx2g -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m -XX:+UseCompactObjectHeaders)
+if grep -qsF '[madvise]' /sys/kernel/mm/transparent_hugepage/enabled; then
+    jvm+=(-XX:+UseTransparentHugePages)
+fi
+# In a short run, the optimizing compiler costs more time than it saves.
+if [[ ${2:-} =~ ^([0-9]{1,2}s?|1m)$ ]]; then
+    jvm+=(-XX:TieredStopAtLevel=1)
+fi
 agent=()
 if [ "$1" = --bugs ]; then
     shift
@@ -90,6 +98,6 @@ if [ "$1" = --bugs ]; then
     agent=("-javaagent:$module/target/planting.jar" -Djava.util.logging.config.file=/dev/null)
 fi
 # shellcheck disable=SC2086
-exec "$jdk/bin/java" -XX:+UseSerialGC -Xmx2g --enable-native-access=ALL-UNNAMED \
+exec "$jdk/bin/java" "${jvm[@]}" --enable-native-access=ALL-UNNAMED \
     --add-opens=java.base/java.lang=ALL-UNNAMED \
     ${SIMULATE_OPTS:-} ${agent[@]+"${agent[@]}"} -cp "$classes:broker/target/lib/*" "$package.$main" "$@"
