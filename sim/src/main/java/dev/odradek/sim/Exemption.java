@@ -166,6 +166,42 @@ public enum Exemption {
             "MovesFitDisks, OperatorWins",
             "Neither the load reports nor the metadata reveal the true sizes on a target",
             "The planner can act only on its input"),
+    RECENT_FIGURES(
+            "MovesFitDisks",
+            "A move that fitted at some time in the last 15 seconds",
+            "Brokers measure every 5 seconds, and report in their heartbeats"),
+    FIGURES_OF_STALLED_DISK(
+            "MovesFitDisks, OffMeansOff, OperatorWins",
+            "A move that suits the figures from before a recent stall of a log directory",
+            "A stalled directory keeps its last figures"),
+    MOVE_ABANDONED(
+            "MovesKeepRacks",
+            "A reassignment returns to its original replicas",
+            "The partition never had the racks of its target"),
+    MOVE_WAS_CANCELED(
+            "HealedOrExplained",
+            "An explained breach in a partition whose reassignment the operator has canceled",
+            "The balancer leaves it alone for 10 minutes"),
+    TARGET_NOT_READY(
+            "HealedOrExplained",
+            "An explained breach whose only targets count as slow, or have four moves that wait for fenced brokers",
+            "Such brokers receive no replicas"),
+    SLOW_LEADER_OF_NEW_PARTITION(
+            "SlowBrokerLeadsNothing",
+            "An unchanged new partition whose other replicas are drained",
+            "The slow broker was the best choice, and leads until the next scan"),
+    UNFENCED_WHILE_DISABLED(
+            "OneEarlyFence",
+            "A false alarm that ended while early fences were disabled",
+            "The controller keeps no history then"),
+    FENCES_SEEM_OLD(
+            "OneEarlyFence",
+            "The fences of earlier controllers, if the voters' clocks have differed by an hour",
+            "A standby controller ignores records whose timestamps are that old"),
+    FALSE_ALARMS_IN_SNAPSHOT(
+            "OneEarlyFence",
+            "The false alarms of earlier controllers, in a run with metadata snapshots",
+            "A snapshot has no history"),
 
     // Progress and latency
 

@@ -63,7 +63,7 @@ public final class SimDevice {
         }
     }
 
-    boolean isStalled() {
+    public boolean isStalled() {
         return isStalled;
     }
 }

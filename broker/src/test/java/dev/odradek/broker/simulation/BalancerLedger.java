@@ -63,14 +63,11 @@ final class BalancerLedger {
         this.onFailure = onFailure;
         var contacts = new ContactLog(clock);
         this.tail =
-                new MetadataTail(
-                        fleet.all().subList(0, plan.cluster().controllers()),
-                        clock,
-                        this::onChange);
+                new MetadataTail(fleet.all(), plan.cluster().controllers(), clock, this::onChange);
         this.disks = new DiskChecks(fleet);
         this.pace = new PaceCheck(fleet, events);
         this.moves = new MoveChecks(operator, disks, events);
-        this.fences = new FenceChecks(plan, fleet, contacts, events);
+        this.fences = new FenceChecks(plan, fleet, contacts, tail::clockSpreadMs, events);
         this.demotions = new DemotionChecks(plan, events);
         for (ClusterNode node : fleet.all()) {
             node.observe(role -> contacts.observer(node.id, role));
@@ -92,6 +89,7 @@ final class BalancerLedger {
 
     /// Must be called after each step.
     void inspect() {
+        disks.inspect();
         tail.poll();
         pace.inspect();
     }
@@ -116,6 +114,11 @@ final class BalancerLedger {
 
     long sizeBytes(TopicPartition partition) {
         return disks.sizeBytes(partition);
+    }
+
+    /// See [DiskChecks#reservedBytes].
+    long reservedBytes(int brokerId) {
+        return disks.reservedBytes(brokerId, image);
     }
 
     /// Returns the time at which the balancer last started or finished a move.

@@ -8,11 +8,13 @@ import java.util.SplittableRandom;
 /// @param cluster includes the spare brokers
 /// @param racks the number of racks, or 0 if brokers have none
 /// @param isLong whether the run outlasts the balancer's waits of five minutes
+/// @param hasSnapshots whether a controller may start from a metadata snapshot
 /// @param slowBroker the broker that is slow while nothing else fails, or [#NO_BROKER]
 record BalancerPlan(
         ClusterPlan cluster,
         int racks,
         boolean isLong,
+        boolean hasSnapshots,
         int slowBroker,
         long sessionTimeoutMs,
         long faultsMs) {
@@ -35,7 +37,7 @@ record BalancerPlan(
         setup.racks = random.nextInt(3) == 0 ? 0 : random.nextInt(2, 4);
         boolean isLong =
                 layout.controllers() == 1
-                        && !scenario.hasAny(Trait.GROUPS, Trait.SHARE_GROUPS)
+                        && !scenario.hasAny(Trait.GROUPS, Trait.SHARE_GROUPS, Trait.SHORT_TIMEOUTS)
                         && random.nextInt(15) == 0;
         int slowBroker = NO_BROKER;
         if (scenario.isDisturbedOnlyBy(Trait.BALANCER)
@@ -62,6 +64,7 @@ record BalancerPlan(
                 layout,
                 setup.racks,
                 isLong,
+                scenario.has(Trait.METADATA_SNAPSHOTS),
                 slowBroker,
                 Long.parseLong(sessionTimeoutMs),
                 setup.faultsMs);

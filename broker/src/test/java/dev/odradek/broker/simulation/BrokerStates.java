@@ -1,6 +1,5 @@
 package dev.odradek.broker.simulation;
 
-import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import dev.odradek.metadata.BrokerRegistration;
@@ -24,11 +23,12 @@ record BrokerStates(
         Map<Integer, Long> fencedSinceMs,
         long nowMs) {
     boolean isActive(int id) {
-        return registration(id).isActive();
+        return image.broker(id) instanceof BrokerRegistration broker && broker.isActive();
     }
 
+    /// An unregistered broker counts as fenced.
     boolean isFenced(int id) {
-        return registration(id).fenced();
+        return !(image.broker(id) instanceof BrokerRegistration broker) || broker.fenced();
     }
 
     boolean isDrained(int id) {
@@ -46,7 +46,9 @@ record BrokerStates(
 
     boolean isInFailedDirectory(PartitionRegistration partition, int id) {
         Uuid directory = partition.directory(id);
-        return directory != null && !registration(id).hasOnlineDirectory(directory);
+        return directory != null
+                && image.broker(id) instanceof BrokerRegistration broker
+                && !broker.hasOnlineDirectory(directory);
     }
 
     /// Whether a replica has to be rebuilt.
@@ -66,7 +68,9 @@ record BrokerStates(
     }
 
     String rack(int id) {
-        return requireNonNullElse(registration(id).rack(), "");
+        return image.broker(id) instanceof BrokerRegistration broker
+                ? requireNonNullElse(broker.rack(), "")
+                : "";
     }
 
     Set<String> racks(Stream<Integer> ids) {
@@ -80,10 +84,6 @@ record BrokerStates(
                 || racks(gone.stream()).stream()
                         .map(rack -> brokers.stream().filter(id -> rack(id).equals(rack)).toList())
                         .anyMatch(members -> members.size() > 1 && gone.containsAll(members));
-    }
-
-    private BrokerRegistration registration(int id) {
-        return requireNonNull(image.broker(id));
     }
 
     @Override

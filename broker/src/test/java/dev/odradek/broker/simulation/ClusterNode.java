@@ -321,6 +321,7 @@ final class ClusterNode {
         machine.process()
                 .queue("shutdown", 1)
                 .execute(() -> {
+                    closing = machine.process();
                     leaving.close();
                     machine.exited();
                 });

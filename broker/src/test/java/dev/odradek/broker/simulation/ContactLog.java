@@ -14,6 +14,7 @@ import dev.odradek.wire.codec.MessageReader;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.BrokerHeartbeatRequest;
 import dev.odradek.wire.message.BrokerHeartbeatResponse;
+import dev.odradek.wire.message.FetchRequest;
 import dev.odradek.wire.message.FetchResponse;
 import dev.odradek.wire.message.RequestHeader;
 import io.netty.buffer.ByteBuf;
@@ -127,7 +128,7 @@ final class ContactLog {
             short version = header.requestApiVersion();
             int senderId =
                     isFetch
-                            ? Apis.FETCH.readRequest(reader, version).replicaState().replicaId()
+                            ? replicaId(Apis.FETCH.readRequest(reader, version))
                             : onHeartbeat(Apis.BROKER_HEARTBEAT.readRequest(reader, version));
             if (isController) {
                 Api<?, ?> api = isFetch ? Apis.FETCH : Apis.BROKER_HEARTBEAT;
@@ -157,6 +158,11 @@ final class ContactLog {
                 }
             }
             return frame;
+        }
+
+        /// Version 15 has moved the field.
+        private static int replicaId(FetchRequest request) {
+            return Math.max(request.replicaId(), request.replicaState().replicaId());
         }
 
         private static boolean isLatencyProbe(RequestHeader header) {

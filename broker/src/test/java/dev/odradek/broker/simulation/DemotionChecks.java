@@ -3,6 +3,7 @@ package dev.odradek.broker.simulation;
 import dev.odradek.broker.simulation.MetadataTail.Change;
 import dev.odradek.broker.simulation.MetadataTail.Epoch;
 import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.TopicPartition;
@@ -99,7 +100,8 @@ final class DemotionChecks {
                         ViolationException.check(
                                 partition.leader() != plan.slowBroker()
                                         || partition.isr().size() == 1
-                                        || isLastResort(partition, states),
+                                        || Exemption.SLOW_LEADER_OF_NEW_PARTITION.appliesIf(
+                                                isLastResort(partition, states)),
                                 SLOW_BROKER_LEADS_NOTHING,
                                 "the slow broker still leads %s: %s with %s",
                                 name,
@@ -107,8 +109,6 @@ final class DemotionChecks {
                                 states));
     }
 
-    /// A new partition is placed on a slow broker rather than a drained one, which then leads it
-    /// until the next scan.
     private static boolean isLastResort(PartitionRegistration partition, BrokerStates states) {
         return partition.partitionEpoch() == 0
                 && partition.isr().stream()

@@ -1,27 +1,20 @@
 package dev.odradek.broker.simulation;
 
-import static java.util.Objects.requireNonNull;
-
-import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.simulation.DiskSamples.Sample;
 import dev.odradek.broker.simulation.Fleet.Directory;
 import dev.odradek.broker.simulation.MetadataTail.Change;
-import dev.odradek.log.PartitionLog;
+import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NamedInvariant;
-import dev.odradek.sim.SimVolume;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.TopicPartition;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.LongSummaryStatistics;
-import java.util.Map;
-import java.util.Set;
-import java.util.stream.Stream;
 
-/// Samples the space of all log directories, and checks that the balancer's moves fit into them.
-/// The balancer decides on reported figures, so a move passes if it fitted at some recent time.
+/// Checks that the balancer's moves fit into the log directories. The balancer decides on reported
+/// figures, so a move passes if it fitted at some recent time.
 final class DiskChecks {
     static final NamedInvariant MOVES_FIT_DISKS = NamedInvariant.of("MovesFitDisks");
 
@@ -33,80 +26,42 @@ final class DiskChecks {
     private static final long FULLNESS_AGE_MS_MAX = 200_000;
 
     private final Fleet fleet;
-    private final List<Sample> samples = new ArrayList<>();
+    private final DiskSamples samples;
     private final List<Arrival> arrivals = new ArrayList<>();
-
-    private record Space(long capacityBytes, long usedBytes) {
-        long roomBytes(RequestedBalance settings) {
-            return settings.boundBytes(capacityBytes) - usedBytes;
-        }
-    }
-
-    private record Replica(TopicPartition partition, int brokerId) {}
-
-    /// @param sizes the committed bytes of the largest replica of each partition
-    /// @param replicaSizes the bytes of each replica on a running broker
-    /// @param running the IDs of the running brokers
-    private record Sample(
-            long timeMs,
-            Map<Directory, Space> spaces,
-            Map<TopicPartition, Long> sizes,
-            Map<Replica, Long> replicaSizes,
-            Set<Integer> running) {
-        long sizeBytes(TopicPartition partition) {
-            return sizes.getOrDefault(partition, 0L);
-        }
-
-        long roomBytes(Directory directory, RequestedBalance settings) {
-            return requireNonNull(spaces.get(directory)).roomBytes(settings);
-        }
-    }
 
     /// The start of a move that adds a replica to a broker.
     private record Arrival(TopicPartition partition, int brokerId, long timeMs) {}
 
     DiskChecks(Fleet fleet) {
         this.fleet = fleet;
+        this.samples = new DiskSamples(fleet);
+    }
+
+    /// Must be called after each step.
+    void inspect() {
+        samples.inspect();
     }
 
     void sample(long nowMs) {
-        samples.add(measure(nowMs));
+        samples.add(nowMs);
     }
 
-    private Sample measure(long nowMs) {
-        var spaces = new HashMap<Directory, Space>();
-        for (Directory directory : fleet.directories()) {
-            SimVolume volume = directory.volume();
-            spaces.put(directory, new Space(volume.capacityBytes(), volume.usedBytes()));
-        }
-        var sizes = new HashMap<>(samples.isEmpty() ? Map.of() : samples.getLast().sizes());
-        var replicaSizes = new HashMap<Replica, Long>();
-        var running = new HashSet<Integer>();
-        for (ClusterNode node : fleet.presentBrokers()) {
-            if (node.machine.isRunning()) {
-                running.add(node.id);
-            }
-            for (Partition replica : node.partitions()) {
-                PartitionLog log = replica.log();
-                replicaSizes.put(new Replica(replica.topicPartition(), node.id), log.sizeBytes());
-                if (log.highWatermark() == log.logEndOffset()) {
-                    sizes.merge(replica.topicPartition(), log.sizeBytes(), Math::max);
-                }
-            }
-        }
-        return new Sample(nowMs, spaces, sizes, replicaSizes, running);
-    }
-
+    /// Returns the size of the largest replica.
     long sizeBytes(TopicPartition partition) {
-        return samples.getLast().sizeBytes(partition);
+        return samples.last().sizeBytesMax(partition);
     }
 
     private List<Sample> recent(long timeMs) {
-        return since(timeMs - FIGURES_AGE_MS_MAX);
+        return samples.recent(timeMs, FIGURES_AGE_MS_MAX);
     }
 
-    private List<Sample> since(long timeMs) {
-        return samples.reversed().stream().takeWhile(sample -> sample.timeMs() >= timeMs).toList();
+    /// Brokers measure at different times, so any recent size may go with any recent usage.
+    private static long sizeBytesMin(TopicPartition partition, List<Sample> recent) {
+        return recent.stream().mapToLong(each -> each.sizeBytesMin(partition)).min().orElseThrow();
+    }
+
+    private static long sizeBytesMax(TopicPartition partition, List<Sample> recent) {
+        return recent.stream().mapToLong(each -> each.sizeBytesMax(partition)).max().orElseThrow();
     }
 
     /// Checks a move of the balancer that adds a replica to a broker, together with the earlier
@@ -122,14 +77,17 @@ final class DiskChecks {
         });
         List<Sample> recent = recent(change.earliestMs());
         ViolationException.check(
-                recent.stream().anyMatch(sample -> fits(partition, brokerId, sample, settings)),
+                Exemption.RECENT_FIGURES.appliesIf(
+                        recent.stream()
+                                .anyMatch(sample ->
+                                        fits(partition, brokerId, sample, recent, settings))),
                 MOVES_FIT_DISKS,
                 "%s with %d bytes is added to broker %d, whose directories have %s bytes left below %d%%, after %s",
                 partition,
                 sizeBytes(partition),
                 brokerId,
                 fleet.directories(brokerId).stream()
-                        .map(each -> samples.getLast().roomBytes(each, settings))
+                        .map(each -> samples.last().roomBytesMax(each, settings))
                         .toList(),
                 settings.diskPercent(),
                 arrivals);
@@ -137,17 +95,21 @@ final class DiskChecks {
     }
 
     private boolean fits(
-            TopicPartition partition, int brokerId, Sample sample, RequestedBalance settings) {
+            TopicPartition partition,
+            int brokerId,
+            Sample sample,
+            List<Sample> recent,
+            RequestedBalance settings) {
         LongSummaryStatistics room =
                 fleet.directories(brokerId).stream()
-                        .mapToLong(each -> Math.max(0, sample.roomBytes(each, settings)))
+                        .mapToLong(each -> Math.max(0, sample.roomBytesMax(each, settings)))
                         .summaryStatistics();
-        long sizeBytes = sample.sizeBytes(partition);
+        long sizeBytes = sizeBytesMin(partition, recent);
         long arrivingBytes =
                 arrivals.stream()
                         .filter(each ->
                                 each.brokerId() == brokerId && each.timeMs() > sample.timeMs())
-                        .mapToLong(each -> sample.sizeBytes(each.partition()))
+                        .mapToLong(each -> sizeBytesMin(each.partition(), recent))
                         .sum();
         return room.getMax() > 0
                 && room.getMax() >= sizeBytes
@@ -157,44 +119,47 @@ final class DiskChecks {
     /// Whether a replica fitted into a directory at some recent time.
     boolean hadRoom(
             Directory directory, TopicPartition partition, RequestedBalance settings, long timeMs) {
-        return recent(timeMs).stream()
-                .anyMatch(sample ->
-                        sample.roomBytes(directory, settings) >= sample.sizeBytes(partition));
+        List<Sample> recent = recent(timeMs);
+        long sizeBytes = sizeBytesMin(partition, recent);
+        return recent.stream()
+                .anyMatch(sample -> sample.roomBytesMax(directory, settings) >= sizeBytes);
     }
 
     /// Whether a directory of a broker was above the bound at some recent time, or would have been
     /// with the replicas that are being added to the broker, and the backlog of the others.
     boolean wasFull(int brokerId, BrokerStates states, long timeMs) {
-        // The broker's figures may be newer than the last sample.
-        Sample now = measure(timeMs);
         List<Directory> directories = fleet.directories(brokerId);
         long ageMs = directories.size() == 1 ? FIGURES_AGE_MS_MAX : FULLNESS_AGE_MS_MAX;
-        return Stream.concat(Stream.of(now), since(timeMs - ageMs).stream())
+        List<Sample> recent = recent(timeMs);
+        long sinceMs = recent.getLast().timeMs();
+        return samples.recent(timeMs, ageMs).stream()
                 .anyMatch(sample -> {
                     // The planner reserves the rest of a copy that its figures show as unfinished.
-                    Sample figures = sample.timeMs() >= timeMs - FIGURES_AGE_MS_MAX ? sample : now;
-                    long arrivingBytes = arrivingBytes(brokerId, states, figures, now);
+                    Sample figures = sample.timeMs() >= sinceMs ? sample : recent.getFirst();
+                    long arrivingBytes = arrivingBytes(brokerId, states.image(), figures, recent);
                     return directories.stream()
                             .anyMatch(each ->
-                                    sample.roomBytes(each, states.settings()) < arrivingBytes);
+                                    sample.roomBytesMin(each, states.settings()) < arrivingBytes);
                 });
+    }
+
+    /// Returns the bytes that a broker needs for its replicas to be as large as any of their peers.
+    long reservedBytes(int brokerId, ClusterImage image) {
+        return arrivingBytes(brokerId, image, samples.last(), List.of(samples.last()));
     }
 
     /// Returns the size of the replicas that are being added to a broker, plus the bytes that its
     /// other replicas lacked in `figures`.
     private static long arrivingBytes(
-            int brokerId, BrokerStates states, Sample figures, Sample now) {
+            int brokerId, ClusterImage image, Sample figures, List<Sample> recent) {
         long bytes = 0;
-        for (var each : Replicas.of(states.image()).entrySet()) {
-            long sizeBytes = now.sizeBytes(each.getKey());
+        for (var each : Replicas.of(image).entrySet()) {
+            TopicPartition name = each.getKey();
             if (each.getValue().addingReplicas().contains(brokerId)) {
-                bytes += sizeBytes;
+                bytes += sizeBytesMax(name, recent);
             } else if (figures.running().contains(brokerId)
                     && each.getValue().replicas().contains(brokerId)) {
-                long copiedBytes =
-                        figures.replicaSizes()
-                                .getOrDefault(new Replica(each.getKey(), brokerId), 0L);
-                bytes += Math.max(0, sizeBytes - copiedBytes);
+                bytes += sizeBytesMax(name, recent) - figures.sizeBytes(name, brokerId);
             }
         }
         return bytes;

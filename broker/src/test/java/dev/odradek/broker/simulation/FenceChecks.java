@@ -3,6 +3,7 @@ package dev.odradek.broker.simulation;
 import dev.odradek.broker.simulation.MetadataTail.Change;
 import dev.odradek.broker.simulation.MetadataTail.Epoch;
 import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.SimProcess;
 import dev.odradek.sim.ViolationException;
@@ -15,6 +16,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Recognizes the fences that precede the session timeout, and checks their conditions.
@@ -22,12 +24,14 @@ final class FenceChecks {
     static final NamedInvariant ONE_EARLY_FENCE = NamedInvariant.of("OneEarlyFence");
 
     private static final long FENCE_GAP_MS = 30_000;
+    private static final long HISTORY_MS = 3_600_000;
     // The time from a partner's observation until the controller no longer relies on its report.
     private static final long REPORT_AGE_MS_MAX = 6_000;
 
     private final BalancerPlan plan;
     private final Fleet fleet;
     private final ContactLog contacts;
+    private final LongSupplier clockSpreadMs;
     private final EventCounts events;
     // The process that each broker last registered from.
     private final Map<Integer, SimProcess> processes = new HashMap<>();
@@ -37,14 +41,21 @@ final class FenceChecks {
     // The partitions as they were before the records of a fence changed their leaders.
     private final Deque<Change> recentChanges = new ArrayDeque<>();
     private @Nullable EarlyFence last;
+    private @Nullable Epoch lastEpoch;
     private Consumer<String> notes = _ -> {};
 
     private record EarlyFence(int brokerId, long earliestMs) {}
 
-    FenceChecks(BalancerPlan plan, Fleet fleet, ContactLog contacts, EventCounts events) {
+    FenceChecks(
+            BalancerPlan plan,
+            Fleet fleet,
+            ContactLog contacts,
+            LongSupplier clockSpreadMs,
+            EventCounts events) {
         this.plan = plan;
         this.fleet = fleet;
         this.contacts = contacts;
+        this.clockSpreadMs = clockSpreadMs;
         this.events = events;
     }
 
@@ -55,6 +66,10 @@ final class FenceChecks {
     void onChange(Change change) {
         recentChanges.removeIf(each -> each.latestMs() < change.earliestMs() - REPORT_AGE_MS_MAX);
         recentChanges.add(change);
+        if (!change.epoch().equals(lastEpoch)) {
+            lastEpoch = change.epoch();
+            onNewController(change.latestMs());
+        }
         if (change.record() instanceof RegisterBrokerRecord record) {
             fencedEarly.remove(record.brokerId());
             ClusterNode node = fleet.node(record.brokerId());
@@ -66,9 +81,24 @@ final class FenceChecks {
             if (record.fenced() > 0 && isEarly(id, change)) {
                 check(id, change);
                 fencedEarly.add(id);
-            } else if (record.fenced() < 0 && fencedEarly.remove(id)) {
+            } else if (record.fenced() < 0
+                    && fencedEarly.remove(id)
+                    && !Exemption.UNFENCED_WHILE_DISABLED.appliesIf(
+                            !RequestedBalance.of(change.before()).fencesEarly())) {
                 falseAlarms.merge(id, 1, Integer::sum);
             }
+        }
+    }
+
+    private void onNewController(long nowMs) {
+        boolean seemOld =
+                Exemption.FENCES_SEEM_OLD.appliesIf(clockSpreadMs.getAsLong() + nowMs > HISTORY_MS);
+        if (seemOld) {
+            last = null;
+        }
+        if (seemOld || Exemption.FALSE_ALARMS_IN_SNAPSHOT.appliesIf(plan.hasSnapshots())) {
+            fencedEarly.clear();
+            falseAlarms.clear();
         }
     }
 
@@ -78,19 +108,21 @@ final class FenceChecks {
         SimProcess process = processes.get(brokerId);
         Epoch epoch = change.epoch();
         boolean refusesConnections =
-                (process == null || fleet.node(brokerId).hasStoppedListening(process))
-                        && !fleet.isLost(brokerId);
+                process == null
+                        || (fleet.node(brokerId).hasStoppedListening(process)
+                                && !fleet.hasVanished(process));
+        // Later heartbeats may have waited in the queue of the controller.
+        long heartbeatMs =
+                contacts.lastHeartbeatMs(brokerId, epoch.controllerId(), change.earliestMs());
         if (refusesConnections
                 || brokerId == epoch.controllerId()
-                || contacts.hasWantedFence(brokerId, change.earliestMs())) {
+                || contacts.hasWantedFence(brokerId, heartbeatMs)) {
             return false;
         }
         long timeoutMs = plan.sessionTimeoutMs();
         // The session of the previous controller's broker may start before the epoch.
         long sessionStartMs =
                 epoch.startMs() - (plan.cluster().isVoter(brokerId) ? timeoutMs / 2 : 0);
-        long heartbeatMs =
-                contacts.lastHeartbeatMs(brokerId, epoch.controllerId(), change.earliestMs());
         return change.latestMs() - Math.max(sessionStartMs, heartbeatMs) < timeoutMs;
     }
 
@@ -99,7 +131,7 @@ final class FenceChecks {
         events.count(BalancerEvent.EARLY_FENCE);
         var settings = RequestedBalance.of(change.before());
         ViolationException.check(
-                settings.acts() && settings.frozenMs() > 0,
+                settings.fencesEarly(),
                 MoveChecks.OFF_MEANS_OFF,
                 "broker %d is fenced early with %s",
                 brokerId,

@@ -6,6 +6,7 @@ import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.sim.FaultSwarm;
 import dev.odradek.sim.SimDevice;
 import dev.odradek.sim.SimMachine;
+import dev.odradek.sim.SimProcess;
 import dev.odradek.sim.SimVolume;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.codec.Uuid;
@@ -22,6 +23,7 @@ final class Fleet implements FaultSwarm.Nodes {
     private final List<ClusterNode> present = new ArrayList<>();
     private final ClusterState cluster = new ClusterState(present);
     private final Set<Integer> lost = new TreeSet<>();
+    private final List<SimProcess> vanished = new ArrayList<>();
     private final List<Directory> broken = new ArrayList<>();
 
     /// One log directory of a broker.
@@ -120,7 +122,16 @@ final class Fleet implements FaultSwarm.Nodes {
         return broken.stream().anyMatch(each -> each.node().equals(node));
     }
 
+    /// Whether a process was listening until its machine was lost, and so never refused a
+    /// connection.
+    boolean hasVanished(SimProcess process) {
+        return vanished.contains(process);
+    }
+
     void lose(ClusterNode node) {
+        if (!node.hasStoppedListening(node.machine.process())) {
+            vanished.add(node.machine.process());
+        }
 
         present.remove(node);
         lost.add(node.id);

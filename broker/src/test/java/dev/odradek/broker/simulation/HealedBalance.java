@@ -5,6 +5,7 @@ import dev.odradek.balance.Obstacle;
 import dev.odradek.broker.simulation.Fleet.Directory;
 import dev.odradek.controller.balance.BalancerStatus;
 import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.SimVolume;
 import dev.odradek.sim.ViolationException;
@@ -159,19 +160,24 @@ final class HealedBalance {
     /// Returns the brokers that could take a replica now, with room to spare in each directory.
     private Stream<Integer> candidates(
             TopicPartition name, PartitionRegistration partition, long sizeBytes) {
-        if (partition.isReassigning() || operator.hasCanceled(name)) {
+        if (partition.isReassigning()
+                || Exemption.MOVE_WAS_CANCELED.appliesIf(operator.hasCanceled(name))) {
             return Stream.empty();
         }
         return states.ids().stream()
                 .filter(id ->
                         states.isUsable(id)
-                                && !isReportedSlow(id)
-                                && !isHeldByStalledMoves(id)
+                                && !Exemption.TARGET_NOT_READY.appliesIf(
+                                        isReportedSlow(id) || isHeldByStalledMoves(id))
                                 && !partition.replicas().contains(id))
                 .filter(id ->
                         fleet.directories(id).stream()
                                 .filter(each -> !each.volume().isBroken())
-                                .allMatch(each -> roomBytes(each) > sizeBytes + marginBytes(each)));
+                                .allMatch(each ->
+                                        roomBytes(each)
+                                                > sizeBytes
+                                                        + ledger.reservedBytes(id)
+                                                        + marginBytes(each)));
     }
 
     /// Whether the broker has reached its limit with moves that wait for a fenced target.

@@ -10,34 +10,33 @@ import dev.odradek.raft.store.BatchCodec;
 import dev.odradek.raft.store.MetadataBatch;
 import dev.odradek.raft.store.QuorumRecord;
 import dev.odradek.sim.SimClock;
+import dev.odradek.sim.SimDisk;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.metadata.BeginTransactionRecord;
 import dev.odradek.wire.metadata.EndTransactionRecord;
 import dev.odradek.wire.metadata.NoOpRecord;
+import dev.odradek.wire.record.BatchScanner;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.file.Path;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.LongStream;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
-/// Reads the committed metadata log from the controllers' disks, and replays it record by record.
-/// Unlike the images of a node, it thus shows every state that a decision was made in.
+/// Reads the committed metadata log from the nodes' disks, and replays it record by record. Unlike
+/// the images of a node, it thus shows every state that a decision was made in.
 final class MetadataTail {
-    private static final Path SEGMENT =
-            ClusterSetup.METADATA_DIR.resolve("__cluster_metadata-0/00000000000000000000.log");
+    private static final Path LOG = ClusterSetup.METADATA_DIR.resolve("__cluster_metadata-0");
 
-    private final List<ClusterNode> voters;
+    private final List<ClusterNode> nodes;
+    private final int voters;
     private final SimClock clock;
     private final Listener listener;
     // The offsets that the voters' wall clocks have had.
-    private final Set<Long> skewsMs = new HashSet<>();
+    private final SortedSet<Long> skewsMs = new TreeSet<>(List.of(0L));
     private ClusterImage image = ClusterImage.EMPTY;
     private Epoch epoch = new Epoch(-1, -1, 0);
     private long nextOffset;
-    // The position of `nextOffset`, which is the same in the logs of all voters.
-    private int position;
 
     /// The term of an active controller.
     ///
@@ -58,7 +57,9 @@ final class MetadataTail {
         void onChange(Change change);
     }
 
-    MetadataTail(List<ClusterNode> voters, SimClock clock, Listener listener) {
+    /// @param voters the number of voters, which come first in `nodes`
+    MetadataTail(List<ClusterNode> nodes, int voters, SimClock clock, Listener listener) {
+        this.nodes = nodes;
         this.voters = voters;
         this.clock = clock;
         this.listener = listener;
@@ -66,25 +67,33 @@ final class MetadataTail {
 
     /// Passes the newly committed records to the listener. Must be called after each step.
     void poll() {
-        for (ClusterNode voter : voters) {
-            long skewMs = voter.machine.clock().wallMs() - clock.wallMs();
-            if (skewMs != 0) {
-                skewsMs.add(skewMs);
+        for (ClusterNode node : nodes) {
+            if (node.id <= voters && node.machine.clock().wallMs() != clock.wallMs()) {
+                skewsMs.add(node.machine.clock().wallMs() - clock.wallMs());
             }
-            long committed = voter.image().provenance().offset();
+            long committed = node.image().provenance().offset();
             if (committed >= nextOffset) {
-                read(requireNonNull(voter.machine.disk().peek(SEGMENT)), committed);
+                read(node.machine.disk(), committed);
             }
         }
     }
 
-    private void read(byte[] segment, long lastOffset) {
-        ByteBuf bytes = Unpooled.wrappedBuffer(segment);
-        while (nextOffset <= lastOffset) {
-            MetadataBatch batch = BatchCodec.read(bytes, position);
-            position += batch.sizeBytes();
-            nextOffset = batch.lastOffset() + 1;
-            replay(batch);
+    /// Returns the greatest difference between any two settings of the voters' wall clocks.
+    long clockSpreadMs() {
+        return skewsMs.getLast() - skewsMs.getFirst();
+    }
+
+    /// Reads nothing from a node that has replaced the next record with a snapshot.
+    private void read(SimDisk disk, long lastOffset) {
+        for (Path file : ReplicaFiles.segments(disk, LOG)) {
+            ByteBuf bytes = Unpooled.wrappedBuffer(requireNonNull(disk.peek(file)));
+            var scanner = new BatchScanner().over(bytes);
+            while (nextOffset <= lastOffset && scanner.next()) {
+                if (scanner.batch().baseOffset() == nextOffset) {
+                    nextOffset = scanner.batch().nextOffset();
+                    replay(BatchCodec.read(bytes, scanner.batch().at()));
+                }
+            }
         }
     }
 
@@ -112,8 +121,8 @@ final class MetadataTail {
 
     /// Undoes the clock jumps. If several are possible, the earliest time is a safe lower bound.
     private long monotonicMs(long wallMs) {
-        return LongStream.concat(LongStream.of(0), skewsMs.stream().mapToLong(Long::longValue))
-                .map(skewMs -> wallMs - skewMs - SimClock.WALL_START_MS)
+        return skewsMs.stream()
+                .mapToLong(skewMs -> wallMs - skewMs - SimClock.WALL_START_MS)
                 .filter(ms -> ms >= 0 && ms <= clock.monotonicMs())
                 .min()
                 .orElseThrow();

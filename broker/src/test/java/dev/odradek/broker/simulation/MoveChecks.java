@@ -6,6 +6,7 @@ import dev.odradek.broker.simulation.MetadataTail.Change;
 import dev.odradek.broker.simulation.MetadataTail.Epoch;
 import dev.odradek.metadata.LeaderRecoveryState;
 import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.TopicPartition;
@@ -252,7 +253,9 @@ final class MoveChecks {
         BrokerStates states = move.states();
         PartitionRegistration before = move.before();
         List<Integer> target = Replicas.target(move.after());
-        if (before.isReassigning() && target.equals(Replicas.original(before))) {
+        if (Exemption.MOVE_ABANDONED.appliesIf(
+                before.isReassigning()
+                        && Set.copyOf(target).equals(Set.copyOf(Replicas.original(before))))) {
             return;
         }
         // During a mass failure, dead.ms makes no broker dead. The racks may then be kept both for
@@ -303,7 +306,9 @@ final class MoveChecks {
                             .filter(each ->
                                     each.addingReplicas().contains(id)
                                             || each.removingReplicas().contains(id))
-                            .filter(each -> !(rebuilds && states.isStalled(each)))
+                            .filter(each ->
+                                    !Exemption.MOVES_OF_FENCED_BROKER.appliesIf(
+                                            rebuilds && states.isStalled(each)))
                             .count();
             move.check(
                     count <= MOVES_PER_BROKER_MAX,

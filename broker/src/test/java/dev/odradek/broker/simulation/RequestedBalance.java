@@ -38,6 +38,10 @@ record RequestedBalance(
         return balances() || mode.equals("heal");
     }
 
+    boolean fencesEarly() {
+        return acts() && frozenMs > 0;
+    }
+
     boolean balances() {
         return mode.equals("balance");
     }

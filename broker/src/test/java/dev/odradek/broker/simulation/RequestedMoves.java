@@ -43,13 +43,16 @@ final class RequestedMoves {
         return requested.contains(new Reassignment(partition, Replicas.target(after)))
                 || (canceled.contains(partition)
                         && before.isReassigning()
-                        && after.replicas().equals(Replicas.original(before)));
+                        && Replicas.target(after).equals(Replicas.original(before)));
     }
 
     /// Notes a change of a partition's target that a request of the operator explains.
     void onApplied(
             TopicPartition partition, PartitionRegistration before, PartitionRegistration after) {
-        if (before.isReassigning() && !after.isReassigning()) {
+        if (before.isReassigning()
+                && (!after.isReassigning()
+                        || Set.copyOf(Replicas.target(after))
+                                .equals(Set.copyOf(Replicas.original(before))))) {
             endedEarly.add(partition);
         }
     }

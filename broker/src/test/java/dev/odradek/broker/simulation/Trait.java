@@ -73,8 +73,7 @@ enum Trait {
     /// Returns the earlier traits that a seed with this one cannot have.
     Set<Trait> excluded() {
         return switch (this) {
-            // Its checks replay the whole metadata log.
-            case BALANCER -> Set.of(METADATA_SNAPSHOTS);
+
             // No older release has share.version 2.
             case DEAD_LETTERS -> Set.of(UPGRADE);
             // Its bounds on latency hold only while no leader changes.
