@@ -62,7 +62,8 @@ final class EligibleLeaders {
                 after,
                 all ? view.image().topics().byId().values() : topics,
                 all,
-                (topic, partition) -> partition.isr().size() < after.minIsr(topic));
+                (topic, partition) ->
+                        partition.isr().size() < after.minIsr(topic, partition.replicas().size()));
     }
 
     /// Returns the records that clear ELRs when the ELR feature is disabled, because leaders then

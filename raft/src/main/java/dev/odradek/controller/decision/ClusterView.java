@@ -117,17 +117,16 @@ public record ClusterView(
         return "true".equalsIgnoreCase(configs.topicValue(image.configs(), topic.name(), UNCLEAN));
     }
 
-    /// Returns the effective `min.insync.replicas`, capped at the replication factor.
+    /// Returns the configured `min.insync.replicas`.
     public int minIsr(TopicImage topic) {
-        PartitionRegistration first = topic.partition(0);
-        return minIsr(topic, first == null ? Integer.MAX_VALUE : first.replicas().size());
+        String value = configs.topicValue(image.configs(), topic.name(), MIN_ISR);
+        return value == null ? 1 : Integer.parseInt(value);
     }
 
     /// Returns `min.insync.replicas` as the leader of a partition with `factor` replicas applies
     /// it.
     public int minIsr(TopicImage topic, int factor) {
-        String value = configs.topicValue(image.configs(), topic.name(), MIN_ISR);
-        return Math.min(value == null ? 1 : Integer.parseInt(value), factor);
+        return Math.min(minIsr(topic), factor);
     }
 
     public PartitionChange change(
@@ -194,7 +193,7 @@ public record ClusterView(
                                 new PartitionChange.Rules(
                                         version(),
                                         image.features().isElrEnabled(),
-                                        rules.minIsr(),
+                                        Math.min(rules.minIsr(), partition.replicas().size()),
                                         acceptableLeader,
                                         this::defaultDirectory))
                         .ratings(ratings)

@@ -7,6 +7,7 @@ import dev.odradek.metadata.ConfigResource;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.UpdateFeaturesRequest;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -73,6 +74,18 @@ class EligibleLeadersTest {
         assertThat(cluster.partition("t", 0).leader()).isEqualTo(second);
         // The new leader can now commit alone, so the other eligible replica may fall behind.
         assertThat(cluster.partition("t", 0).elr()).isEmpty();
+    }
+
+    @Test
+    void keepsElrAlthoughFirstPartitionHasOneReplica() {
+        cluster.create("u", 2, 3);
+        setMinIsr(ConfigResource.Type.TOPIC, "u", 2);
+        cluster.reassign("u", List.of(cluster.partition("u", 0).leader()));
+        assertThat(cluster.partition("u", 0).replicas()).hasSize(1);
+
+        fenceFollowers();
+
+        assertThat(cluster.partition("u", 1).elr()).containsExactly(second);
     }
 
     @Test
