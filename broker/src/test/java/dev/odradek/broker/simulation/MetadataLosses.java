@@ -2,6 +2,7 @@ package dev.odradek.broker.simulation;
 
 import dev.odradek.raft.store.MetadataFileException;
 import dev.odradek.sim.NamedInvariant;
+import dev.odradek.sim.SimDisk;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.record.BatchLayout;
 import java.nio.file.Path;
@@ -107,7 +108,7 @@ final class MetadataLosses {
                     node.machine.disk().flipBit(batch.file(), bit);
                     return true;
                 };
-        if (isVoter(node)) {
+        if (isVoter(node) && !isCoveredBySnapshot(node.machine.disk(), directory, batch)) {
             expectRefusal(node, directory, flip);
         }
         node.machine.kill();
@@ -116,6 +117,18 @@ final class MetadataLosses {
         cluster.note("flipped a bit in " + batch + " of " + node);
         cluster.events.count(RecoveryEvent.METADATA_LOG_DAMAGED);
         return true;
+    }
+
+    private static boolean isCoveredBySnapshot(SimDisk disk, Path directory, StoredBatch batch) {
+        long segmentEnd =
+                ReplicaFiles.segments(disk, directory).stream()
+                        .mapToLong(ReplicaFiles::baseOffset)
+                        .filter(offset -> offset > batch.baseOffset())
+                        .min()
+                        .orElse(Long.MAX_VALUE);
+        return disk.peekNames(directory).stream()
+                .filter(name -> name.endsWith(".checkpoint"))
+                .anyMatch(name -> Long.parseLong(name, 0, name.indexOf('-'), 10) >= segmentEnd);
     }
 
     /// @param restore restores the file, which is the remedy without a majority

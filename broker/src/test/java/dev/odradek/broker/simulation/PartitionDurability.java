@@ -69,6 +69,9 @@ final class PartitionDurability {
             return;
         }
         exposure.limitCopies(minIsr(now));
+        if (before != null && !now.replicas().containsAll(before.replicas())) {
+            exposure.limitCopies(now.isr().size() + now.elr().size());
+        }
         deleted.retainHolders(now.replicas());
         allowsUncleanElections |=
                 config.replicas().uncleanLeaderElection() || Boolean.parseBoolean(stored(UNCLEAN));

@@ -15,6 +15,7 @@ class PlantedClusterBugsTest extends PlantedBugSuite {
     protected List<Simulation> simulations() {
         return List.of(
                 cluster(Preset.PLAIN, PlantedClusterBugs.ALL),
+                cluster(Preset.LOSSES, PlantedLossBugs.ALL),
                 cluster(Preset.TRANSACTIONS, PlantedTransactionBugs.ALL),
                 cluster(Preset.GROUPS, PlantedGroupBugs.ALL),
                 cluster(Preset.SHARES, PlantedShareBugs.ALL),

@@ -1,0 +1,69 @@
+package dev.odradek.broker.simulation;
+
+import static dev.odradek.sim.planted.CodeEdit.dropCall;
+import static dev.odradek.sim.planted.CodeEdit.dropLoad;
+import static dev.odradek.sim.planted.CodeEdit.dropStore;
+import static dev.odradek.sim.planted.CodeEdit.replaceCall;
+import static dev.odradek.sim.planted.PlantedBug.Tier.LONG;
+import static dev.odradek.sim.planted.PlantedBug.Tier.SEARCH;
+import static dev.odradek.sim.planted.PlantedBug.bug;
+
+import dev.odradek.sim.planted.PlantedBug;
+import java.util.List;
+
+/// Bugs that lose or revive records, all of which a release of Odradek had.
+final class PlantedLossBugs {
+    static final List<PlantedBug> ALL =
+            List.of(
+                    bug(8, "SHORTENED_LOG_STAYS_ELIGIBLE")
+                            .describedAs(
+                                    "a broker whose log has lost records reports a clean shutdown")
+                            .plantedBy(
+                                    dropCall("log.node.StartupLosses", "onTruncated", "add"),
+                                    dropCall("log.node.StartupLosses", "onLoaded", "add"),
+                                    dropCall("log.node.StartupLosses", "finish", "addAll"))
+                            .foundBy(ReplicationLedger.LEADER_COMPLETENESS, 1, SEARCH),
+                    bug(8, "LAST_LEADER_ELECTED_UNCOMPARED")
+                            .describedAs(
+                                    "the last leader is elected after a power loss, although the others have only crashed")
+                            .plantedBy(
+                                    replaceCall(
+                                            "controller.decision.PartitionChange",
+                                            "electedByLogs",
+                                            "choose",
+                                            "broker.simulation.PlantedLosses#nominee"))
+                            .foundBy(ReplicationLedger.LEADER_COMPLETENESS, 1, SEARCH),
+                    bug(26, "DAMAGE_TAKEN_FOR_A_SEGMENT_END")
+                            .describedAs("a read skips the rest of a damaged segment")
+                            .plantedBy(
+                                    dropCall(
+                                            "log.segment.BatchFileScan",
+                                            "checkIntact",
+                                            "hasEndedEarly"),
+                                    dropCall("log.LogReader", "tryRead", "hasIndexed"))
+                            .foundBy(PartitionReader.NO_OFFSET_SKIPPED, 1, SEARCH),
+                    bug(26, "METADATA_DAMAGE_TAKEN_FOR_A_TORN_WRITE")
+                            .describedAs("one flipped bit erases all later metadata of a voter")
+                            .plantedBy(
+                                    dropStore(
+                                            "raft.store.MetadataLogCheck",
+                                            "<init>",
+                                            "isController"))
+                            .foundBy(MetadataLosses.DAMAGED_VOTER_STOPS, 1, LONG),
+                    bug(17, "DELETION_ACKNOWLEDGED_BEFORE_CHECKPOINT")
+                            .describedAs("a crash after DeleteRecords brings the records back")
+                            .plantedBy(
+                                    dropCall(
+                                            "log.LogStartCheckpoint",
+                                            "writeOffset",
+                                            "writeLogStart"))
+                            .foundBy(DeletedPrefix.DELETED_STAY_DELETED, 1, LONG),
+                    bug(8, "LEADER_REPLACED_WITHOUT_HANDOVER")
+                            .describedAs(
+                                    "a planned leader change loses records that were acknowledged with acks=1")
+                            .plantedBy(
+                                    dropLoad("broker.partition.Handover", "isHolding", "isHolding"))
+                            .foundBy(History.ACKNOWLEDGED_KEPT, 1, SEARCH));
+
+    private PlantedLossBugs() {}
+}
