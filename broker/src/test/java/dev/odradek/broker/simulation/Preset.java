@@ -14,7 +14,9 @@ enum Preset {
     PLAIN(60_000, Map.of()),
     TRANSACTIONS(60_000, Map.of(Trait.TRANSACTIONS, 100)),
     GROUPS(60_000, Map.of(Trait.GROUPS, 100)),
-    SHARES(60_000, Map.of(Trait.SHARE_GROUPS, 100, Trait.DEAD_LETTERS, 25)),
+    SHARES(
+            60_000,
+            Map.of(Trait.SHARE_GROUPS, 100, Trait.DEAD_LETTERS, 25, Trait.RECORD_DELETIONS, 60)),
     UPGRADES(60_000, Map.of(Trait.UPGRADE, 100, Trait.TRANSACTIONS, 55, Trait.GROUPS, 55)),
     SLOW(0, Map.of(Trait.SLOWDOWN, 100, Trait.ONE_REPLICA, 20)),
     COMPACTION(

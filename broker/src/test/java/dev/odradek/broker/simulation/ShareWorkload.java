@@ -25,6 +25,7 @@ final class ShareWorkload implements Workload {
     private final List<SharePartitionWork> leaders = new ArrayList<>();
     private final GroupWork groups;
     private final RecordDeletions deletions;
+    private final boolean deletesRecords;
     private final ShareGroupLifecycle recreated;
     private @Nullable DeadLetterWork deadLetters;
 
@@ -40,10 +41,11 @@ final class ShareWorkload implements Workload {
         if (hasDeadLetters) {
             setup.settings.putAll(DeadLetterWork.BROKER_CONFIGS);
         }
-        return (cluster, topics) -> new ShareWorkload(cluster, topics, hasDeadLetters);
+        return (cluster, topics) -> new ShareWorkload(cluster, topics, scenario);
     }
 
-    private ShareWorkload(SimCluster cluster, Topics topics, boolean hasDeadLetters) {
+    private ShareWorkload(SimCluster cluster, Topics topics, Scenario scenario) {
+        this.deletesRecords = scenario.has(Trait.RECORD_DELETIONS);
         this.cluster = cluster;
         this.topics = topics;
         this.groups = new GroupWork(cluster, GROUP_IDS, this::newHistory);
@@ -55,7 +57,9 @@ final class ShareWorkload implements Workload {
                         Topics.FIRST,
                         cluster.newRandom());
         this.deadLetters =
-                hasDeadLetters ? new DeadLetterWork(cluster.newClient(), histories) : null;
+                scenario.has(Trait.DEAD_LETTERS)
+                        ? new DeadLetterWork(cluster.newClient(), histories)
+                        : null;
         for (int i = cluster.newRandom().nextInt(SHARE_PARTITIONS_MAX); i >= 0; i--) {
             leaders.add(
                     new SharePartitionWork(
@@ -116,7 +120,9 @@ final class ShareWorkload implements Workload {
     public void begin() {
         groups.begin(topics.count());
         leaders.forEach(SharePartitionWork::begin);
-        deletions.begin();
+        if (deletesRecords) {
+            deletions.begin();
+        }
         recreated.begin();
         if (deadLetters != null) {
             deadLetters.begin();
