@@ -15,6 +15,7 @@
 #                                                   the same with nodes of an older Kafka release, which are replaced
 #   bin/odradek-simulate.sh --slow FROM COUNT       small clusters with a slow disk, follower or client, which must
 #                                                   delay nothing else
+#   bin/odradek-simulate.sh --pipeline FROM COUNT   small clusters with quotas, greedy clients and late responses
 #   bin/odradek-simulate.sh --compaction FROM COUNT small clusters with a compacted topic
 #   bin/odradek-simulate.sh --losses FROM COUNT     short runs with frequent faults, lost disks and damage
 #   bin/odradek-simulate.sh --tiering FROM COUNT    small clusters with tiered topics and a faulty object store
@@ -58,7 +59,7 @@ case ${1:-} in
         bugs=PlantedQuorumBugsTest
         shift
         ;;
-    --all | --transactions | --groups | --shares | --upgrades | --slow | --compaction | --losses | --tiering | --balancer)
+    --all | --transactions | --groups | --shares | --upgrades | --slow | --pipeline | --compaction | --losses | --tiering | --balancer)
         SIMULATE_OPTS="-Dpreset=${1#--} ${SIMULATE_OPTS:-}"
         shift
         ;;

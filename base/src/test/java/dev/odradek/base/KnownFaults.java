@@ -646,7 +646,13 @@ final class KnownFaults {
                             tested(
                                     118,
                                     "earlier releases of Odradek: after a partial write, a coordinator serves state that differs from its log",
-                                    "GroupCoordinatorTest.shardServesNoQueuedRequestAfterAPartialWrite")));
+                                    "GroupCoordinatorTest.shardServesNoQueuedRequestAfterAPartialWrite")),
+                    section(
+                            "The request pipeline",
+                            tested(
+                                    119,
+                                    "earlier releases of Odradek: the last requests of a throttled producer are discarded when it disconnects",
+                                    "PipelineTest.requestsOfThrottledClientStillStartAfterItDisconnects")));
 
     private KnownFaults() {}
 

@@ -36,6 +36,11 @@ class ClusterSimulationTest {
     }
 
     @Test
+    void throttlesByEveryQuotaAndDeposesLeadersUnnoticed() {
+        assertReaches(Preset.PIPELINE, Trait.QUOTAS, PipelineEvent.values());
+    }
+
+    @Test
     void reachesEveryPathOfTieredStorage() {
         assertReaches(Preset.TIERING, Trait.TIERING, TierEvent.values());
     }

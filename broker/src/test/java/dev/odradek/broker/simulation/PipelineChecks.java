@@ -36,6 +36,10 @@ final class PipelineChecks implements PipelineObserver<PipelineChecks.Request> {
     /// A connection without requests in flight holds no buffer and no part of a budget.
     static final NamedInvariant MEMORY_RETURNED = NamedInvariant.of("ConnectionMemoryReturned");
 
+    /// A client that has kept up with its responses may disconnect after its last request, as a
+    /// producer with acks=0 does.
+    static final NamedInvariant RECEIVED_REQUESTS_READ = NamedInvariant.of("ReceivedRequestsRead");
+
     private static final int CORRELATION_ID_AT = 2 * Short.BYTES;
 
     private final ConnectionState connection;
@@ -172,7 +176,11 @@ final class PipelineChecks implements PipelineObserver<PipelineChecks.Request> {
         isClosedByNode = true;
     }
 
-    void onClosed() {
+    /// @param unread the number of frames that were discarded, although the client had kept up
+    void onClosed(int unread) {
+        if (unread > 0 && !isClosedByNode) {
+            report(RECEIVED_REQUESTS_READ, unread + " requests were discarded");
+        }
         checkMemory();
     }
 

@@ -20,6 +20,7 @@ class PlantedClusterBugsTest extends PlantedBugSuite {
                 cluster(Preset.GROUPS, PlantedGroupBugs.ALL),
                 cluster(Preset.SHARES, PlantedShareBugs.ALL),
                 cluster(Preset.UPGRADES, PlantedUpgradeBugs.ALL),
+                cluster(Preset.PIPELINE, PlantedPipelineBugs.ALL),
                 cluster(Preset.SLOW, PlantedSlowBugs.ALL),
                 cluster(Preset.COMPACTION, PlantedCompactionBugs.ALL),
                 cluster(Preset.TIERING, PlantedTierBugs.ALL),

@@ -19,6 +19,15 @@ enum Preset {
             Map.of(Trait.SHARE_GROUPS, 100, Trait.DEAD_LETTERS, 25, Trait.RECORD_DELETIONS, 60)),
     UPGRADES(60_000, Map.of(Trait.UPGRADE, 100, Trait.TRANSACTIONS, 55, Trait.GROUPS, 55)),
     SLOW(0, Map.of(Trait.SLOWDOWN, 100, Trait.ONE_REPLICA, 20)),
+    PIPELINE(
+            20_000,
+            Map.ofEntries(
+                    entry(Trait.QUOTAS, 70),
+                    entry(Trait.STALE_FOLLOWERS, 70),
+                    entry(Trait.SHORT_TIMEOUTS, 70),
+                    entry(Trait.ONE_CONTROLLER, 100),
+                    entry(Trait.TOPIC_CHANGES, 30),
+                    entry(Trait.CALM, 25))),
     COMPACTION(
             20_000,
             Map.ofEntries(
@@ -67,6 +76,8 @@ enum Preset {
                     entry(Trait.COMPACTION, 30),
                     entry(Trait.BALANCER, 30),
                     entry(Trait.TIERING, 30),
+                    entry(Trait.QUOTAS, 20),
+                    entry(Trait.STALE_FOLLOWERS, 25),
                     entry(Trait.SLOWDOWN, 4),
                     entry(Trait.SHORT_TIMEOUTS, 45),
                     entry(Trait.TOPIC_CHANGES, 70),

@@ -104,6 +104,8 @@ record Scenario(Set<Trait> traits, ClusterPlan layout, long faultsMs) {
         return has(Trait.CALM)
                 && Stream.of(
                                 Trait.TOPIC_CHANGES,
+                                Trait.QUOTAS,
+                                Trait.STALE_FOLLOWERS,
                                 Trait.UNCLEAN_ELECTIONS,
                                 Trait.UPGRADE,
                                 Trait.BALANCER,
@@ -150,6 +152,8 @@ record Scenario(Set<Trait> traits, ClusterPlan layout, long faultsMs) {
                 case TRANSACTIONS ->
                         workloads.add(TransactionWorkload.plan(this, setup, random.split()));
                 case RECORD_DELETIONS -> workloads.add(RecordDeletions::ofReadRecords);
+                case QUOTAS -> workloads.add(QuotaWorkload.plan(setup));
+                case STALE_FOLLOWERS -> workloads.add(StaleFollowers::new);
                 case GROUPS -> workloads.add(GroupWorkload::new);
                 case SHARE_GROUPS -> workloads.add(ShareWorkload.plan(this, setup));
                 case COMPACTION -> workloads.add(CompactionWorkload.plan(this, setup));

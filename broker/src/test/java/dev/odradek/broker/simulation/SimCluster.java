@@ -149,6 +149,12 @@ final class SimCluster implements AutoCloseable {
         network.block(node(other).machine.host(), node(one).machine.host());
     }
 
+    /// Undoes [#cut].
+    void reconnect(int one, int other) {
+        network.unblock(node(one).machine.host(), node(other).machine.host());
+        network.unblock(node(other).machine.host(), node(one).machine.host());
+    }
+
     /// Reports all later notes to `target`, and with `-Dframes=true` all frames.
     void trace(Consumer<String> target) {
         lines = line -> target.accept("---- " + clock.monotonicMs() + " ms: " + line);

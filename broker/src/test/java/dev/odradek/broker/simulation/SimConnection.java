@@ -141,7 +141,7 @@ final class SimConnection implements PeerEvents {
     private void finish() {
         pipeline.onClosed();
         read();
-        checks.onClosed();
+        checks.onClosed(isServed && !gate.isHeld(ReadGate.Hold.UNSENT) ? unread.size() : 0);
         unread.clear();
     }
 

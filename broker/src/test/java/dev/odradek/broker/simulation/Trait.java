@@ -43,6 +43,10 @@ enum Trait {
     COMPACTION(0),
     BALANCER(0),
     TIERING(0),
+    /// Quotas change, and greedy clients exceed them.
+    QUOTAS(0),
+    /// A follower misses a leader change, and gets a late response from the old leader.
+    STALE_FOLLOWERS(0),
     /// A slow disk, follower or client in an otherwise undisturbed cluster.
     SLOWDOWN(0);
 
@@ -83,6 +87,8 @@ enum Trait {
                             DATA_LOSS,
                             ACKS_ONE,
                             RECORD_DELETIONS,
+                            QUOTAS,
+                            STALE_FOLLOWERS,
                             UNCLEAN_ELECTIONS,
                             UPGRADE,
                             BALANCER,

@@ -1,0 +1,27 @@
+package dev.odradek.broker.pipeline;
+
+import dev.odradek.base.time.RateLimiter;
+import java.util.ArrayDeque;
+
+/// The faulty methods that planted bugs call instead of the correct ones.
+public final class PlantedPipeline {
+    private PlantedPipeline() {}
+
+    static boolean addFirst(ArrayDeque<Object> requests, Object request) {
+        return requests.offerFirst(request);
+    }
+
+    static boolean alwaysIdle(RequestStarter starter) {
+        return true;
+    }
+
+    public static boolean alwaysIdle(RateLimiter limiter, long nowNanos) {
+        return true;
+    }
+
+    static void liftUnlessThrottled(ReadGate gate, ReadGate.Hold hold) {
+        if (hold != ReadGate.Hold.THROTTLED) {
+            gate.lift(hold);
+        }
+    }
+}
