@@ -209,6 +209,10 @@ public enum Exemption {
             "RequestMemoryReleased",
             "a transactional produce request during a slowdown",
             "Its append waits for a coordinator, which may be slow. The frame must be released after recovery"),
+    COLD_REPLICA_FETCH(
+            "HealthyRequestsServed, HealthyReplicasStay",
+            "records that leave the page cache of a slow directory before a follower has fetched them",
+            "A follower's partitions share one response, and once it is partly sent it must wait for all its records"),
     ;
 
     private final String invariants;

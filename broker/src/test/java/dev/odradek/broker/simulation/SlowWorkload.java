@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
+import dev.odradek.sim.Exemption;
 import dev.odradek.sim.SimDevice;
 import dev.odradek.sim.SimMachine;
 import dev.odradek.sim.ViolationException;
@@ -157,7 +158,8 @@ final class SlowWorkload implements Workload {
         if (directory != null) {
             SimMachine machine = cluster.node(directory.broker()).machine;
             SimDevice device = machine.device(directory.path());
-            if (random.nextBoolean()) {
+            if (random.nextBoolean()
+                    && !Exemption.COLD_REPLICA_FETCH.appliesIf(hasUnreplicatedRecords())) {
                 machine.disk().evictAll(directory.path());
             }
             if (directory.isStalled()) {
@@ -187,5 +189,14 @@ final class SlowWorkload implements Workload {
                         cluster.setup.timeoutMs),
                 IsolationChecks.REQUEST_MEMORY_RELEASED,
                 "a frame is still referenced after all writes have returned");
+    }
+
+    /// Whether a follower has yet to fetch records from the slow directory.
+    private boolean hasUnreplicatedRecords() {
+        return cluster.state.nodes().stream()
+                .flatMap(node ->
+                        node.partitions().stream().filter(each -> slowdown.affects(node.id, each)))
+                .anyMatch(each ->
+                        each.isLeader() && each.log().highWatermark() < each.log().logEndOffset());
     }
 }
