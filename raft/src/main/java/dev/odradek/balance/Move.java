@@ -1,5 +1,6 @@
 package dev.odradek.balance;
 
+import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.codec.Uuid;
 import java.util.Collections;
 import java.util.List;
@@ -19,6 +20,17 @@ public record Move(
         Goal goal,
         long bytes,
         String reason) {
+
+    /// Whether other copies may be waiting for this one. A new replica of a tiered partition starts
+    /// from the remote log metadata, which can be unreadable while it lacks in-sync replicas.
+    public boolean isPrerequisite() {
+        return isPrerequisite(goal, topic);
+    }
+
+    /// See [#isPrerequisite()].
+    public static boolean isPrerequisite(Goal goal, String topic) {
+        return goal == Goal.REBUILD && topic.equals(InternalTopics.REMOTE_LOG_METADATA);
+    }
 
     /// The effect of a move.
     public sealed interface Change {

@@ -13,6 +13,7 @@ final class BalancerWorkload implements Workload {
     private static final long CHECK_MS = 1_000;
     private static final long PROGRESS_TIMEOUT_MS = 260_000;
     private static final long LONG_RUN_MS = 330_000;
+    private static final long REBUILD_WAIT_MS = 45_000;
     // After a move, the planner may wait three minutes for the old replica's deletion before it
     // makes the next one. For this long after recovery, each move therefore restarts the timeout.
     private static final long LATE_MOVES_MS = 2 * PROGRESS_TIMEOUT_MS;
@@ -99,6 +100,9 @@ final class BalancerWorkload implements Workload {
 
     @Override
     public void settle() {
+        // New replicas of tiered topics wait for the remote log metadata, which may have no room to
+        // be rebuilt.
+        cluster.operator.schedule(REBUILD_WAIT_MS, this::lowerMinIsr);
         Timeline timeline = cluster.timeline;
         timeline.awaitPassing(
                 CHECK_MS,

@@ -9,6 +9,7 @@ import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
+import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.TopicPartition;
 import java.util.HashSet;
 import java.util.List;
@@ -299,6 +300,10 @@ final class MoveChecks {
                         .anyMatch(id ->
                                 states.isLost(move.before(), id)
                                         || (states.isFenced(id) && states.isDrained(id)));
+        int spareSlots =
+                rebuilds && move.partition().topic().equals(InternalTopics.REMOTE_LOG_METADATA)
+                        ? 1
+                        : 0;
         for (int id : move.joining()) {
             long count =
                     running.keySet().stream()
@@ -311,7 +316,7 @@ final class MoveChecks {
                                             rebuilds && states.isStalled(each)))
                             .count();
             move.check(
-                    count <= MOVES_PER_BROKER_MAX,
+                    count <= MOVES_PER_BROKER_MAX + spareSlots,
                     PaceCheck.MOVES_ARE_PACED,
                     "has " + count + " moves on broker " + id);
         }

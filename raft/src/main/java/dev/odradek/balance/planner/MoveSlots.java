@@ -19,7 +19,8 @@ import java.util.Set;
 /// one of them runs in the whole cluster.
 ///
 /// A reassignment is stalled if it only waits for fenced brokers, which can last for `dead.ms`. It
-/// copies nothing meanwhile, so a rebuild may use its slots.
+/// copies nothing meanwhile, so a rebuild may use its slots. One more slot is kept for a
+/// [prerequisite][Move#isPrerequisite()], because the moves that wait for it may hold all others.
 public final class MoveSlots {
     public static final int PER_BROKER = 4;
 
@@ -55,23 +56,23 @@ public final class MoveSlots {
     public boolean tryOccupy(Move move) {
         var partition =
                 image.topics().partition(move.partition().topicId(), move.partition().index());
-        return partition != null && tryOccupy(move.goal(), partition, move.change());
+        return partition != null && tryOccupy(move, partition);
     }
 
-    boolean tryOccupy(Goal goal, PartitionRegistration partition, Move.Change change) {
-        return switch (change) {
-            case Move.Directory directory -> tryTake(goal, List.of(directory.brokerId()), false);
-            case Move.Replicas replicas -> tryOccupy(goal, partition, replicas.to());
+    boolean tryOccupy(Move move, PartitionRegistration partition) {
+        return switch (move.change()) {
+            case Move.Directory directory -> tryTake(move, List.of(directory.brokerId()), false);
+            case Move.Replicas replicas -> tryOccupy(move, partition, replicas.to());
         };
     }
 
-    private boolean tryOccupy(Goal goal, PartitionRegistration partition, List<Integer> target) {
+    private boolean tryOccupy(Move move, PartitionRegistration partition, List<Integer> target) {
         var added = target.stream().filter(id -> !partition.replicas().contains(id)).toList();
         var removed = partition.replicas().stream().filter(id -> !target.contains(id)).toList();
         // A running reassignment already has the slots of its sources.
         boolean isTaken =
                 tryTake(
-                        goal,
+                        move,
                         partition.isReassigning() ? added : ends(partition, added, removed),
                         isUnpaced(partition, added, removed) && !isUnpaced(partition));
         if (isTaken) {
@@ -83,8 +84,12 @@ public final class MoveSlots {
 
     /// Whether the broker can take part in another move for `goal`.
     boolean isFree(Goal goal, int brokerId) {
+        return count(goal, brokerId) < PER_BROKER;
+    }
+
+    private int count(Goal goal, int brokerId) {
         int ignored = goal == Goal.REBUILD ? stalled.getOrDefault(brokerId, 0) : 0;
-        return used.getOrDefault(brokerId, 0) - ignored < PER_BROKER;
+        return used.getOrDefault(brokerId, 0) - ignored;
     }
 
     /// Whether stalled reassignments hold all slots of a broker that a new reassignment needs.
@@ -94,8 +99,10 @@ public final class MoveSlots {
                 .anyMatch(id -> stalled.getOrDefault(id, 0) >= PER_BROKER);
     }
 
-    private boolean tryTake(Goal goal, List<Integer> ends, boolean isUnpaced) {
-        if ((isUnpaced && unpaced > 0) || !ends.stream().allMatch(id -> isFree(goal, id))) {
+    private boolean tryTake(Move move, List<Integer> ends, boolean isUnpaced) {
+        int spare = move.isPrerequisite() ? 1 : 0;
+        if ((isUnpaced && unpaced > spare)
+                || ends.stream().anyMatch(id -> count(move.goal(), id) >= PER_BROKER + spare)) {
             return false;
         }
         ends.forEach(this::take);

@@ -1,10 +1,11 @@
 package dev.odradek.balance.planner;
 
 import dev.odradek.balance.Goal;
+import dev.odradek.balance.Move;
 import dev.odradek.metadata.DirectoryId;
 
 /// Replaces the replicas of dead brokers and failed log directories, in partitions with the fewest
-/// in-sync replicas first.
+/// in-sync replicas first. Only the remote log metadata comes before them.
 ///
 /// A broker does not recreate a replica while one of its directories is offline, because the data
 /// may still be there. Such a replica is therefore rebuilt on another broker. If the disk has been
@@ -33,7 +34,7 @@ final class RebuildGoal {
                         .toArray();
         // Large replicas are placed first, while there is still room for them.
         int[] bySize = PartitionTable.descending(damaged, partitions::bytes);
-        for (int partition : PartitionTable.descending(bySize, each -> 1.0 / (1 + copies(each)))) {
+        for (int partition : PartitionTable.descending(bySize, this::urgency)) {
             var lost =
                     cluster.replicas(partition).stream()
                             .filter(broker -> isLost(partition, broker))
@@ -43,6 +44,11 @@ final class RebuildGoal {
                 draft.schedule.reassign(Goal.REBUILD, partition, copies, reason(lost.getFirst()));
             }
         }
+    }
+
+    private double urgency(int partition) {
+        String topic = partitions.topicName(partitions.topicOf(partition));
+        return (Move.isPrerequisite(Goal.REBUILD, topic) ? 1 : 0) + 1.0 / (1 + copies(partition));
     }
 
     private int copies(int partition) {

@@ -92,32 +92,32 @@ final class Schedule {
     private void add(
             Goal goal, int partition, Move.Change change, List<Copy> copies, String reason) {
         PartitionRegistration registration = partitions.registration(partition);
-        boolean isReorder = copies.isEmpty() && !registration.isReassigning();
-        boolean isReady =
-                isReorder
-                        ? readyReorders++ < MAX_READY_REORDERS
-                        : copies.stream().allMatch(Copy::fitsNow)
-                                && slots.tryOccupy(goal, registration, change);
-        if (isReady) {
-            copies.forEach(Copy::reserve);
-        } else if (isFull()) {
-            return;
-        }
         long size = partitions.sizeBytes[partition];
         long bytes =
                 size == PartitionTable.UNKNOWN_SIZE && !copies.isEmpty()
                         ? -1
                         : size * copies.size();
         String topic = partitions.topicName(partitions.topicOf(partition));
-        (isReady ? ready : later)
-                .add(
-                        new Move(
-                                topic,
-                                partitions.id(partition),
-                                registration.partitionEpoch(),
-                                change,
-                                goal,
-                                bytes,
-                                reason));
+        var move =
+                new Move(
+                        topic,
+                        partitions.id(partition),
+                        registration.partitionEpoch(),
+                        change,
+                        goal,
+                        bytes,
+                        reason);
+        boolean isReorder = copies.isEmpty() && !registration.isReassigning();
+        boolean isReady =
+                isReorder
+                        ? readyReorders++ < MAX_READY_REORDERS
+                        : copies.stream().allMatch(Copy::fitsNow)
+                                && slots.tryOccupy(move, registration);
+        if (isReady) {
+            copies.forEach(Copy::reserve);
+            ready.add(move);
+        } else if (!isFull()) {
+            later.add(move);
+        }
     }
 }

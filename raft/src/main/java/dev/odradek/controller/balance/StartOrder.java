@@ -92,7 +92,7 @@ final class StartOrder {
             lane.waitingBytes += Math.max(1, move.bytes() / targets.size());
         }
         int urgency = move.goal() == Goal.REBUILD ? partition.isr().size() : 1;
-        return new Entry(move, urgency, lanes, 0, 0, position);
+        return new Entry(move, move.isPrerequisite() ? 0 : urgency, lanes, 0, 0, position);
     }
 
     /// Removes and returns the next move, or null if none is left.

@@ -5,6 +5,7 @@ import static dev.odradek.balance.planner.Plans.added;
 import static dev.odradek.balance.planner.Plans.all;
 import static dev.odradek.balance.planner.Plans.obstacle;
 import static dev.odradek.balance.planner.Plans.target;
+import static dev.odradek.wire.InternalTopics.REMOTE_LOG_METADATA;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -67,6 +68,30 @@ class RebuildGoalTest {
         var ready = cluster.plan().ready();
         assertThat(ready).extracting(Move::topic).containsExactly("small", "large");
         assertThat(added(ready.getFirst())).hasSize(2);
+    }
+
+    @Test
+    void givesTheLastRoomToTheRemoteLogMetadata() {
+        cluster.addBrokers(2).addBroker(3, null, 100 * GIB);
+        cluster.addPartition("tiered", 1, 2).size(75 * GIB);
+        cluster.addPartition(REMOTE_LOG_METADATA, 1, 2).size(10 * GIB);
+        kill(2);
+        assertThat(cluster.plan().ready())
+                .extracting(Move::topic)
+                .containsExactly(REMOTE_LOG_METADATA);
+    }
+
+    @Test
+    void rebuildsTheRemoteLogMetadataWhileOtherCopiesHoldAllSlots() {
+        cluster.addBrokers(3);
+        for (int i = 0; i < MoveSlots.PER_BROKER; i++) {
+            cluster.reassign(cluster.addPartition("tiered", 1), List.of(3));
+            cluster.addPartition(REMOTE_LOG_METADATA, 1, 2);
+        }
+        kill(2);
+        assertThat(cluster.plan().ready())
+                .extracting(Move::topic)
+                .containsExactly(REMOTE_LOG_METADATA);
     }
 
     /// Cruise Control issue 695: a dead broker could not be removed for lack of samples.
