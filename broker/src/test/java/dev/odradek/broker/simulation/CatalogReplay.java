@@ -41,7 +41,7 @@ final class CatalogReplay {
                     ReplicaFiles.scan(
                             node.machine.disk(),
                             each.log(),
-                            0,
+                            each.log().logStartOffset(),
                             each.log().highWatermark(),
                             this::apply);
                 }

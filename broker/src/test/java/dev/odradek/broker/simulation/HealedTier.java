@@ -96,11 +96,7 @@ final class HealedTier {
                 replica,
                 missing);
         checkRetention(
-                replica,
-                "retention",
-                log.logStartOffset(),
-                plan.retentionMs(),
-                plan.retentionBytes());
+                replica, false, log.logStartOffset(), plan.retentionMs(), plan.retentionBytes());
         TieringConfig tiering = log.config().tiering();
         if (tiering.enabled() && !tiering.copyDisabled()) {
             ViolationException.check(
@@ -112,7 +108,7 @@ final class HealedTier {
 
             checkRetention(
                     replica,
-                    "local retention",
+                    true,
                     log.localStartOffset(),
                     plan.localRetentionMs(),
                     plan.localRetentionBytes());
@@ -120,15 +116,18 @@ final class HealedTier {
     }
 
     /// Only whole segments are deleted, and those of a follower need not end where the leader's do.
+    /// A timestamp in the future delays only the total retention.
     private void checkRetention(
-            Replica replica, String kind, long start, long limitMs, long limitBytes) {
+            Replica replica, boolean isLocal, long start, long limitMs, long limitBytes) {
         CommittedLog committed = replica.partition().committed;
         long nowMs = replica.node().machine.clock().wallMs();
         long keptFrom =
                 committed.between(start, committed.endOffset()).stream()
                         .filter(batch ->
                                 limitMs == TierPlan.UNLIMITED
-                                        || nowMs - batch.timestampMs <= limitMs)
+                                        || (batch.timestampMs > nowMs
+                                                ? !isLocal
+                                                : nowMs - batch.timestampMs <= limitMs))
                         .mapToLong(batch -> batch.baseOffset)
                         .findFirst()
                         .orElse(committed.endOffset());
@@ -145,7 +144,7 @@ final class HealedTier {
                 CATCHES_UP,
                 "%s exceeds its %s by %d bytes",
                 replica,
-                kind,
+                isLocal ? "local retention" : "retention",
                 excessBytes);
     }
 

@@ -2,6 +2,7 @@ package dev.odradek.broker.simulation;
 
 import dev.odradek.broker.simulation.TierLedger.Replica;
 import dev.odradek.log.OffsetForTime;
+import dev.odradek.log.remote.TierCoverage;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -64,6 +65,19 @@ final class HistoryReader {
             }
         }
         read.run(this::begin);
+    }
+
+    /// Requests the records that the catalog does not list, by offset and by time.
+    void probe(Replica leader, TierCoverage.Gap gap) {
+        var read = new CatchUpRead(client, leader.node(), ATTEMPTS, events, random);
+        read.add(leader, gap.firstOffset());
+        read.run(() -> {});
+        new TimeSearch(leader, OffsetForTime.MAX_TIMESTAMP, events).run(client, () -> {});
+        leader.partition()
+                .committed
+                .between(gap.lastOffset(), gap.lastOffset() + 1)
+                .forEach(batch ->
+                        new TimeSearch(leader, batch.timestampMs, events).run(client, () -> {}));
     }
 
     private void search(Replica leader) {

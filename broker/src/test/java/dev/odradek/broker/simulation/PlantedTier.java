@@ -6,13 +6,17 @@ import dev.odradek.broker.partition.RemoteRead;
 import dev.odradek.broker.partition.RemoteReader;
 import dev.odradek.broker.tier.store.SegmentStore;
 import dev.odradek.broker.tier.store.StoreException;
+import dev.odradek.controller.spi.ApiError;
 import dev.odradek.log.LogTiering;
 import dev.odradek.log.ReadBound;
 import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.remote.CustomMetadata;
 import dev.odradek.log.remote.RemoteSegment;
+import dev.odradek.log.remote.RemoteSegments;
 import dev.odradek.log.remote.SegmentSource;
+import dev.odradek.metadata.ClusterImage;
 import java.io.IOException;
+import java.util.SequencedSet;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +59,18 @@ public final class PlantedTier {
 
     public static void closeWithoutLimit(WorkerPool pool, long timeoutMs) {
         pool.close();
+    }
+
+    public static boolean containsAnything(SequencedSet<?> set, Object element) {
+        return true;
+    }
+
+    public static long allDeleted(RemoteSegments segments) {
+        return Long.MAX_VALUE;
+    }
+
+    public static ApiError permit(ClusterImage image, String topic, String action) {
+        return ApiError.NONE;
     }
 
     public static Object putExceptFlush(

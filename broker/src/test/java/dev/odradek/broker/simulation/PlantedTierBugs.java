@@ -80,6 +80,93 @@ final class PlantedTierBugs {
                                             "expiredOrphans",
                                             "expiryMs"))
                             .foundBy(HealedTier.DELETIONS_DECIDED, 2, LONG),
+                    bug(LOSS, "UPLOAD_NOT_READ_BACK")
+                            .describedAs("a copy counts although the store has kept other bytes")
+                            .plantedBy(
+                                    dropCall("broker.tier.bucket.VerifiedUploads", "put", "verify"))
+                            .foundBy(ObservedPartition.COMMITTED_READABLE, 1, LONG),
+                    bug(LOSS, "DAMAGED_SEGMENT_UPLOADED")
+                            .describedAs("a leader uploads a segment with a flipped bit")
+                            .plantedBy(dropCall("broker.tier.copy.SegmentCopy", "upload", "verify"))
+                            .foundBy(ObservedPartition.COMMITTED_READABLE, 1, LONG),
+                    bug(LOSS, "FORGOTTEN_TOPIC_DELETED")
+                            .describedAs(
+                                    "a topic that the metadata lacks is taken for a deleted one")
+                            .plantedBy(
+                                    replaceCall(
+                                            "broker.tier.copy.Sweep",
+                                            "isDeleted",
+                                            "contains",
+                                            REPLACEMENTS + "containsAnything"))
+                            .foundBy(HealedTier.DELETIONS_DECIDED, 1, LONG),
+                    bug(LOSS, "FORGOTTEN_TIERING_DISABLED")
+                            .describedAs(
+                                    "a config from before tiering was enabled gives up the remote records")
+                            .plantedBy(
+                                    dropCall(
+                                            "broker.replica.local.ReplicaApplier",
+                                            "keepTieredIfOutdated",
+                                            "hasForgottenTiering"))
+                            .foundBy(ObservedPartition.LOG_START_JUSTIFIED, 1, LONG),
+                    bug(LOSS, "LOST_CHECKPOINTS_MOVE_THE_LOG_START")
+                            .describedAs(
+                                    "a log without checkpoints starts at its first local segment")
+                            .plantedBy(
+                                    replaceCall(
+                                            "log.recover.LogRecovery",
+                                            "readEpochs",
+                                            "readIfPresent",
+                                            "log.checkpoint.EpochCheckpoint#read"))
+                            .foundBy(ObservedPartition.LOG_START_JUSTIFIED, 1, LONG),
+                    bug(LOSS, "UNLISTED_RECORDS_TAKEN_FOR_EXPIRED")
+                            .describedAs(
+                                    "a leader raises the log start offset to the first listed segment")
+                            .plantedBy(
+                                    replaceCall(
+                                            "log.remote.TierCoverage",
+                                            "recordedStartOffset",
+                                            "deletedUntil",
+                                            REPLACEMENTS + "allDeleted"))
+                            .foundBy(ObservedPartition.LOG_START_JUSTIFIED, 1, LONG),
+                    bug(LOSS, "ONLY_COPY_TAKEN_FOR_ABANDONED")
+                            .describedAs(
+                                    "a copy is deleted because the record of its completion is lost")
+                            .plantedBy(dropCall("broker.tier.copy.Expirer", "update", "firstGap"))
+                            .foundBy(ObservedPartition.COMMITTED_READABLE, 1, LONG),
+                    bug(LOSS, "CATALOG_EXPIRES")
+                            .describedAs("retention applies to the remote log metadata")
+                            .plantedBy(
+                                    dropCall("broker.metadata.LiveConfig", "overrides", "putAll"))
+                            .foundBy(ObservedPartition.COMMITTED_READABLE, 1, LONG),
+                    bug(LOSS, "CATALOG_RECORDS_DELETED")
+                            .describedAs("DeleteRecords applies to the remote log metadata")
+                            .plantedBy(
+                                    dropCall(
+                                            "broker.request.log.DeleteRecordsHandler",
+                                            "prepare",
+                                            "equals"))
+                            .foundBy(ObservedPartition.COMMITTED_READABLE, 1, LONG),
+                    bug(LOSS, "CATALOG_TOPIC_DELETED")
+                            .describedAs(
+                                    "the remote log metadata can be deleted while topics are tiered")
+                            .plantedBy(
+                                    dropCall(
+                                            "controller.topic.InternalTopicChecks",
+                                            "unlessTiering",
+                                            "parseBoolean"))
+                            .foundBy(ObservedPartition.COMMITTED_READABLE, 1, LONG),
+                    bug(LOSS, "CATALOG_PARTITIONS_ADDED")
+                            .describedAs(
+                                    "brokers miss the records of a catalog that was given more partitions")
+                            .plantedBy(
+                                    replaceCall(
+                                            "controller.topic.InternalTopicChecks",
+                                            "addPartitions",
+                                            "unlessTiering",
+                                            REPLACEMENTS + "permit"),
+                                    dropCall(
+                                            "broker.tier.topic.ShardRouter", "onProgress", "merge"))
+                            .foundBy(Timeline.PROGRESS, 1, LONG),
                     bug(STATE, "REBUILT_WITHOUT_PRODUCERS")
                             .describedAs(
                                     "a follower that starts from the remote tier ignores the producer snapshot")
@@ -95,6 +182,15 @@ final class PlantedTierBugs {
                                             "truncateFromStart",
                                             REPLACEMENTS + "latestEpochOnly"))
                             .foundBy(ReplicaStateCheck.EPOCHS_MATCH, 7, LONG),
+                    bug(STATE, "LOST_EPOCHS_NOT_RECOVERED")
+                            .describedAs(
+                                    "a replica without its epoch checkpoint hides its remote records")
+                            .plantedBy(
+                                    dropCall(
+                                            "broker.tier.copy.EpochRecovery",
+                                            "recover",
+                                            "extendEpochs"))
+                            .foundBy(ObservedPartition.COMMITTED_READABLE, 1, LONG),
                     bug(READS, "LOCAL_ABORT_MARKERS_IGNORED")
                             .describedAs(
                                     "Redpanda #7819: remote records are exposed if the marker that aborts them is local")
@@ -130,6 +226,30 @@ final class PlantedTierBugs {
                                             "runDownload",
                                             "release"))
                             .foundBy(TierWorkload.BUFFERS_RELEASED, 7, LONG),
+                    bug(READS, "CONSUMER_SKIPS_A_GAP")
+                            .describedAs(
+                                    "a fetch continues after records that the catalog does not list")
+                            .plantedBy(
+                                    dropCall("broker.tier.read.RemoteLog", "find", "startOffset"))
+                            .foundBy(ObservedPartition.COMMITTED_READABLE, 1, LONG),
+                    bug(READS, "SEARCH_SKIPS_A_GAP")
+                            .describedAs(
+                                    "a search by time passes records that the catalog does not list")
+                            .plantedBy(
+                                    dropCall(
+                                            "broker.tier.lookup.TierLookups",
+                                            "search",
+                                            "hasGapBefore"))
+                            .foundBy(TimeSearch.SEARCHES_CORRECT, 1, LONG),
+                    bug(READS, "LARGEST_TIMESTAMP_IGNORES_A_GAP")
+                            .describedAs(
+                                    "a search for the largest timestamp ignores a gap after its first candidate")
+                            .plantedBy(
+                                    dropCall(
+                                            "broker.tier.lookup.TimestampSearch",
+                                            "largest",
+                                            "hasGapBefore"))
+                            .foundBy(TimeSearch.SEARCHES_CORRECT, 1, LONG),
                     bug(STALLS, "LOCAL_RECORDS_WAIT_FOR_REMOTE_ONES")
                             .describedAs(
                                     "a fetch with local records waits for the download of another partition")
@@ -159,6 +279,11 @@ final class PlantedTierBugs {
                             .plantedBy(
                                     dropCall("broker.tier.copy.Follower", "update", "tieredUpTo"))
                             .foundBy(HealedTier.CATCHES_UP, 4, LONG),
+                    bug(STALLS, "FUTURE_TIMESTAMP_FILLS_THE_DISK")
+                            .describedAs(
+                                    "KAFKA-20609: a timestamp in the future keeps all later segments on disk")
+                            .plantedBy(dropCall("log.TieredRetention", "localCandidates", "set"))
+                            .foundBy(HealedTier.CATCHES_UP, 1, LONG),
                     bug(ORPHANS, "FAILED_DELETION_NOT_RETRIED")
                             .describedAs(
                                     "KAFKA-17428: a segment stays in the store after its deletion has failed once")

@@ -3,6 +3,7 @@ package dev.odradek.broker.simulation;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.simulation.StoreFaults.Fault;
 import dev.odradek.broker.tier.bucket.ObjectStore;
+import dev.odradek.broker.tier.bucket.ObjectStore.Content;
 import dev.odradek.broker.tier.store.StoreException;
 import dev.odradek.sim.SimProcess;
 import java.io.ByteArrayInputStream;
@@ -27,10 +28,10 @@ final class SimObjectStore {
     private final TreeMap<String, byte[]> objects = new TreeMap<>();
     private Consumer<String> notes = _ -> {};
     private int pendingEffects;
-    private long traceHash;
 
     /// Observes the changes of the bucket.
     interface Listener {
+        /// Not called for an object that the store has altered.
         void onStored(String key, byte[] content);
 
         /// Called when the request is sent, because it may take effect at any later time.
@@ -62,10 +63,6 @@ final class SimObjectStore {
     /// Whether every request has taken effect, and none hangs.
     boolean isSettled() {
         return pendingEffects == 0;
-    }
-
-    long traceHash() {
-        return traceHash;
     }
 
     private void applyIn(long delayMs, Runnable effect) {
@@ -103,7 +100,11 @@ final class SimObjectStore {
                     () -> {
                         notes.accept("store: has " + key);
                         objects.put(key, bytes);
-                        listener.onStored(key, bytes);
+                        if (fault == Fault.ALTERED && bytes.length > 0) {
+                            bytes[random.nextInt(bytes.length)] ^= 1;
+                        } else {
+                            listener.onStored(key, bytes);
+                        }
                     });
         }
 
@@ -154,10 +155,11 @@ final class SimObjectStore {
         private Fault begin(String method, String key) throws StoreException {
             process.waitForService(faults.latencyMs());
             Fault fault = faults.next(nodeId);
-            traceHash = (traceHash * 31 + method.hashCode()) * 31 + key.hashCode();
+
             notes.accept("store: node" + nodeId + " " + method + " " + key + " " + fault);
             return switch (fault) {
                 case NONE, RESPONSE_LOST, LATE -> fault;
+                case ALTERED -> method.equals("PUT") ? fault : Fault.NONE;
                 case THROTTLED -> throw unavailable(key, "slow down");
                 case DENIED ->
                         throw new StoreException(
@@ -178,7 +180,7 @@ final class SimObjectStore {
                     fault == Fault.LATE ? responseMs + random.nextLong(LATE_MS_MAX) : requestMs,
                     effect);
             process.waitForService(responseMs);
-            if (fault != Fault.NONE) {
+            if (fault != Fault.NONE && fault != Fault.ALTERED) {
                 throw unavailable(key, "no response");
             }
         }

@@ -28,7 +28,9 @@ final class StoreFaults {
         /// Takes effect, but fails. A download breaks off within its body.
         RESPONSE_LOST,
         /// Fails, and takes effect afterward.
-        LATE
+        LATE,
+        /// Succeeds, but an upload stores other bytes.
+        ALTERED
     }
 
     private final TaskQueue queue;
@@ -48,7 +50,13 @@ final class StoreFaults {
         this.random = random;
         this.nodes = nodes;
         this.meanLatencyMs = (long) Math.pow(200, random.nextDouble());
-        for (Fault fault : List.of(Fault.THROTTLED, Fault.HUNG, Fault.RESPONSE_LOST, Fault.LATE)) {
+        for (Fault fault :
+                List.of(
+                        Fault.THROTTLED,
+                        Fault.HUNG,
+                        Fault.RESPONSE_LOST,
+                        Fault.LATE,
+                        Fault.ALTERED)) {
             if (random.nextBoolean()) {
                 shares.put(fault, SHARE_MAX * Math.pow(random.nextDouble(), 2));
             }

@@ -21,6 +21,8 @@ final class TierAdmin {
     static final String RECREATED_TOPIC = "recreated";
 
     private static final long GAP_MS_MAX = 2_000;
+    private static final long FUTURE_MS_MIN = 30 * 60_000;
+    private static final int FUTURE_PRODUCER = 99;
     private static final long REVERT_MS_MAX = 3_000;
     private static final Map<String, String> COPY_DISABLED =
             Map.of(
@@ -40,7 +42,10 @@ final class TierAdmin {
         DELETE_RECORDS,
         DISABLE_COPY,
         DISABLE_TIERING,
-        RECREATE
+        RECREATE,
+        WRITE_FUTURE_TIMESTAMP,
+        MISUSE_CATALOG,
+        SHORTEN_CATALOG
     }
 
     private final SimCluster cluster;
@@ -51,9 +56,17 @@ final class TierAdmin {
     private final TierLedger ledger;
     private final SplittableRandom random;
     private final List<Operation> operations = new ArrayList<>();
+    private final HistoryReader reader;
+    private final CatalogFaults catalogFaults;
+    private long futureRecords;
     private boolean isStopped;
 
-    TierAdmin(SimCluster cluster, Topics topics, TierPlan plan, TierLedger ledger) {
+    TierAdmin(
+            SimCluster cluster,
+            Topics topics,
+            TierPlan plan,
+            TierLedger ledger,
+            HistoryReader reader) {
         this.cluster = cluster;
         this.topics = topics;
         this.admin = topics.admin;
@@ -61,6 +74,9 @@ final class TierAdmin {
         this.plan = plan;
         this.ledger = ledger;
         this.random = cluster.newRandom();
+        this.reader = reader;
+        this.catalogFaults = new CatalogFaults(cluster, admin, client);
+        topics.history.allowReordering(FUTURE_PRODUCER);
         for (Operation operation : Operation.values()) {
             if (isDrawn(operation)) {
                 operations.add(operation);
@@ -75,7 +91,11 @@ final class TierAdmin {
             case MOVE -> isDisturbed && cluster.setup.logDirs().size() > 1;
             case DELETE_RECORDS, DISABLE_TIERING -> isDisturbed && random.nextInt(4) == 0;
             case DISABLE_COPY -> random.nextInt(4) == 0;
-            case RECREATE -> random.nextInt(3) == 0;
+            case RECREATE, MISUSE_CATALOG -> random.nextInt(3) == 0;
+            case WRITE_FUTURE_TIMESTAMP ->
+                    random.nextInt(plan.retentionMs() == TierPlan.UNLIMITED ? 2 : 8) == 0;
+            case SHORTEN_CATALOG ->
+                    isDisturbed && !cluster.setup.faults.isEmpty() && random.nextInt(5) == 0;
         };
     }
 
@@ -118,7 +138,11 @@ final class TierAdmin {
             if (replica.local().isLeader()
                     && catalog.coverageOf(replica).firstGap() instanceof TierCoverage.Gap gap) {
                 cluster.note("admin: giving up " + gap + " of " + replica);
-                deleteRecords(replica, gap.lastOffset() + 1);
+                cluster.events.count(TierEvent.UNLISTED_RECORDS_GIVEN_UP);
+                reader.probe(replica, gap);
+                client.loop()
+                        .schedule(
+                                GAP_MS_MAX / 2, () -> deleteRecords(replica, gap.lastOffset() + 1));
             }
         }
     }
@@ -136,11 +160,39 @@ final class TierAdmin {
                 ledger.onDisableRequested();
                 alterForAWhile(id.topic(), TIERING_DISABLED);
             }
+            case WRITE_FUTURE_TIMESTAMP ->
+                    ledger.replicas().stream()
+                            .filter(each -> each.local().isLeader())
+                            .forEach(this::writeFutureTimestamp);
+            case MISUSE_CATALOG ->
+                    catalogFaults.misuse(!operations.contains(Operation.DISABLE_TIERING));
+            case SHORTEN_CATALOG -> catalogFaults.shorten();
             case RECREATE -> {
                 admin.deleteTopic(RECREATED_TOPIC);
                 later(() -> admin.createTopic(RECREATED_TOPIC, 1, cluster.setup.topicConfigs));
             }
         }
+    }
+
+    private void writeFutureTimestamp(Replica leader) {
+        var batch =
+                new ClientBatch(
+                        null,
+                        -1,
+                        (short) -1,
+                        -1,
+                        History.value(FUTURE_PRODUCER, futureRecords++),
+                        1);
+        long timestampMs = client.timestampMs() + random.nextLong(FUTURE_MS_MIN, 2 * FUTURE_MS_MIN);
+        client.send(
+                ClusterPlan.brokerAddress(leader.node().id),
+                Apis.PRODUCE,
+                _ ->
+                        batch.request(
+                                leader.local().topicPartition(),
+                                leader.local().topicId(),
+                                timestampMs),
+                _ -> {});
     }
 
     private void alterForAWhile(String topic, Map<String, String> configs) {

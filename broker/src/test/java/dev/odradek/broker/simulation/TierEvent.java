@@ -16,6 +16,8 @@ enum TierEvent {
     RECORDS_DELETED,
     TIERING_DISABLED,
     CHECKPOINTS_LOST,
+    UNLISTED_RECORDS_GIVEN_UP,
+    METADATA_ROLLED_BACK,
     /// All remote segments of a deleted topic were deleted, by its replicas or by the sweep.
     DELETED_TOPIC_REMOVED,
     LOCAL_REQUEST_TIMED

@@ -7,12 +7,14 @@ import java.util.SplittableRandom;
 /// The settings of one [TierWorkload].
 ///
 /// @param hasOnlyStoreFaults whether machines, links and leaders stay undisturbed
+/// @param hasLateTopic see [LateTopic]; never with workloads that keep changing the metadata
 /// @param retentionMs -1 for no limit, like the other three retention limits
 /// @param copyLagMs `remote.copy.lag.ms` (KIP-1241)
 /// @param chunkBytes the size of compressed chunks, or 0 for plain objects
 /// @param startsAtLastTiered `follower.fetch.last.tiered.offset.enable` (KIP-1023)
 record TierPlan(
         boolean hasOnlyStoreFaults,
+        boolean hasLateTopic,
         int segmentBytes,
         long localRetentionMs,
         long localRetentionBytes,
@@ -22,11 +24,14 @@ record TierPlan(
         int chunkBytes,
         boolean startsAtLastTiered) {
     static final long UNLIMITED = -1;
+    static final int CATALOG_PARTITIONS = 2;
 
     static TierPlan draw(Scenario scenario, SplittableRandom random) {
         boolean isLocalBySize = random.nextBoolean();
         return new TierPlan(
                 scenario.isDisturbedOnlyBy(Trait.TIERING),
+                !scenario.hasAny(Trait.BALANCER, Trait.UPGRADE, Trait.GROUPS, Trait.SHARE_GROUPS)
+                        && random.nextInt(4) == 0,
                 random.nextInt(300, 900),
                 isLocalBySize ? UNLIMITED : random.nextLong(200, 1_500),
                 isLocalBySize ? random.nextLong(1, 1_000) : UNLIMITED,
@@ -55,7 +60,9 @@ record TierPlan(
         values.put("remote.log.reader.threads", "2");
         values.put(
                 "follower.fetch.last.tiered.offset.enable", Boolean.toString(startsAtLastTiered));
-        values.put("rlmm.config.remote.log.metadata.topic.num.partitions", "2");
+        values.put(
+                "rlmm.config.remote.log.metadata.topic.num.partitions",
+                Integer.toString(CATALOG_PARTITIONS));
         if (chunkBytes > 0) {
             values.put("rsm.config.compression.enabled", "true");
             values.put("rsm.config.chunk.size", Integer.toString(chunkBytes));

@@ -80,9 +80,10 @@ final class TierWorkload implements Workload {
                         stored,
                         random.split());
         this.healed = new HealedTier(cluster.state, plan, ledger, store, stored);
-        this.admin = new TierAdmin(cluster, topics, plan, ledger);
+
         this.reader =
                 new HistoryReader(cluster.newClient(), ledger, cluster.events, random.split());
+        this.admin = new TierAdmin(cluster, topics, plan, ledger, reader);
         this.client = cluster.newClient();
 
         cluster.note(plan + ", " + storeFaults);
@@ -254,6 +255,9 @@ final class TierWorkload implements Workload {
     /// Stops the brokers while they serve remote reads, in some runs from a store that hangs.
     @Override
     public void checkShutdown() {
+        if (plan.hasLateTopic()) {
+            new LateTopic(cluster, topics.admin, stored).run();
+        }
         boolean hangs = random.nextInt(3) == 0;
         if (hangs) {
             storeFaults.hang();

@@ -37,6 +37,10 @@ final class Timeline {
         inspections.add(inspection);
     }
 
+    void endInspections() {
+        inspections.clear();
+    }
+
     /// Ends the run after the current step.
     void fail(Throwable cause) {
         if (failure == null) {
