@@ -51,7 +51,10 @@ final class DemotionChecks {
             PartitionRegistration before,
             PartitionRegistration after,
             BrokerStates states) {
-        if (after.leader() == before.leader() || !after.isr().contains(before.leader())) {
+        // Without ELR, the last member stays in the ISR of a partition that goes offline.
+        if (after.leader() == before.leader()
+                || !after.hasLeader()
+                || !after.isr().contains(before.leader())) {
             return;
         }
         String change =
