@@ -27,8 +27,9 @@ enum DrawnQuota {
         return values()[random.nextInt(values().length)];
     }
 
+    /// See [ReleaseChecks#releaseOf] for the suffix.
     String clientId() {
-        return "greedy-" + key;
+        return "greedy-" + key + "-0";
     }
 
     /// Favors low values. Byte rates must be whole numbers.

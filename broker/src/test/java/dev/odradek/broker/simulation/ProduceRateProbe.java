@@ -10,7 +10,7 @@ final class ProduceRateProbe {
     /// A client gets no more than its quota and one burst, however the quotas of others change.
     static final NamedInvariant PRODUCE_QUOTA_HOLDS = NamedInvariant.of("ProduceQuotaHolds");
 
-    static final String CLIENT_ID = "steady";
+    static final String CLIENT_ID = "steady-0";
     static final int BYTES_PER_SECOND = 2_000;
 
     /// `quota.window.size.seconds`.
