@@ -44,6 +44,11 @@ public enum Exemption {
 
     // Replication and durability
 
+    COMPACTED_COPY_RESTARTS(
+            "HighWatermarkMonotone",
+            "a replica of a compacted topic that empties its log outside the ISR and the ELR",
+            "An unfinished copy starts over with a new leader, as planned-moves.md states"),
+
     PERMITTED_LOSS(
             "LeaderCompleteness, HighWatermarkMonotone, CommittedEpochsAgree, DeletedRecordsStayDeleted, AcknowledgedRecordsKept, OffsetsAgree, WrittenOnce, OrderKept, SequencesGapless, NoTruncationSeen",
             "the offsets that an unclean election has dropped, or that min.insync.replicas replicas have lost",

@@ -82,7 +82,7 @@ public final class FaultSwarm {
                 drawn.add(kind);
             }
         }
-        this.kinds = List.copyOf(drawn);
+        this.kinds = new ArrayList<>(drawn);
         this.meanGapMs = 300 * Math.pow(30, random.nextDouble());
         this.meanDurationMs = 50 * Math.pow(100, random.nextDouble());
         network.quality(drawQuality());
@@ -124,9 +124,10 @@ public final class FaultSwarm {
         clientMachines = List.copyOf(clients);
     }
 
-    /// Limits the mean time between two faults.
-    public void limitMeanGapMs(long limitMs) {
-        meanGapMs = Math.min(meanGapMs, limitMs);
+    /// Limits the mean time between two faults, and makes about a third of them of one kind.
+    public void concentrateOn(FaultKind kind, long meanGapMsMax) {
+        kinds.addAll(Collections.nCopies(1 + kinds.size() / 3, kind));
+        meanGapMs = Math.min(meanGapMs, meanGapMsMax);
     }
 
     public void begin() {
@@ -171,15 +172,19 @@ public final class FaultSwarm {
         if (delegate == null) {
             inject(kind, victim);
         } else if (delegate.test(victim)) {
+            note(kind, victim);
             recoverLater(victim);
-        } else {
-            return;
         }
+    }
+
+    private void note(FaultKind kind, SimMachine victim) {
         injected.add(kind);
         notes.accept(kind + " " + victim);
     }
 
-    private void inject(FaultKind kind, SimMachine victim) {
+    /// Injects one more fault now, without its delegate.
+    public void inject(FaultKind kind, SimMachine victim) {
+        note(kind, victim);
         switch (kind) {
             case KILL -> {
                 victim.kill();

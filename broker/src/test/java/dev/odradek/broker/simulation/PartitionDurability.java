@@ -271,6 +271,11 @@ final class PartitionDurability {
                                 .noneMatch(id -> id != brokerId && exposure.isImpaired(id)));
     }
 
+    boolean isEligible(int brokerId) {
+        return registration != null
+                && (registration.isr().contains(brokerId) || registration.elr().contains(brokerId));
+    }
+
     boolean isCompacted() {
         return isCompacted;
     }

@@ -44,7 +44,7 @@ enum Preset {
                     entry(Trait.ONE_CONTROLLER, 75),
                     entry(Trait.METADATA_DIR, 60),
                     entry(Trait.FLUSHES, 20),
-                    entry(Trait.SMALL_SEGMENTS, 50),
+                    entry(Trait.SMALL_SEGMENTS, 70),
                     entry(Trait.RECORD_DELETIONS, 35))),
     TIERING(
             12_000,

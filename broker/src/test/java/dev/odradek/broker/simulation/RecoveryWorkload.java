@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 /// every partition again from every replica.
 final class RecoveryWorkload implements Workload {
     private static final long CHECK_MS = 100;
-    private static final long FREQUENT_GAP_MS = 500;
 
     private final SimCluster cluster;
     private final Topics topics;
@@ -25,9 +24,7 @@ final class RecoveryWorkload implements Workload {
         var damage = new LogDamage(cluster, topics);
         this.cluster = cluster;
         this.topics = topics;
-        if (scenario.has(Trait.FREQUENT_FAULTS)) {
-            cluster.faults.limitMeanGapMs(FREQUENT_GAP_MS);
-        }
+
         this.faults = new StorageFaults(cluster, scenario, damage);
         this.runbooks = new Runbooks(cluster, topics.admin, damage);
         this.producer =

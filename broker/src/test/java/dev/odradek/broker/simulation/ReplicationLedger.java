@@ -221,7 +221,11 @@ final class ReplicationLedger {
         PartitionDurability known = seen.known;
         PartitionLog log = partition.log();
         if (highWatermark < seen.peak
-                && Exemption.PERMITTED_LOSS.appliesIf(known.isLost(seen.peak - 1, 0))) {
+                && (Exemption.PERMITTED_LOSS.appliesIf(known.isLost(seen.peak - 1, 0))
+                        || Exemption.COMPACTED_COPY_RESTARTS.appliesIf(
+                                known.isCompacted()
+                                        && log.logStartOffset() == log.logEndOffset()
+                                        && !known.isEligible(node.id)))) {
             seen.peak = highWatermark;
         }
         check(

@@ -125,7 +125,7 @@ record Scenario(Set<Trait> traits, ClusterPlan layout, long faultsMs) {
             setup.settings.put("log.dirs", "/disk0,/disk1");
         }
         if (has(Trait.SMALL_SEGMENTS)) {
-            setup.topicConfigs.put("internal.segment.bytes", "2000");
+            setup.topicConfigs.put("internal.segment.bytes", "1500");
         }
         if (has(Trait.SHORT_TIMEOUTS) && !has(Trait.CALM)) {
             setup.settings.put("log.dir.failure.timeout.ms", "3000");

@@ -1,6 +1,7 @@
 package dev.odradek.broker.simulation;
 
 import dev.odradek.sim.FaultKind;
+import dev.odradek.sim.SimMachine;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -12,6 +13,14 @@ import java.util.function.Predicate;
 /// Injects the faults of [FaultSwarm] that destroy data. Without [Trait#DATA_LOSS] they hit one
 /// machine at a time, because a run that loses nothing checks the most.
 final class StorageFaults {
+    private static final long FREQUENT_GAP_MS = 600;
+    private static final List<FaultKind> FREQUENT_KINDS =
+            List.of(
+                    FaultKind.POWER_CUT,
+                    FaultKind.REPLACED_DISK,
+                    FaultKind.DAMAGED_FILE,
+                    FaultKind.DAMAGED_FILE);
+
     private final SimCluster cluster;
     private final SplittableRandom random;
     private final MetadataLosses metadata;
@@ -24,6 +33,10 @@ final class StorageFaults {
         this.metadata = new MetadataLosses(cluster);
         this.damage = damage;
         this.hitsAnyMachine = scenario.has(Trait.DATA_LOSS);
+        if (scenario.has(Trait.FREQUENT_FAULTS) && !scenario.has(Trait.CALM)) {
+            cluster.faults.concentrateOn(
+                    FREQUENT_KINDS.get(random.nextInt(FREQUENT_KINDS.size())), FREQUENT_GAP_MS);
+        }
     }
 
     /// Returns the kinds of fault from which a scenario draws.
@@ -46,10 +59,26 @@ final class StorageFaults {
     private void delegate(FaultKind kind, Predicate<ClusterNode> injector) {
         cluster.faults.delegate(
                 kind,
-                machine ->
-                        cluster.state.nodes().stream()
-                                .filter(node -> node.machine.equals(machine) && mayHit(node))
-                                .anyMatch(injector));
+                machine -> {
+                    boolean isInjected =
+                            cluster.state.nodes().stream()
+                                    .filter(node -> node.machine.equals(machine) && mayHit(node))
+                                    .anyMatch(injector);
+                    if (isInjected && random.nextInt(4) == 0) {
+                        crashBrokersOtherThan(machine);
+                    }
+                    return isInjected;
+                });
+    }
+
+    /// Gives the broker that has lost data a chance to be elected.
+    private void crashBrokersOtherThan(SimMachine victim) {
+        FaultKind kind = random.nextBoolean() ? FaultKind.KILL : FaultKind.NEW_MOUNT;
+        for (ClusterNode node : cluster.fleet.presentBrokers()) {
+            if (!node.machine.equals(victim)) {
+                cluster.faults.inject(kind, node.machine);
+            }
+        }
     }
 
     private boolean mayHit(ClusterNode victim) {
@@ -95,9 +124,7 @@ final class StorageFaults {
         if (!isAvailable(node) || !node.isServing()) {
             return false;
         }
-        return (random.nextInt(5) == 0 || node.partitions().isEmpty())
-                ? metadata.damage(node)
-                : damage.inject(node);
+        return random.nextInt(6) == 0 ? metadata.damage(node) : damage.inject(node);
     }
 
     private boolean isAvailable(ClusterNode node) {

@@ -28,7 +28,7 @@ enum Trait {
     TOPIC_CHANGES(100),
     /// Any number of machines may lose their data at once.
     DATA_LOSS(25),
-    /// At least two faults per second on average, so that they overlap.
+    /// Faults are so frequent that they overlap, and many of them destroy data.
     FREQUENT_FAULTS(10),
     /// One more producer uses `acks=1`.
     ACKS_ONE(40),
