@@ -355,6 +355,20 @@ public final class ProducerStates {
         snapshots.addAll(offsets);
     }
 
+    /// Hides a snapshot and the later ones from [#reload], which would delete them.
+    ///
+    /// @return their offsets, for [#addSnapshots]; empty if there is no snapshot at `offset`
+    public List<Long> setAsideSnapshotsFrom(long offset) {
+        List<Long> later =
+                snapshots.contains(offset) ? List.copyOf(snapshots.tailSet(offset)) : List.of();
+        later.forEach(snapshots::remove);
+        return later;
+    }
+
+    public void addSnapshots(Collection<Long> offsets) {
+        snapshots.addAll(offsets);
+    }
+
     public boolean hasSnapshots() {
         return !snapshots.isEmpty();
     }

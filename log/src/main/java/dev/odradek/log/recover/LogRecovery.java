@@ -407,6 +407,8 @@ public final class LogRecovery {
 
     /// Rebuilds the indexes of a flushed, closed segment around any damage.
     private void rebuild(Segment segment, long nextBaseOffset) throws IOException {
+        // The snapshot after the segment also covers the batches that the damage has destroyed.
+        List<Long> laterSnapshots = producers.setAsideSnapshotsFrom(nextBaseOffset);
         startScan(segment);
         SegmentRecovery.startRebuild(segment, true);
         int fileBytes = (int) disk.sizeBytes(segment.logFile());
@@ -432,6 +434,10 @@ public final class LogRecovery {
             SegmentRecovery.keepAbortedTransactions(segment, nextBaseOffset);
         }
         SegmentRecovery.commitRebuild(segment);
+        if (!laterSnapshots.isEmpty()) {
+            producers.addSnapshots(laterSnapshots);
+            lastScanned = null;
+        }
     }
 
     private void startScan(Segment segment) throws IOException {
@@ -663,8 +669,8 @@ public final class LogRecovery {
 
     private void finishProducers(long startOffset, long endOffset, boolean scanned)
             throws IOException {
-        boolean neverHadSnapshots = trust == Trust.CLEAN_STOP && !producers.hasSnapshots();
-        if (neverHadSnapshots) {
+        // A scan deletes snapshots, and leaves the state at the end of its segment.
+        if (trust == Trust.CLEAN_STOP && !producers.hasSnapshots() && lastScanned == null) {
             // A clean shutdown leaves a snapshot unless there was no producer state.
             producers.endOffset(endOffset);
         } else {

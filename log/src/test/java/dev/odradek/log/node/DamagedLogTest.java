@@ -337,4 +337,31 @@ final class DamagedLogTest {
         node.start();
         assertThat(index).hasBinaryContent(entries);
     }
+
+    private void appendAsProducer(long producerId) {
+        log.appendAsLeader(
+                batch().at(NOW_MS).producer(producerId, 0, 0).ofSize(1, 100),
+                0,
+                AppendOrigin.CLIENT);
+    }
+
+    @Test
+    void rebuiltIndexOfFirstSegmentKeepsLaterProducers() throws IOException {
+        appendAsProducer(7);
+        node.stop();
+        Files.delete(file(0, Kind.OFFSET_INDEX));
+
+        assertThat(node.start().hasProducer(7)).isTrue();
+    }
+
+    @Test
+    void snapshotKeepsProducersOfDamagedSegment() throws IOException {
+        appendAsProducer(7);
+        log.roll();
+        appendAsProducer(8);
+        node.stop();
+        Damage.EMPTIED.apply(file(40, Kind.LOG));
+
+        assertThat(node.start().producerCount()).isEqualTo(2);
+    }
 }
