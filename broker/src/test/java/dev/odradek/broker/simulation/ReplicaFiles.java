@@ -3,6 +3,7 @@ package dev.odradek.broker.simulation;
 import static java.util.Objects.requireNonNull;
 
 import dev.odradek.log.PartitionLog;
+import dev.odradek.log.checkpoint.PartitionMetadata;
 import dev.odradek.log.segment.PartitionDirectoryName;
 import dev.odradek.sim.SimDisk;
 import dev.odradek.wire.TopicPartition;
@@ -83,7 +84,10 @@ final class ReplicaFiles {
     static long intactEnd(ClusterNode node, TopicPartition partition, LongToIntFunction epochs) {
         SimDisk disk = node.machine.disk();
         Path directory = directory(node, partition);
-        List<Path> segments = directory == null ? List.of() : segments(disk, directory);
+        List<Path> segments =
+                (directory == null || !hasTopicId(disk, directory))
+                        ? List.of()
+                        : segments(disk, directory);
         long end = segments.isEmpty() ? 0 : baseOffset(segments.getFirst());
         for (Path segment : segments) {
             if (baseOffset(segment) > end) {
@@ -107,6 +111,14 @@ final class ReplicaFiles {
             }
         }
         return end;
+    }
+
+    /// The first flush of a log makes its topic ID durable. Without that, its records belong to no
+    /// topic.
+    private static boolean hasTopicId(SimDisk disk, Path directory) {
+        return disk.peek(directory.resolve(PartitionMetadata.FILE_NAME)) instanceof byte[] content
+                && content.length > 0
+                && content[0] != 0;
     }
 
     static long baseOffset(Path segment) {

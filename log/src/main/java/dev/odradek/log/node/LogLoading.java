@@ -206,7 +206,12 @@ final class LogLoading {
             if (partition.topic().equals(InternalTopics.CLUSTER_METADATA)) {
                 continue;
             }
-            if (parsed.purpose() != Purpose.FUTURE) {
+            // A deleted or stray directory may be that of an earlier replica. It explains a
+            // checkpoint only
+            // if a crash may have come between the deletion and the next checkpoint.
+            if (parsed.purpose() == Purpose.CURRENT
+                    || (parsed.purpose() == Purpose.DELETE
+                            && directory.trust() != Trust.CLEAN_STOP)) {
                 losses.onFound(partition);
             }
             switch (parsed.purpose()) {

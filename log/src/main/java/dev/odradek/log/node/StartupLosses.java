@@ -28,7 +28,7 @@ final class StartupLosses {
         });
     }
 
-    /// Notes a partition whose directory exists, or was renamed on purpose.
+    /// Notes a partition whose directory exists, or was deleted on purpose.
     void onFound(TopicPartition partition) {
         found.add(partition);
     }

@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests when a node may report its previous broker epoch, which keeps its replicas electable.
 final class StartupLossesTest {
@@ -53,6 +55,17 @@ final class StartupLossesTest {
     }
 
     @Test
+    void partitionDeletedBeforeCleanShutdownIsNoLoss() {
+        node.log().maintenance().flush();
+        node.directories.checkpoints().writeRecoveryPoints();
+        node.directories.checkpoints().writeHighWatermarks();
+        node.directories.delete(MovingNode.ORDERS);
+        node.directories.close(EPOCH);
+
+        assertThat(killAndOpen()).isEqualTo(EPOCH);
+    }
+
+    @Test
     void flippedBitIsALoss() throws IOException {
         node.disk.flipBit(SEGMENT, node.mount.sizeBytes(SEGMENT) * 8 - 1);
 
@@ -75,6 +88,22 @@ final class StartupLossesTest {
         node.mount.deleteTree(PARTITION);
 
         assertLossOutlastsRestarts();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"delete, true", "stray, true", "stray, false"})
+    void earlierReplicaDoesNotHideMissingDirectory(String suffix, boolean isClean)
+            throws IOException {
+        node.log().maintenance().flush();
+        node.directories.checkpoints().writeRecoveryPoints();
+        if (isClean) {
+            node.directories.close(EPOCH);
+        }
+        node.mount.createDirectories(
+                MovingNode.A.resolve("orders-0." + "0".repeat(32) + "-" + suffix));
+        node.mount.deleteTree(PARTITION);
+
+        assertThat(killAndOpen()).isEqualTo(-1);
     }
 
     @Test
