@@ -130,6 +130,10 @@ public enum Exemption {
 
     // Tiered storage
 
+    CLOCK_SET_BACK(
+            "TieringCatchesUp",
+            "Local retention of a replica whose oldest segment was written later than its broker's clock now shows",
+            "Neither the timestamps nor the file tell the segment's age"),
     READ_FROM_LOST_COPY(
             "CommittedRecordsReadable",
             "OFFSET_OUT_OF_RANGE from a broker whose replica was replaced or cut during the read",

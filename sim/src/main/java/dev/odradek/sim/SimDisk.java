@@ -369,6 +369,11 @@ public final class SimDisk {
         return node(path) instanceof SimFile file ? file.liveContent() : null;
     }
 
+    /// Like [#peek], for the wall time of the last change of a file; -1 if there is no such file.
+    public synchronized long peekModifiedMs(Path path) {
+        return node(path) instanceof SimFile file ? file.modifiedMs : -1;
+    }
+
     /// Like [#peek], for the sorted names in a directory. Empty if there is no such directory.
     public synchronized List<String> peekNames(Path directory) {
         return node(directory) instanceof SimDirectory found

@@ -9,6 +9,7 @@ import dev.odradek.log.remote.SegmentState;
 import dev.odradek.log.remote.TierCoverage;
 import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NamedInvariant;
+import dev.odradek.sim.SimDisk;
 import dev.odradek.sim.ViolationException;
 import java.util.HashMap;
 import java.util.Map;
@@ -115,6 +116,13 @@ final class HealedTier {
         }
     }
 
+    private static boolean isFirstSegmentNewerThan(Replica replica, long wallMs) {
+        SimDisk disk = replica.node().machine.disk();
+        return ReplicaFiles.segments(disk, replica.log().directory()).stream()
+                .limit(1)
+                .anyMatch(file -> disk.peekModifiedMs(file) > wallMs);
+    }
+
     /// Only whole segments are deleted, and those of a follower need not end where the leader's do.
     /// A timestamp in the future delays only the total retention.
     private void checkRetention(
@@ -140,7 +148,9 @@ final class HealedTier {
         }
         long excessBytes = keptPosition - committed.bytesBefore(start);
         ViolationException.check(
-                excessBytes <= 2L * plan.segmentBytes(),
+                excessBytes <= 2L * plan.segmentBytes()
+                        || Exemption.CLOCK_SET_BACK.appliesIf(
+                                isLocal && isFirstSegmentNewerThan(replica, nowMs)),
                 CATCHES_UP,
                 "%s exceeds its %s by %d bytes",
                 replica,
