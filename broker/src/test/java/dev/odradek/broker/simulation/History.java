@@ -194,7 +194,18 @@ final class History implements PartitionReader.Sink {
 
     /// Whether every value known to be in the log has been read.
     boolean isAllRead() {
-        return partitions.keySet().stream().allMatch(each -> endsBefore(each, readTo(each)));
+        return partitions.keySet().stream()
+                .allMatch(each -> endsBefore(each, readTo(each)) && isReadSinceLoss(each));
+    }
+
+    /// The position of a consumer means nothing until it has noticed the last loss.
+    private boolean isReadSinceLoss(TopicPartition partition) {
+        Partition known = of(partition);
+        return missing.losses(partition) == 0
+                || known.valueAt.reversed().entrySet().stream()
+                        .filter(each -> !mayBeMissing(partition, each.getValue(), each.getKey()))
+                        .limit(1)
+                        .allMatch(each -> known.valuesRead.contains(each.getValue()));
     }
 
     /// Whether another reader has read every value known to be in the log.

@@ -22,7 +22,7 @@ final class PlantedLossBugs {
                                     dropCall("log.node.StartupLosses", "onTruncated", "add"),
                                     dropCall("log.node.StartupLosses", "onLoaded", "add"),
                                     dropCall("log.node.StartupLosses", "finish", "addAll"))
-                            .foundBy(ReplicationLedger.LEADER_COMPLETENESS, 1, SEARCH),
+                            .foundBy(ReplicationLedger.LEADER_COMPLETENESS, 10, LONG),
                     bug(8, "LAST_LEADER_ELECTED_UNCOMPARED")
                             .describedAs(
                                     "the last leader is elected after a power loss, although the others have only crashed")
@@ -32,7 +32,7 @@ final class PlantedLossBugs {
                                             "electedByLogs",
                                             "choose",
                                             "broker.simulation.PlantedLosses#nominee"))
-                            .foundBy(ReplicationLedger.LEADER_COMPLETENESS, 1, SEARCH),
+                            .foundBy(ReplicationLedger.LEADER_COMPLETENESS, 10, LONG),
                     bug(26, "DAMAGE_TAKEN_FOR_A_SEGMENT_END")
                             .describedAs("a read skips the rest of a damaged segment")
                             .plantedBy(
@@ -41,7 +41,7 @@ final class PlantedLossBugs {
                                             "checkIntact",
                                             "hasEndedEarly"),
                                     dropCall("log.LogReader", "tryRead", "hasIndexed"))
-                            .foundBy(PartitionReader.NO_OFFSET_SKIPPED, 1, SEARCH),
+                            .foundBy(PartitionReader.NO_OFFSET_SKIPPED, 176, SEARCH),
                     bug(26, "METADATA_DAMAGE_TAKEN_FOR_A_TORN_WRITE")
                             .describedAs("one flipped bit erases all later metadata of a voter")
                             .plantedBy(
@@ -63,7 +63,7 @@ final class PlantedLossBugs {
                                     "a planned leader change loses records that were acknowledged with acks=1")
                             .plantedBy(
                                     dropLoad("broker.partition.Handover", "isHolding", "isHolding"))
-                            .foundBy(History.ACKNOWLEDGED_KEPT, 1, SEARCH));
+                            .foundBy(History.ACKNOWLEDGED_KEPT, 16, LONG));
 
     private PlantedLossBugs() {}
 }

@@ -1,5 +1,6 @@
 package dev.odradek.broker.simulation;
 
+import dev.odradek.metadata.Feature;
 import dev.odradek.sim.MetadataOrder;
 import java.util.ArrayList;
 import java.util.List;
@@ -123,6 +124,9 @@ record Scenario(Set<Trait> traits, ClusterPlan layout, long faultsMs) {
         }
         if (has(Trait.TWO_LOG_DIRS)) {
             setup.settings.put("log.dirs", "/disk0,/disk1");
+        }
+        if (has(Trait.NO_ELR)) {
+            setup.levels.remove(Feature.ELIGIBLE_LEADER_REPLICAS_VERSION.featureName());
         }
         if (has(Trait.SMALL_SEGMENTS)) {
             setup.topicConfigs.put("internal.segment.bytes", "1500");

@@ -28,6 +28,8 @@ enum Trait {
     TOPIC_CHANGES(100),
     /// Any number of machines may lose their data at once.
     DATA_LOSS(25),
+    /// The eligible leader replicas feature is off, unless an upgrade chooses the levels.
+    NO_ELR(8),
     /// Faults are so frequent that they overlap, and many of them destroy data.
     FREQUENT_FAULTS(10),
     /// One more producer uses `acks=1`.
