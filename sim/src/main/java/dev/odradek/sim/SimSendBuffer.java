@@ -17,13 +17,14 @@ import java.util.random.RandomGenerator;
 /// | the peer | the buffer is full | until |
 /// | --- | --- | --- |
 /// | reads slowly | once in every frame | its read delay has passed |
-/// | is paused or cut off | in half of the large frames | it can read again |
+/// | is paused or cut off | in most large frames | it can read again |
 /// | is healthy | in a few large frames, several times | a millisecond later |
 public final class SimSendBuffer {
     /// Heartbeats and votes are smaller.
     private static final int LARGE_FRAME_BYTES = 128;
 
     private static final int HEALTHY_FRAMES_PER_SPLIT = 16;
+    private static final int STALLED_FRAMES_PER_FIT = 8;
     private static final int STOPS_PER_FRAME_MAX = 3;
     private static final long PROBE_MS_MAX = 200;
 
@@ -70,7 +71,9 @@ public final class SimSendBuffer {
         if (delayMs > 0) {
             stops.add(new Stop(random.nextLong(start + 1, announced), delayMs));
         } else if (sizeBytes >= LARGE_FRAME_BYTES
-                && random.nextInt(socket.isPeerStalled() ? 2 : HEALTHY_FRAMES_PER_SPLIT) == 0) {
+                && (socket.isPeerStalled()
+                        ? random.nextInt(STALLED_FRAMES_PER_FIT) > 0
+                        : random.nextInt(HEALTHY_FRAMES_PER_SPLIT) == 0)) {
             random.longs(1 + random.nextInt(STOPS_PER_FRAME_MAX), start + 1, announced)
                     .sorted()
                     .forEach(position -> stops.add(new Stop(position, 1)));

@@ -24,6 +24,7 @@ enum Preset {
             Map.ofEntries(
                     entry(Trait.QUOTAS, 70),
                     entry(Trait.STALE_FOLLOWERS, 70),
+                    entry(Trait.TWO_REPLICAS, 5),
                     entry(Trait.SHORT_TIMEOUTS, 70),
                     entry(Trait.ONE_CONTROLLER, 100),
                     entry(Trait.TOPIC_CHANGES, 30),

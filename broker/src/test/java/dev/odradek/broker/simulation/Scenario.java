@@ -157,7 +157,7 @@ record Scenario(Set<Trait> traits, ClusterPlan layout, long faultsMs) {
                         workloads.add(TransactionWorkload.plan(this, setup, random.split()));
                 case RECORD_DELETIONS -> workloads.add(RecordDeletions::ofReadRecords);
                 case QUOTAS -> workloads.add(QuotaWorkload.plan(setup));
-                case STALE_FOLLOWERS -> workloads.add(StaleFollowers::new);
+                case STALE_FOLLOWERS -> workloads.add(StaleFollowers.plan(setup));
                 case GROUPS -> workloads.add(GroupWorkload::new);
                 case SHARE_GROUPS -> workloads.add(ShareWorkload.plan(this, setup));
                 case COMPACTION -> workloads.add(CompactionWorkload.plan(this, setup));

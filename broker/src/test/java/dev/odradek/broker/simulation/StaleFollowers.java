@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// Meanwhile the old leader truncates records that only these two have, and appends others,
 /// possibly under a fetch response that it has begun to send (KAFKA-18723).
 final class StaleFollowers implements Workload {
-    private static final long GAP_MS_MAX = 3_000;
+    private static final long GAP_MS_MAX = 1_000;
     private static final long STEP_MS_MAX = 300;
     private static final long POLL_MS = 50;
 
@@ -33,7 +33,13 @@ final class StaleFollowers implements Workload {
     private final SplittableRandom random;
     private boolean isStopped;
 
-    StaleFollowers(SimCluster cluster, Topics topics) {
+    static Factory plan(ClusterSetup setup) {
+        // With the default, the follower's fetch outlasts the election.
+        setup.settings.remove("replica.socket.timeout.ms");
+        return StaleFollowers::new;
+    }
+
+    private StaleFollowers(SimCluster cluster, Topics topics) {
         this.cluster = cluster;
         this.topics = topics;
         this.random = cluster.newRandom();
