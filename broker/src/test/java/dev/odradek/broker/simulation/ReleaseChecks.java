@@ -28,10 +28,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /// The invariants of a cluster with nodes of older releases. Records are checked as they are
 /// replicated, against the table of Kafka's releases rather than the levels in production code.
 final class ReleaseChecks {
+    private static final Pattern NUMBER = Pattern.compile("\\d+");
+
     /// No request has an API or version that its receiver lacks, in an envelope either.
     static final NamedInvariant REQUESTS_WITHIN_VERSIONS =
             NamedInvariant.of("RequestsWithinPeerVersions");
@@ -81,9 +84,9 @@ final class ReleaseChecks {
         onFailure.accept(violation);
     }
 
-    /// @param clientId ends with the ID of a node, or with 0 for a client
+    /// @param clientId its last number is the ID of a node, or 0 for a client
     ReleaseProfile releaseOf(String clientId) {
-        int id = Integer.parseInt(clientId.substring(clientId.lastIndexOf('-') + 1));
+        int id = Integer.parseInt(NUMBER.matcher(clientId).results().toList().getLast().group());
         return id == 0 ? ReleaseProfile.REFERENCE : cluster.nodes().get(id - 1).release();
     }
 

@@ -77,7 +77,7 @@ final class ReleaseFilter implements FrameFilter {
     @Override
     public ByteBuf onResponse(ByteBuf frame) {
         RequestHeader request = requireNonNull(inFlight.remove(frame.getInt(frame.readerIndex())));
-        ReleaseProfile sender = checks.releaseOf(requireNonNull(request.clientId()));
+
         if (keyOf(request) == ApiKey.FETCH) {
             checks.onFetched(role, read(Apis.FETCH, request, frame));
         }
@@ -85,6 +85,7 @@ final class ReleaseFilter implements FrameFilter {
             return frame;
         }
         ApiVersionsResponse response = read(Apis.API_VERSIONS, request, frame);
+        ReleaseProfile sender = checks.releaseOf(requireNonNull(request.clientId()));
         response.apiKeys(common(response.apiKeys(), sender));
         var writer = new MessageWriter(Unpooled.buffer());
         writer.writeInt(request.correlationId());
