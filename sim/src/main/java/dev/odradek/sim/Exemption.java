@@ -161,6 +161,11 @@ public enum Exemption {
 
     // The balancer
 
+    FETCH_ABOVE_HIGH_WATERMARK(
+            "MovesArePaced",
+            "The receiver's limit, for a replica that has reached its leader's high watermark",
+            "A Kafka leader would add it to the ISR. The sender's limit still applies"),
+
     WHOLE_RACK_VACATED(
             "MovesKeepRacks",
             "A replica leaves a rack whose brokers are all drained or dead",

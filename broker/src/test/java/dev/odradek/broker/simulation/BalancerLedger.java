@@ -91,13 +91,12 @@ final class BalancerLedger {
     void inspect() {
         disks.inspect();
         tail.poll();
-        pace.inspect();
+        pace.inspect(clock.monotonicMs());
     }
 
     /// Must be called several times per second.
     void sample() {
         disks.sample(clock.monotonicMs());
-        pace.sample(clock.monotonicMs());
     }
 
     void onFaultsEnded() {

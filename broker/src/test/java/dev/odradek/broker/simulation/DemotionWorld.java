@@ -80,6 +80,12 @@ final class DemotionWorld implements AutoCloseable {
         await("the topic is filled", TIMEOUT_MS, producer::isDone);
     }
 
+    /// Checks the rate of all later copies.
+    void checkPace() {
+        var pace = new PaceCheck(cluster.fleet, cluster.events);
+        cluster.timeline.afterEachStep(() -> pace.inspect(cluster.clock.monotonicMs()));
+    }
+
     /// @param number from 0
     ClusterNode broker(int number) {
         return cluster.state.nodes().get(plan.brokerIds().get(number) - 1);

@@ -69,6 +69,7 @@ class EvacuationSpeedTest {
             // The brokers report the sizes meanwhile.
             world.runFor(10_000);
 
+            world.checkPace();
             cause.accept(world);
 
             world.await("a move starts", 30_000, () -> isReassigning(world));

@@ -1,128 +1,195 @@
 package dev.odradek.broker.simulation;
 
+import dev.odradek.broker.partition.Leadership;
 import dev.odradek.broker.partition.Partition;
-import dev.odradek.metadata.ClusterImage;
+import dev.odradek.log.PartitionLog;
 import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NamedInvariant;
+import dev.odradek.sim.SimProcess;
 import dev.odradek.sim.ViolationException;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
-/// Measures how fast the replicas that are being added to each broker grow, and checks the rate.
+/// Charges each fetch of an added replica's backlog to the sender and the receiver, and checks
+/// their rates. The backlog is what the leader had when the copy began.
 final class PaceCheck {
     static final NamedInvariant MOVES_ARE_PACED = NamedInvariant.of("MovesArePaced");
 
-    // A broker may save up its allowance for this long, and overdraw it by one round of fetches.
-    private static final long BURST_MS = 1_000;
+    // A broker makes up for delays of this length.
+    private static final long BURST_MS = 100;
 
     private final Fleet fleet;
     private final EventCounts events;
-    private final Map<ClusterNode, Long> debtBytes = new HashMap<>();
-    private Map<Partition, Progress> copies = Map.of();
-    // A replica at the high watermark may join the ISR, so it is not paced until the leader has
-    // left it behind again, which these samples are too coarse to show.
-    private final Set<Partition> caughtUp = new HashSet<>();
-    private long sampledMs;
+    private final Map<Partition, Copy> copies = new LinkedHashMap<>();
+    private final Map<Limit, Account> accounts = new HashMap<>();
 
-    private record Progress(int brokerId, long copiedBytes, long totalBytes) {}
+    /// A restart or another rate starts a new account.
+    private record Limit(SimProcess process, boolean isSender, long bytesPerSecond) {}
+
+    private static final class Account {
+        double debtBytes;
+        // Earned by the writes to the copied partitions.
+        double creditBytes;
+        long chargedMs;
+        // Each replica may have one response in flight.
+        long replicasMax;
+        long responseBytesMax;
+    }
+
+    /// The state of a log after the previous step.
+    private record Position(long endOffset, long highWatermark, long sizeBytes) {
+        static Position of(Partition replica) {
+            PartitionLog log = replica.log();
+            return new Position(log.logEndOffset(), log.highWatermark(), log.sizeBytes());
+        }
+    }
 
     PaceCheck(Fleet fleet, EventCounts events) {
         this.fleet = fleet;
         this.events = events;
     }
 
-    /// Runs after each step, because a replica may be beyond an old high watermark only briefly.
-    void inspect() {
-        copies.forEach((replica, progress) -> {
-            if (hasPassedHighWatermark(replica) && replica.isAdding(progress.brokerId())) {
-                caughtUp.add(replica);
-            }
-        });
-    }
-
-    void sample(long nowMs) {
-        Map<Partition, Progress> current = new HashMap<>();
-        for (ClusterNode node : fleet.presentBrokers()) {
-            ClusterImage image = node.image();
-            long excessBytes = 0;
-            int count = 0;
+    /// Must be called after each step.
+    void inspect(long nowMs) {
+        copies.values().removeIf(Copy::hasEnded);
+        copies.values().forEach(copy -> copy.inspect(nowMs));
+        for (ClusterNode node : fleet.all()) {
             for (Partition replica : node.partitions()) {
-                Progress earlier = copies.get(replica);
-                boolean isCopying = isBeingAdded(image, node, replica);
-                boolean isExempt = caughtUp.contains(replica) || hasPassedHighWatermark(replica);
-                if (!isCopying) {
-                    caughtUp.remove(replica);
-                } else if (isExempt) {
-                    caughtUp.add(replica);
-                }
-                if ((isCopying || earlier != null) && !isExempt) {
-                    var now =
-                            new Progress(node.id, replica.log().sizeBytes(), largestBytes(replica));
-                    excessBytes += now.copiedBytes();
-                    if (earlier != null) {
-                        long writtenBytes = Math.max(0, now.totalBytes() - earlier.totalBytes());
-                        excessBytes -= earlier.copiedBytes() + writtenBytes;
-                    } else {
-                        // The log may predate a restart.
-                        excessBytes -= now.copiedBytes();
-                    }
-                    count++;
-                    if (isCopying) {
-                        current.put(replica, now);
-                    }
+                if (isJoining(node, replica, node.id) && !copies.containsKey(replica)) {
+                    follow(node, replica);
                 }
             }
-            check(node, count, excessBytes, nowMs - sampledMs);
         }
-        copies = current;
-        sampledMs = nowMs;
     }
 
-    private static boolean isBeingAdded(ClusterImage image, ClusterNode node, Partition replica) {
-        PartitionRegistration partition =
-                image.topics().partition(replica.topicId(), replica.topicPartition().partition());
-        return partition != null
-                && partition.addingReplicas().contains(node.id)
-                && !partition.isr().contains(node.id)
-                && RequestedBalance.of(image).acts();
-    }
+    private static boolean isJoining(ClusterNode host, Partition local, int brokerId) {
+return local.isAdding(brokerId) && host.image().topics().partition(local.topicId(), local.topicPartition().partition()) instanceof PartitionRegistration known && known.isJoining(brokerId);
+}
 
-    /// This happens early in a copy if the leader has restarted with an old high watermark.
-    private static boolean hasPassedHighWatermark(Partition replica) {
-        return replica.log().highWatermark() < replica.log().logEndOffset();
-    }
-
-    private long largestBytes(Partition replica) {
-        return fleet.presentBrokers().stream()
-                .flatMap(node -> node.partitions().stream())
-                .filter(other -> other.topicPartition().equals(replica.topicPartition()))
-                .mapToLong(other -> other.log().sizeBytes())
-                .max()
-                .orElse(0);
-    }
-
-    private void check(ClusterNode node, int count, long excessBytes, long elapsedMs) {
-        var settings = count == 0 ? null : RequestedBalance.of(node.image());
-        if (settings == null || !settings.acts()) {
-            debtBytes.remove(node);
+private void follow(ClusterNode receiver, Partition replica) {
+        if (replica.leadership().leaderId() == PartitionRegistration.NO_LEADER) {
             return;
         }
-        long rate = settings.bytesPerSecond();
-        long debt =
+        ClusterNode sender = fleet.node(replica.leadership().leaderId());
+        for (Partition source : sender.partitions()) {
+            if (source.topicId().equals(replica.topicId())
+                    && source.topicPartition().equals(replica.topicPartition())) {
+                copies.put(replica, new Copy(sender, source, receiver, replica));
+            }
+        }
+    }
+
+    /// Returns null while the broker paces nothing.
+    private static @Nullable Limit limit(ClusterNode node, boolean isSender) {
+        RequestedBalance settings = RequestedBalance.of(node.image());
+        return settings.acts()
+                ? new Limit(node.machine.process(), isSender, settings.bytesPerSecond())
+                : null;
+    }
+
+    private void credit(ClusterNode node, boolean isSender, double sizeBytes) {
+        if (sizeBytes > 0 && limit(node, isSender) instanceof Limit limit) {
+            accounts.computeIfAbsent(limit, _ -> new Account()).creditBytes += sizeBytes;
+        }
+    }
+
+    private void charge(ClusterNode node, boolean isSender, long sizeBytes, long nowMs) {
+        if (!(limit(node, isSender) instanceof Limit limit)) {
+            return;
+        }
+        Account account = accounts.computeIfAbsent(limit, _ -> new Account());
+        double bytesPerMs = limit.bytesPerSecond / 1000.0;
+        account.debtBytes =
+                Math.max(0, account.debtBytes - bytesPerMs * (nowMs - account.chargedMs))
+                        + sizeBytes;
+        account.chargedMs = nowMs;
+        account.responseBytesMax = Math.max(account.responseBytesMax, sizeBytes);
+        account.replicasMax =
+                Math.max(
+                        account.replicasMax,
+                        copies.values().stream()
+                                .filter(copy -> node.equals(isSender ? copy.sender : copy.receiver))
+                                .count());
+        events.count(BalancerEvent.COPY_PACED);
+        double excessBytes =
                 Math.max(
                         0,
-                        debtBytes.getOrDefault(node, 0L) + excessBytes - rate * elapsedMs / 1000);
-        debtBytes.put(node, debt);
-        events.count(BalancerEvent.COPY_PACED, debt > 0 ? 1 : 0);
+                        account.debtBytes
+                                - bytesPerMs * BURST_MS
+                                - (account.replicasMax + 1) * account.responseBytesMax);
         ViolationException.check(
-                debt <= rate * BURST_MS / 1000 + (long) count * BalancerPlan.FETCH_BYTES,
+                excessBytes <= account.creditBytes,
                 MOVES_ARE_PACED,
-                "%s has copied %d bytes more than %d bytes per second allow, for %d replicas",
+                "%s has %s %.0f bytes more than %d bytes per second allow, for up to %d replicas",
                 node,
-                debt,
-                rate,
-                count);
+                isSender ? "sent" : "fetched",
+                account.debtBytes,
+                limit.bytesPerSecond,
+                account.replicasMax);
+        account.creditBytes -= excessBytes;
+        account.debtBytes -= excessBytes;
+    }
+
+    /// A replica that is being copied from one leader.
+    private final class Copy {
+        final ClusterNode sender;
+        final ClusterNode receiver;
+        private final Partition source;
+        private final Partition replica;
+        private final long backlogEnd;
+        private Position sent;
+        private Position received;
+        private long creditedOffset;
+        private double bytesPerOffsetMax;
+        private boolean hasReachedHighWatermark;
+
+        Copy(ClusterNode sender, Partition source, ClusterNode receiver, Partition replica) {
+            this.sender = sender;
+            this.source = source;
+            this.receiver = receiver;
+            this.replica = replica;
+            this.sent = Position.of(source);
+            this.received = Position.of(replica);
+            this.backlogEnd = sent.endOffset;
+            this.creditedOffset = sent.highWatermark;
+        }
+
+        boolean hasEnded() {
+            return !(source.leadership() instanceof Leadership.Leading)
+                    || source.leadership().epoch() != replica.leadership().epoch()
+                    || !isJoining(sender, source, receiver.id)
+                    || !isJoining(receiver, replica, receiver.id)
+                    || !sender.partitions().contains(source)
+                    || !receiver.partitions().contains(replica);
+        }
+
+        void inspect(long nowMs) {
+            Position leader = Position.of(source);
+            Position follower = Position.of(replica);
+            hasReachedHighWatermark |= received.endOffset >= sent.highWatermark;
+            long offsets = follower.endOffset - received.endOffset;
+            long sizeBytes = offsets > 0 ? follower.sizeBytes - received.sizeBytes : 0;
+            credit(sender, true, leader.sizeBytes - sent.sizeBytes);
+            if (sizeBytes > 0) {
+                // A follower estimates the writes from the high watermark.
+                bytesPerOffsetMax = Math.max(bytesPerOffsetMax, (double) sizeBytes / offsets);
+                credit(
+                        receiver,
+                        false,
+                        (leader.highWatermark - creditedOffset) * bytesPerOffsetMax);
+                creditedOffset = leader.highWatermark;
+            }
+            if (sizeBytes > 0 && received.endOffset < backlogEnd) {
+                charge(sender, true, sizeBytes, nowMs);
+                if (!Exemption.FETCH_ABOVE_HIGH_WATERMARK.appliesIf(hasReachedHighWatermark)) {
+                    charge(receiver, false, sizeBytes, nowMs);
+                }
+            }
+            sent = leader;
+            received = follower;
+        }
     }
 }

@@ -177,5 +177,13 @@ final class PlantedBalancerBugs {
                                     dropCall("balance.planner.DiskGoal$Relief", "plan", "report"))
                             .foundBy(HealedBalance.HEALED_OR_EXPLAINED, 2, LONG));
 
+    /// For a scripted drain, because the replicas of most random runs fit in a few fetches.
+    static final List<PlantedBug> IN_DRAIN =
+            List.of(
+                    bug(HARM, "COPIES_NOT_COUNTED")
+                            .describedAs("copied bytes are not charged to the rate limit")
+                            .plantedBy(dropCall("broker.partition.CopyBudget", "onCopied", "count"))
+                            .foundBy(PaceCheck.MOVES_ARE_PACED, 1, BUILD));
+
     private PlantedBalancerBugs() {}
 }

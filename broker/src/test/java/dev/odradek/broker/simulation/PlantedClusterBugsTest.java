@@ -24,6 +24,10 @@ class PlantedClusterBugsTest extends PlantedBugSuite {
                 cluster(Preset.SLOW, PlantedSlowBugs.ALL),
                 cluster(Preset.COMPACTION, PlantedCompactionBugs.ALL),
                 cluster(Preset.TIERING, PlantedTierBugs.ALL),
+                new Simulation(
+                        _ -> new EvacuationSpeedTest().drainKeepsAllTargetsBusy(),
+                        1,
+                        PlantedBalancerBugs.IN_DRAIN),
                 cluster(Preset.BALANCER, PlantedBalancerBugs.ALL));
     }
 

@@ -160,7 +160,7 @@ final class PartitionReader {
                 }
                 ReassignmentPace.Replica paced =
                         throttle.pace().find(partition, fetcher.replicaId());
-                if (paced != null && !mayDelayProducers(partition, fetcher, position)) {
+                if (paced != null && !mayDelayProducers(partition, fetcher.replicaId())) {
                     return readPaced(
                             paced,
                             requested,
@@ -207,12 +207,12 @@ final class PartitionReader {
         }
     }
 
-    /// Whether the high watermark may be waiting for the follower. It also waits for one that is
-    /// below it, if that follower has everything that the leader had at its previous fetch.
-    private static boolean mayDelayProducers(
-            Partition partition, Fetcher fetcher, FetchPosition position) {
-        return position.fetchOffset() >= partition.log().highWatermark()
-                || partition.isAboutToJoin(fetcher.replicaId());
+    /// Whether the high watermark waits for the follower, which depends on the log end. Having
+    /// reached the high watermark proves nothing, because that can be old or stuck.
+    private static boolean mayDelayProducers(Partition partition, int replicaId) {
+        return partition.isAboutToJoin(replicaId)
+                || (partition.leadership() instanceof Leadership.Leading leading
+                        && leading.maximalIsr().contains(replicaId));
     }
 
     /// Reads a small part of the backlog of a replica that is being added, if its pace allows.

@@ -232,6 +232,19 @@ class PacedReassignmentTest {
     }
 
     @ParameterizedTest
+    @EnumSource(names = {"LEADER", "BOTH"})
+    void pacesRecordsAboveAnOldHighWatermark(Side side) {
+        configure(side, BalancerMode.HEAL, RATE);
+        cluster.create(0, 1, 1, 2);
+        IntStream.range(0, 500).forEach(_ -> cluster.append(1, 0, "x".repeat(BATCH_BYTES)));
+        cluster.publish(ReplicaCluster.isr(0, 1, 2).addingReplicas(List.of(3)));
+        startCopying();
+
+        assertThat(bytesCopiedWithin(2_000)).isBetween(RATE * 1L, RATE * 3L);
+        assertThat(cluster.replica(1, 0).log().highWatermark()).isZero();
+    }
+
+    @ParameterizedTest
     @EnumSource
     void followsNewRateAtOnce(Side side) {
         configure(side, BalancerMode.HEAL, 1);
