@@ -81,6 +81,11 @@ public enum Exemption {
 
     // Producers and transactions
 
+    LAST_BATCH_MISSING(
+            "SequencesGapless",
+            "A sequence error after a transactional producer's last record in the partition was deleted or lost",
+            "The leader forgets the sequence with the record, as Kafka does"),
+
     COMPACTED_RECORDS_LOST(
             "CompactionKeepsLatestValues, AbortedRecordsUnread",
             "a compacted partition after a permitted loss",
@@ -134,6 +139,17 @@ public enum Exemption {
             "TieringCatchesUp",
             "Local retention of a replica whose oldest segment was written later than its broker's clock now shows",
             "Neither the timestamps nor the file tell the segment's age"),
+
+    INTERRUPTED_REMOTE_START(
+            "CommittedEpochsAgree",
+            "A replica outside the ISR and ELR has no epoch for its remote records, and no local record",
+            "It crashed while it started from remote storage, and will start again"),
+
+    MARKER_TRUNCATED_DURING_READ(
+            "AbortedRecordsUnread",
+            "Records of an open transaction, from a replica that has restarted or truncated since",
+            "It may have had the marker when it responded"),
+
     READ_FROM_LOST_COPY(
             "CommittedRecordsReadable",
             "OFFSET_OUT_OF_RANGE from a broker whose replica was replaced or cut during the read",

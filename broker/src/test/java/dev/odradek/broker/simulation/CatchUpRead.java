@@ -15,7 +15,10 @@ import dev.odradek.wire.message.FetchRequest;
 import dev.odradek.wire.message.FetchResponse;
 import dev.odradek.wire.message.FetchResponse.PartitionData;
 import dev.odradek.wire.record.BatchScanner;
+import dev.odradek.wire.record.ControlRecords;
+import dev.odradek.wire.record.EndTxnMarker;
 import dev.odradek.wire.record.RecordBatchView;
+import dev.odradek.wire.record.RecordCursor;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -48,8 +51,10 @@ final class CatchUpRead {
         final Replica replica;
         final long endOffset;
         long offset;
-        // The local log start offset when the last request was sent.
+        // The state of the log when the last request was sent.
         long localStart;
+        long logEnd;
+        int lastEpoch;
 
         Cursor(Replica replica, long offset) {
             this.replica = replica;
@@ -58,6 +63,19 @@ final class CatchUpRead {
             this.endOffset =
                     Math.min(
                             replica.log().localStartOffset() + 1, replica.log().lastStableOffset());
+        }
+
+        void onRequest() {
+            localStart = replica.log().localStartOffset();
+            logEnd = replica.log().logEndOffset();
+            lastEpoch = replica.log().epochs().epochForOffset(logEnd - 1);
+        }
+
+        /// Whether the log may have lost records since the last request.
+        boolean mayBeTruncated() {
+            return !replica.isCurrent()
+                    || replica.log().logEndOffset() < logEnd
+                    || replica.log().epochs().epochForOffset(logEnd - 1) != lastEpoch;
         }
 
         @Override
@@ -94,7 +112,7 @@ final class CatchUpRead {
             onEnd.run();
             return;
         }
-        cursors.forEach(cursor -> cursor.localStart = cursor.replica.log().localStartOffset());
+        cursors.forEach(Cursor::onRequest);
         client.send(
                 broker,
                 Apis.FETCH,
@@ -236,14 +254,15 @@ final class CatchUpRead {
                 "a fetch of %s returned %s",
                 cursor,
                 batch);
-        // A restarted replica takes a marker as final before it is replicated. The
-        // coordinator has decided by then.
-        boolean mayKnowOutcome =
+        Status status =
                 expected.status == Status.UNDECIDED
-                        && cursor.replica.log().logEndOffset() > partition.committed.endOffset();
-        if (isCommittedOnly && !mayKnowOutcome) {
+                        ? uncommittedOutcome(cursor.replica, expected)
+                        : expected.status;
+        if (isCommittedOnly
+                && !Exemption.MARKER_TRUNCATED_DURING_READ.appliesIf(
+                        status == Status.UNDECIDED && cursor.mayBeTruncated())) {
             ViolationException.check(
-                    isVisible == (expected.status == Status.VISIBLE),
+                    isVisible == (status == Status.VISIBLE),
                     isVisible
                             ? TransactionHistory.ABORTED_UNREAD
                             : TransactionHistory.COMMITTED_READ,
@@ -255,6 +274,29 @@ final class CatchUpRead {
                 events.count(TierEvent.REMOTE_READ_OF_ABORTED_RECORDS);
             }
         }
+    }
+
+    /// Returns the outcome according to a marker that only the replica has so far. A restarted
+    /// replica takes it as final, which is safe because the coordinator has decided.
+    private static Status uncommittedOutcome(Replica replica, CommittedLog.Batch open) {
+        List<Status> outcomes = new ArrayList<>();
+        try (var records = new RecordCursor(BYTES_MAX)) {
+            ReplicaFiles.scan(
+                    replica.node().machine.disk(),
+                    replica.log(),
+                    open.nextOffset,
+                    Long.MAX_VALUE,
+                    batch -> {
+                        if (batch.isControl()
+                                && batch.producerId() == open.producerId
+                                && records.open(batch).next()
+                                && ControlRecords.endTxnMarker(records)
+                                        instanceof EndTxnMarker marker) {
+                            outcomes.add(marker.committed() ? Status.VISIBLE : Status.ABORTED);
+                        }
+                    });
+        }
+        return outcomes.isEmpty() ? Status.UNDECIDED : outcomes.getFirst();
     }
 
     @Override

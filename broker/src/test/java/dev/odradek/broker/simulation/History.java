@@ -127,11 +127,6 @@ final class History implements PartitionReader.Sink {
         return of(partition).readTo;
     }
 
-    /// Whether a partition has expired records, and with them possibly the state of a producer.
-    boolean hasExpiredRecords(TopicPartition partition) {
-        return missing.retainedFrom(partition) > 0;
-    }
-
     /// Whether a committed value may be deleted or lost.
     ///
     /// @param offset negative if unknown

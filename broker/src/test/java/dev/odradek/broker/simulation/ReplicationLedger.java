@@ -244,8 +244,7 @@ final class ReplicationLedger {
                 checkInSync(node, partition, seen, leading, highWatermark);
             }
         }
-        // A tiered log that crashes while it restarts may claim remote records without epochs.
-        if (highWatermark > log.localStartOffset()) {
+        if (highWatermark > log.logStartOffset() && !isStartInterrupted(node, partition)) {
             int epoch = log.epochs().epochForOffset(highWatermark - 1);
             int expected =
                     highWatermark <= known.lineage.committed()
@@ -268,6 +267,20 @@ final class ReplicationLedger {
                                                 : "it was committed in epoch " + expected));
             }
         }
+    }
+
+    private static boolean isStartInterrupted(ClusterNode node, Partition partition) {
+        PartitionLog log = partition.log();
+        if (log.logEndOffset() > log.localStartOffset()
+                || log.epochs().epochForOffset(log.logEndOffset() - 1) >= 0) {
+            return false;
+        }
+        PartitionRegistration known =
+                node.image()
+                        .topics()
+                        .partition(partition.topicId(), partition.topicPartition().partition());
+        return Exemption.INTERRUPTED_REMOTE_START.appliesIf(
+                known == null || !(known.isr().contains(node.id) || known.elr().contains(node.id)));
     }
 
     /// Checks that every replica in the ISR or ELR has all committed records, as durably as

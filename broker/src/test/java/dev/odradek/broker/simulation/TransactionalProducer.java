@@ -5,6 +5,7 @@ import dev.odradek.broker.peer.PeerOutcome;
 import dev.odradek.broker.simulation.CoordinatorClient.CoordinatorCall;
 import dev.odradek.broker.simulation.CoordinatorClient.Key;
 import dev.odradek.broker.simulation.TransactionHistory.Transaction;
+import dev.odradek.sim.Exemption;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
@@ -58,11 +59,14 @@ final class TransactionalProducer {
     private final SplittableRandom random;
     private final Consumer<TransactionalProducer> onFenced;
     private final Map<TopicPartition, Integer> sequences = new TreeMap<>();
+    private final Map<TopicPartition, Written> lastWritten = new TreeMap<>();
     private long producerId = NO_PRODUCER_ID;
     private short epoch = NO_EPOCH;
     private long nextNumber;
     private int committed;
     private boolean stopped;
+
+    private record Written(long value, long offset) {}
 
     /// The identity that successive producers share.
     ///
@@ -235,6 +239,12 @@ final class TransactionalProducer {
                 requestEpoch,
                 newest,
                 what);
+    }
+
+    private boolean mayHaveForgottenSequence(TopicPartition partition) {
+        return Exemption.LAST_BATCH_MISSING.appliesIf(
+                lastWritten.get(partition) instanceof Written last
+                        && records.mayBeMissing(partition, last.value, last.offset));
     }
 
     private void fenced() {
@@ -410,6 +420,11 @@ final class TransactionalProducer {
                     records.acknowledged(partition, batch.firstValue() + i, offset + i);
                 }
                 if (!stopped && !failed) {
+                    lastWritten.put(
+                            partition,
+                            new Written(
+                                    batch.firstValue() + batch.count() - 1,
+                                    offset + batch.count() - 1));
                     written(partition);
                 }
             } else if (error.retriable()) {
@@ -417,7 +432,7 @@ final class TransactionalProducer {
             } else {
                 ViolationException.check(
                         error != ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER
-                                || records.hasExpiredRecords(partition),
+                                || mayHaveForgottenSequence(partition),
                         IdempotentProducer.SEQUENCES_GAPLESS,
                         "%s returned %s for %s",
                         partition,
