@@ -7,17 +7,13 @@ import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.Member;
 import dev.odradek.compat.traffic.Bulk;
+import dev.odradek.compat.traffic.BulkCheck;
 import dev.odradek.compat.traffic.Topics;
 import dev.odradek.compat.traffic.Traffic;
 import java.time.Duration;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.IntStream;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /// A cluster of three brokers and a spare one, under the load of stock clients with `acks=all`, and
 /// the steps through which the balancer takes it.
@@ -141,35 +137,7 @@ final class BalancedCluster implements AutoCloseable {
     /// Stops the clients, and reads back every acknowledged record.
     void finish() {
         var _ = traffic.finish();
-        assertReadable(cluster, BACKLOG);
-    }
-
-    static void assertReadable(Cluster cluster, Bulk written) {
-        var bytes = new ByteArrayDeserializer();
-        Map<String, Object> settings =
-                Map.of(
-                        "bootstrap.servers",
-                        cluster.bootstrap(),
-                        "auto.offset.reset",
-                        "earliest",
-                        "max.poll.records",
-                        10_000);
-        try (var consumer = new KafkaConsumer<>(settings, bytes, bytes)) {
-            consumer.assign(
-                    IntStream.range(0, written.partitions())
-                            .mapToObj(partition -> new TopicPartition(written.topic(), partition))
-                            .toList());
-            var found = new BitSet();
-            Await.until(
-                    "all records of " + written.topic() + " are read",
-                    () -> {
-                        consumer.poll(Duration.ofMillis(200))
-                                .forEach(record ->
-                                        found.set(Math.toIntExact(Bulk.number(record.value()))));
-                        return found.cardinality();
-                    },
-                    count -> count == written.records());
-        }
+        BulkCheck.verify(cluster.bootstrap(), BACKLOG);
     }
 
     @Override

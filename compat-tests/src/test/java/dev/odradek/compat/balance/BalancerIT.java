@@ -8,6 +8,7 @@ import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.Node.Kind;
 import dev.odradek.compat.harness.Shape;
 import dev.odradek.compat.traffic.Bulk;
+import dev.odradek.compat.traffic.BulkCheck;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -41,7 +42,7 @@ class BalancerIT {
 
             admin.awaitPlacement(
                     "broker 2 is empty", now -> now.replicasOn(1) == 2 && now.replicasOn(2) == 0);
-            BalancedCluster.assertReadable(cluster, records);
+            BulkCheck.verify(cluster.bootstrap(), records);
             assertThat(admin.storedThrottles()).isEmpty();
         }
     }

@@ -275,7 +275,7 @@ public final class ClusterView {
             java.util.Comparator.comparing(TopicPartition::toString);
 
     /// The count, the first and last offset, and a digest of the complete records.
-    private static final class Digest {
+    static final class Digest {
         private final MessageDigest digest;
         private long count;
         private long first = -1;

@@ -9,22 +9,19 @@ import dev.odradek.compat.harness.Folders;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Vitals;
 import dev.odradek.compat.traffic.Bulk;
+import dev.odradek.compat.traffic.BulkCheck;
 import dev.odradek.compat.traffic.Topics;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -43,7 +40,6 @@ class CompactionIT {
     private static final String TOPIC = "compacted";
     private static final TopicPartition PARTITION = new TopicPartition(TOPIC, 0);
     private static final Duration TIMEOUT = Duration.ofMinutes(20);
-    private static final Duration POLL = Duration.ofSeconds(5);
 
     private static final Map<String, String> SETTINGS =
             Map.of(
@@ -110,7 +106,7 @@ class CompactionIT {
         awaitCleaned(node, end);
         double seconds = (System.nanoTime() - beginning) / 1e9;
         double cpuSeconds = vitals.cpuSeconds() - cpuBefore;
-        long left = verifyLastValues(node, bulk);
+        long left = BulkCheck.verify(node.bootstrap(), bulk);
         double outMib = segments(log).stream().mapToLong(CompactionIT::size).sum() / MIB;
         node.stop();
         return new Cleaning(seconds, cpuSeconds, inMib, outMib, left);
@@ -126,36 +122,6 @@ class CompactionIT {
                     .isLessThan(deadline);
             LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
         }
-    }
-
-    /// Asserts that the last value of each key is present, and returns the number of records.
-    private static long verifyLastValues(Node node, Bulk bulk) {
-        long[] expected = new long[bulk.keys()];
-        Arrays.fill(expected, -1);
-        for (long number = 0; number < bulk.records(); number++) {
-            expected[bulk.key(number)] = number;
-        }
-        long[] found = new long[bulk.keys()];
-        Arrays.fill(found, -1);
-        long records = 0;
-        Map<String, Object> settings =
-                Map.of("bootstrap.servers", node.bootstrap(), "auto.offset.reset", "earliest");
-        try (var consumer =
-                new KafkaConsumer<byte[], byte[]>(
-                        settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
-            consumer.assign(List.of(PARTITION));
-            consumer.seekToBeginning(List.of(PARTITION));
-            while (consumer.position(PARTITION) < bulk.records()) {
-                for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {
-                    long number = Bulk.number(record.value());
-                    assertThat(number).isEqualTo(record.offset());
-                    found[bulk.key(number)] = number;
-                    records++;
-                }
-            }
-        }
-        assertThat(Arrays.equals(found, expected)).as("last values of keys").isTrue();
-        return records;
     }
 
     private static int segmentBytes() {

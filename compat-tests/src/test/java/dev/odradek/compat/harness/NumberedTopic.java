@@ -6,6 +6,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.function.LongSupplier;
+import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -47,26 +49,31 @@ public record NumberedTopic(String bootstrap, String name, int partitions, int r
         var text = new StringDeserializer();
         try (var consumer = new KafkaConsumer<>(settings, text, text)) {
             for (int partition = 0; partition < partitions; partition++) {
-                check(consumer, new TopicPartition(name, partition));
+                var id = new TopicPartition(name, partition);
+                check(consumer, id, () -> endOfLog(id), TIMEOUT);
             }
         }
     }
 
-    private void check(KafkaConsumer<String, String> consumer, TopicPartition partition) {
+    void check(
+            Consumer<String, String> consumer,
+            TopicPartition partition,
+            LongSupplier endOfLog,
+            Duration timeout) {
         consumer.assign(List.of(partition));
         consumer.seekToBeginning(List.of(partition));
         long next = partition.partition();
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (next < records || consumer.position(partition) < endOfLog(partition)) {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        while (next < records || consumer.position(partition) < endOfLog.getAsLong()) {
             if (System.nanoTime() > deadline) {
                 throw new AssertionError(
                         "%s: no committed record %d within %s, at offset %d of %d"
                                 .formatted(
                                         partition,
                                         next,
-                                        TIMEOUT,
+                                        timeout,
                                         consumer.position(partition),
-                                        endOfLog(partition)));
+                                        endOfLog.getAsLong()));
             }
             for (var found : consumer.poll(POLL)) {
                 String expected = new String(Produce.value(next), StandardCharsets.US_ASCII);

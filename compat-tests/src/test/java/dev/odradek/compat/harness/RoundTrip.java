@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -28,14 +29,14 @@ public final class RoundTrip {
     /// @param expected all values of the topic
     /// @throws AssertionError if the topic contains other values
     public static void check(String bootstrap, String topic, List<String> expected) {
-        produce(bootstrap, topic, expected.getLast());
-        List<String> read = consume(bootstrap, topic, expected.size());
+        long lastOffset = produce(bootstrap, topic, expected.getLast());
+        List<String> read = consume(bootstrap, topic, expected.size(), lastOffset);
         if (!read.equals(expected)) {
             throw new AssertionError("expected " + expected + ", read " + read);
         }
     }
 
-    private static void produce(String bootstrap, String topic, String value) {
+    private static long produce(String bootstrap, String topic, String value) {
         Map<String, Object> settings =
                 Map.of(
                         ProducerConfig.BOOTSTRAP_SERVERS_CONFIG,
@@ -46,7 +47,7 @@ public final class RoundTrip {
                 new KafkaProducer<>(
                         settings, new ByteArraySerializer(), new ByteArraySerializer())) {
             byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
-            producer.send(new ProducerRecord<>(topic, 0, null, bytes)).get();
+            return producer.send(new ProducerRecord<>(topic, 0, null, bytes)).get().offset();
         } catch (ExecutionException e) {
             throw new AssertionError("the record was not acknowledged", e);
         } catch (InterruptedException e) {
@@ -55,7 +56,8 @@ public final class RoundTrip {
         }
     }
 
-    private static List<String> consume(String bootstrap, String topic, int count) {
+    private static List<String> consume(
+            String bootstrap, String topic, int count, long lastOffset) {
         Map<String, Object> settings =
                 Map.of(
                         ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG,
@@ -64,17 +66,24 @@ public final class RoundTrip {
                         "readers-" + count,
                         ConsumerConfig.AUTO_OFFSET_RESET_CONFIG,
                         "earliest");
-        List<String> values = new ArrayList<>();
-        long deadline = System.nanoTime() + READ_TIMEOUT.toNanos();
+
         try (var consumer =
                 new KafkaConsumer<>(
                         settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
             consumer.subscribe(List.of(topic));
-            while (values.size() < count && System.nanoTime() < deadline) {
-                for (ConsumerRecord<byte[], byte[]> record :
-                        consumer.poll(Duration.ofMillis(200))) {
-                    values.add(new String(record.value(), StandardCharsets.UTF_8));
-                }
+            return readThrough(consumer, lastOffset);
+        }
+    }
+
+    /// Reads by offset and not by count, which would hide a duplicate of the last value.
+    static List<String> readThrough(Consumer<byte[], byte[]> consumer, long lastOffset) {
+        List<String> values = new ArrayList<>();
+        long deadline = System.nanoTime() + READ_TIMEOUT.toNanos();
+        long offset = -1;
+        while (offset < lastOffset && System.nanoTime() < deadline) {
+            for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofMillis(200))) {
+                values.add(new String(record.value(), StandardCharsets.UTF_8));
+                offset = record.offset();
             }
         }
         return values;

@@ -86,7 +86,7 @@ public record Bulk(String topic, int partitions, long records, int valueBytes, i
     }
 
     @SuppressWarnings("NullAway") // the client accepts a null key but does not annotate it
-    private ProducerRecord<byte[], byte[]> record(long number) {
+    ProducerRecord<byte[], byte[]> record(long number) {
         int from = (int) Long.remainderUnsigned(mix(number) >>> 20, NOISE.length - valueBytes);
         byte[] value = Arrays.copyOfRange(NOISE, from, from + valueBytes);
         ByteBuffer.wrap(value).putLong(number);

@@ -5,16 +5,13 @@ import static org.apache.kafka.clients.consumer.CloseOptions.GroupMembershipOper
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -23,22 +20,18 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.Nullable;
 
-/// A group of stock consumers that read a topic and commit their offsets. The group may read a
-/// record again after a rebalance, but must not skip any. A partition's new owner must start at or
-/// after the committed offset.
+/// A group of stock consumers that read a topic and commit their offsets. [GroupProgress] checks
+/// them.
 ///
-/// Threads: one per member; shared state is guarded by this object's lock.
+/// Threads: one per member.
 final class GroupReader implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(200);
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
-    private static final int MAX_VIOLATIONS = 30;
 
     private final String topic;
     private final Map<String, Object> settings;
     private final List<Member> members = new ArrayList<>();
-    private final Map<TopicPartition, Long> read = new HashMap<>();
-    private final Map<TopicPartition, Long> committed = new HashMap<>();
-    private final List<String> violations = new ArrayList<>();
+    private final GroupProgress progress = new GroupProgress();
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     private volatile boolean abandoned;
 
@@ -101,8 +94,8 @@ final class GroupReader implements AutoCloseable {
         }
     }
 
-    synchronized List<String> violations() {
-        return List.copyOf(violations);
+    List<String> violations() {
+        return progress.violations();
     }
 
     /// Waits until the group has committed the topic's end offsets, and then closes it. The
@@ -110,14 +103,14 @@ final class GroupReader implements AutoCloseable {
     void finish() {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         Map<TopicPartition, Long> ends = ends();
-        while (!hasCommitted(ends)) {
+        while (!progress.hasReached(ends)) {
             Throwable failed = failure.get();
             if (failed != null) {
                 throw new AssertionError("a member of the group failed", failed);
             }
             if (System.nanoTime() > deadline) {
                 throw new AssertionError(
-                        "the group did not reach the end offsets: " + this + " of " + ends);
+                        "the group did not reach the end offsets: " + progress + " of " + ends);
             }
             Writers.pauseMs(20);
         }
@@ -133,11 +126,6 @@ final class GroupReader implements AutoCloseable {
         }
     }
 
-    private synchronized boolean hasCommitted(Map<TopicPartition, Long> ends) {
-        return ends.entrySet().stream()
-                .allMatch(end -> committed.getOrDefault(end.getKey(), 0L) >= end.getValue());
-    }
-
     @Override
     public void close() {
         abandoned = true;
@@ -151,11 +139,6 @@ final class GroupReader implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new AssertionError(e);
         }
-    }
-
-    @Override
-    public synchronized String toString() {
-        return "read " + read + ", committed " + committed;
     }
 
     private KafkaConsumer<byte[], byte[]> consumer() {
@@ -174,12 +157,17 @@ final class GroupReader implements AutoCloseable {
 
                         @Override
                         public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
-                            partitions.forEach(one -> onAssigned(one, consumer.position(one)));
+                            partitions.forEach(one ->
+                                    progress.onAssigned(member, one, consumer.position(one)));
                         }
                     });
             while (!abandoned && !member.isReplaced) {
                 ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL);
-                records.forEach(this::read);
+                records.forEach(record ->
+                        progress.onRead(
+                                member,
+                                new TopicPartition(record.topic(), record.partition()),
+                                record.offset()));
                 commit(consumer, records);
             }
         } catch (RuntimeException e) {
@@ -201,37 +189,9 @@ final class GroupReader implements AutoCloseable {
         try {
             Map<TopicPartition, OffsetAndMetadata> next = records.nextOffsets();
             consumer.commitSync(next);
-            committed(next);
+            progress.onCommitted(next);
         } catch (CommitFailedException | RetriableException e) {
             // The partitions may have a new owner, which reads the uncommitted records again.
-        }
-    }
-
-    private synchronized void committed(Map<TopicPartition, OffsetAndMetadata> next) {
-        next.forEach((partition, offset) -> committed.merge(partition, offset.offset(), Math::max));
-    }
-
-    /// Checks the starting position of a newly assigned partition.
-    private synchronized void onAssigned(TopicPartition partition, long position) {
-        long least = committed.getOrDefault(partition, 0L);
-        if (position < least) {
-            addViolation(
-                    "%s: starts at %d, but the committed offset is %d", partition, position, least);
-        }
-    }
-
-    private synchronized void read(ConsumerRecord<byte[], byte[]> record) {
-        var partition = new TopicPartition(record.topic(), record.partition());
-        long next = read.getOrDefault(partition, 0L);
-        if (record.offset() > next) {
-            addViolation("%s: skipped from %d to %d", partition, next, record.offset());
-        }
-        read.put(partition, Math.max(next, record.offset() + 1));
-    }
-
-    private void addViolation(String format, Object... arguments) {
-        if (violations.size() < MAX_VIOLATIONS) {
-            violations.add(String.format(Locale.ROOT, format, arguments));
         }
     }
 }

@@ -103,6 +103,9 @@ public final class History {
         if (dense && record.offset() != Math.max(before + 1, passed.deletedBelow)) {
             addViolation("%s: offset %d follows %d", strand, record.offset(), before);
         }
+        if (!Numbered.isValueOf(strand, name.number(), record.value())) {
+            addViolation("%s: the value at offset %d is not the one sent", strand, record.offset());
+        }
         place(seen, name.number(), record.offset());
         if (dense) {
             missing(seen, seen.last + 1, name.number(), passed.deletedBelow);

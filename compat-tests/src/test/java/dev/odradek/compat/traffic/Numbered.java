@@ -8,6 +8,7 @@ import java.util.SplittableRandom;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.internals.RecordHeader;
+import org.jspecify.annotations.Nullable;
 
 /// The records that writers send. The writer ID and the record's number are in a header, because a
 /// tombstone has no value. The key and the value are derived from them.
@@ -65,6 +66,14 @@ final class Numbered {
                 List.of(new RecordHeader(HEADER, name)));
     }
 
+    /// Whether a value is the one that was sent, given its length.
+    static boolean isValueOf(Strand strand, int number, byte @Nullable [] value) {
+        if (strand.keeping() == Keeping.LAST_OF_KEY && isTombstone(strand, number)) {
+            return value == null;
+        }
+        return value != null && Arrays.equals(value, noise(mix(strand, number), value.length));
+    }
+
     /// Returns the key of record `number`, from 0 (inclusive) to [#KEYS] (exclusive).
     static int key(Strand strand, int number) {
         return (int) Long.remainderUnsigned(mix(strand, number), KEYS);
@@ -77,6 +86,10 @@ final class Numbered {
     private static byte[] value(Strand strand, int number, int bytesMax) {
         long mixed = mix(strand, number);
         int bytes = bytesMax / 2 + (int) Long.remainderUnsigned(mixed, bytesMax / 2 + 1);
+        return noise(mixed, bytes);
+    }
+
+    private static byte[] noise(long mixed, int bytes) {
         int from = (int) Long.remainderUnsigned(mixed >>> 20, NOISE.length - bytes);
         return Arrays.copyOfRange(NOISE, from, from + bytes);
     }

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
@@ -37,23 +38,14 @@ public final class Consume implements Function<Properties, Map<String, String>> 
         }
         clientProperties.putIfAbsent("auto.offset.reset", "earliest");
         clientProperties.putIfAbsent("enable.auto.commit", "false");
-        long read = 0;
+        long read;
         try (var consumer =
                 new KafkaConsumer<byte[], byte[]>(
                         clientProperties,
                         new ByteArrayDeserializer(),
                         new ByteArrayDeserializer())) {
             consumer.subscribe(java.util.List.of(topic));
-            while (read < count) {
-                if (System.nanoTime() > deadline) {
-                    throw new IllegalStateException(
-                            "Timed out after reading " + read + " of " + count + " records");
-                }
-                for (ConsumerRecord<byte[], byte[]> entry : consumer.poll(Duration.ofMillis(500))) {
-                    check(entry, next, partitions);
-                    read++;
-                }
-            }
+            read = read(consumer, count, next, deadline);
             consumer.commitSync();
         }
         Map<String, String> result = new TreeMap<>();
@@ -62,6 +54,30 @@ public final class Consume implements Function<Properties, Map<String, String>> 
         }
         result.put("read", Long.toString(read));
         return result;
+    }
+
+    /// Reads at least `count` records, and continues to the end offsets, where a duplicate may be.
+    ///
+    /// @return the number of records
+    public static long read(
+            Consumer<byte[], byte[]> consumer, long count, long[] next, long deadlineNanos) {
+        long read = 0;
+        while (read < count || !isAtEnd(consumer)) {
+            if (System.nanoTime() > deadlineNanos) {
+                throw new IllegalStateException(
+                        "Timed out after reading " + read + " of " + count + " records");
+            }
+            for (ConsumerRecord<byte[], byte[]> entry : consumer.poll(Duration.ofMillis(500))) {
+                check(entry, next, next.length);
+                read++;
+            }
+        }
+        return read;
+    }
+
+    private static boolean isAtEnd(Consumer<byte[], byte[]> consumer) {
+        return consumer.endOffsets(consumer.assignment()).entrySet().stream()
+                .allMatch(end -> consumer.position(end.getKey()) >= end.getValue());
     }
 
     private static void check(ConsumerRecord<byte[], byte[]> entry, long[] next, int partitions) {
