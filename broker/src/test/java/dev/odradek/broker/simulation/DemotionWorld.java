@@ -80,8 +80,9 @@ final class DemotionWorld implements AutoCloseable {
         await("the topic is filled", TIMEOUT_MS, producer::isDone);
     }
 
-    /// Checks the rate of all later copies.
-    void checkPace() {
+    /// Sets the rate of all later copies, and checks it.
+void checkPace(long bytesPerSecond) {
+admin.alterCluster(Map.of("odradek.balancer.mode", "heal", "odradek.balancer.bytes.per.second", Long.toString(bytesPerSecond)));
         var pace = new PaceCheck(cluster.fleet, cluster.events);
         cluster.timeline.afterEachStep(() -> pace.inspect(cluster.clock.monotonicMs()));
     }

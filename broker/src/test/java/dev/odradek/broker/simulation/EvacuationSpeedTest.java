@@ -57,8 +57,7 @@ class EvacuationSpeedTest {
         var plan = new ClusterPlan(3, true, 4, 3, 2, false, 30_000);
         var settings =
                 Map.of(
-                        "odradek.balancer.bytes.per.second",
-                        Long.toString(BYTES_PER_SECOND),
+                        
                         "odradek.balancer.dead.ms",
                         "5000",
                         "replica.fetch.max.bytes",
@@ -66,10 +65,11 @@ class EvacuationSpeedTest {
         try (var world = new DemotionWorld(1, plan, LATEST_PRODUCTION, settings)) {
             world.createFilledTopic(TOPIC, replicas, BATCHES);
             long idealMs = mostMissingBytes(world) * 1_000 / BYTES_PER_SECOND;
-            // The brokers report the sizes meanwhile.
+            world.checkPace(BYTES_PER_SECOND);
+// The brokers report the sizes meanwhile.
             world.runFor(10_000);
 
-            world.checkPace();
+            
             cause.accept(world);
 
             world.await("a move starts", 30_000, () -> isReassigning(world));

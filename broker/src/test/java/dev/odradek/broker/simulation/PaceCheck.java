@@ -66,10 +66,15 @@ final class PaceCheck {
     }
 
     private static boolean isJoining(ClusterNode host, Partition local, int brokerId) {
-return local.isAdding(brokerId) && host.image().topics().partition(local.topicId(), local.topicPartition().partition()) instanceof PartitionRegistration known && known.isJoining(brokerId);
-}
+        return local.isAdding(brokerId)
+                && host.image()
+                                .topics()
+                                .partition(local.topicId(), local.topicPartition().partition())
+                        instanceof PartitionRegistration known
+                && known.isJoining(brokerId);
+    }
 
-private void follow(ClusterNode receiver, Partition replica) {
+    private void follow(ClusterNode receiver, Partition replica) {
         if (replica.leadership().leaderId() == PartitionRegistration.NO_LEADER) {
             return;
         }
