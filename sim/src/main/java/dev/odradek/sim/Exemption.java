@@ -81,6 +81,11 @@ public enum Exemption {
 
     // Producers and transactions
 
+    SEQUENCE_ERROR_OF_REPLACED_LEADER(
+            "SequencesGapless",
+            "A sequence error from a leader that does not know of its successor yet",
+            "It lacks the successor's batches"),
+
     LAST_BATCH_MISSING(
             "SequencesGapless",
             "A sequence error after a transactional producer's last record in the partition was deleted or lost",
@@ -139,6 +144,16 @@ public enum Exemption {
             "TieringCatchesUp",
             "Local retention of a replica whose oldest segment was written later than its broker's clock now shows",
             "Neither the timestamps nor the file tell the segment's age"),
+
+    DOWNLOAD_HANGS_AT_SHUTDOWN(
+            "ReadBuffersReleased",
+            "A broker closes while the store hangs",
+            "It does not wait for the downloads that hold the buffers"),
+
+    EPOCH_FILE_DELETED(
+            "CommittedEpochsAgree",
+            "The epochs of remote records, on a broker whose epoch files were deleted",
+            "Only local batches can restore them at startup"),
 
     INTERRUPTED_REMOTE_START(
             "CommittedEpochsAgree",

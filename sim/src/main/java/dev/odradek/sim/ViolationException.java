@@ -15,14 +15,6 @@ public final class ViolationException extends RuntimeException {
         this.invariant = invariant;
     }
 
-    public ViolationException(String invariant, String format, @Nullable Object... values) {
-        this(NamedInvariant.of(invariant), format, values);
-    }
-
-    public static ViolationException causedBy(String invariant, Throwable cause) {
-        return causedBy(NamedInvariant.of(invariant), cause);
-    }
-
     /// Returns a violation that an assertion or an exception has revealed.
     public static ViolationException causedBy(NamedInvariant invariant, Throwable cause) {
         var violation = new ViolationException(invariant, "%s", cause.getMessage());
@@ -37,13 +29,6 @@ public final class ViolationException extends RuntimeException {
     /// @throws ViolationException if `holds` is false
     public static void check(
             boolean holds, NamedInvariant invariant, String format, @Nullable Object... values) {
-        if (!holds) {
-            throw new ViolationException(invariant, format, values);
-        }
-    }
-
-    public static void check(
-            boolean holds, String invariant, String format, @Nullable Object... values) {
         if (!holds) {
             throw new ViolationException(invariant, format, values);
         }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import dev.odradek.broker.share.DeadLetterHistory;
+import dev.odradek.sim.Exemption;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.record.RecordCursor;
@@ -68,7 +69,7 @@ final class DeadLetterWork implements PartitionReader.RecordSink {
             group.written().read(source, record.buffer().getLong(record.valueAt()), offset);
         } else {
             ViolationException.check(
-                    outcomes.mayBeDeleted(offset),
+                    Exemption.DELETED_BEFORE_DEAD_LETTER.appliesIf(outcomes.mayBeDeleted(offset)),
                     DeadLetterHistory.AT_LEAST_ONCE,
                     "the dead-letter record with headers %s lacks the original's value",
                     headers);

@@ -81,8 +81,13 @@ final class DemotionWorld implements AutoCloseable {
     }
 
     /// Sets the rate of all later copies, and checks it.
-void checkPace(long bytesPerSecond) {
-admin.alterCluster(Map.of("odradek.balancer.mode", "heal", "odradek.balancer.bytes.per.second", Long.toString(bytesPerSecond)));
+    void checkPace(long bytesPerSecond) {
+        admin.alterCluster(
+                Map.of(
+                        "odradek.balancer.mode",
+                        "heal",
+                        "odradek.balancer.bytes.per.second",
+                        Long.toString(bytesPerSecond)));
         var pace = new PaceCheck(cluster.fleet, cluster.events);
         cluster.timeline.afterEachStep(() -> pace.inspect(cluster.clock.monotonicMs()));
     }

@@ -55,21 +55,15 @@ class EvacuationSpeedTest {
 
     private void checkSpeed(Consumer<DemotionWorld> cause) {
         var plan = new ClusterPlan(3, true, 4, 3, 2, false, 30_000);
-        var settings =
-                Map.of(
-                        
-                        "odradek.balancer.dead.ms",
-                        "5000",
-                        "replica.fetch.max.bytes",
-                        "512");
+        var settings = Map.of("odradek.balancer.dead.ms", "5000", "replica.fetch.max.bytes", "512");
+
         try (var world = new DemotionWorld(1, plan, LATEST_PRODUCTION, settings)) {
             world.createFilledTopic(TOPIC, replicas, BATCHES);
             long idealMs = mostMissingBytes(world) * 1_000 / BYTES_PER_SECOND;
             world.checkPace(BYTES_PER_SECOND);
-// The brokers report the sizes meanwhile.
+            // The brokers report the sizes meanwhile.
             world.runFor(10_000);
 
-            
             cause.accept(world);
 
             world.await("a move starts", 30_000, () -> isReassigning(world));

@@ -1,5 +1,6 @@
 package dev.odradek.broker.simulation;
 
+import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.TopicPartition;
@@ -39,8 +40,8 @@ final class GroupHistory {
             ViolationException.check(
                     other.equals(owner)
                             || !other.holds(partition)
-                            || !other.isCertainlyMember()
-                            || !owner.isCertainlyMember(),
+                            || Exemption.MEMBER_MAY_HAVE_EXPIRED.appliesIf(
+                                    !other.isCertainlyMember() || !owner.isCertainlyMember()),
                     ONE_OWNER,
                     "%s is owned by %s and assigned to %s",
                     partition,

@@ -2,6 +2,7 @@ package dev.odradek.broker.simulation;
 
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.broker.peer.PeerOutcome;
+import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.ErrorCode;
@@ -258,11 +259,10 @@ final class IdempotentProducer {
                     drain();
                 }
                 case OUT_OF_ORDER_SEQUENCE_NUMBER, UNKNOWN_PRODUCER_ID -> {
-                    // A leader that does not yet know of its successor lacks the successor's
-                    // batches.
                     boolean isGap =
                             unfinished.firstKey() == batch.sequence
-                                    && leaders.isNewest(broker, partition);
+                                    && !Exemption.SEQUENCE_ERROR_OF_REPLACED_LEADER.appliesIf(
+                                            !leaders.isNewest(broker, partition));
                     needsNewEpoch |= isGap;
                     ViolationException.check(
                             !isGap || mayLackPredecessor(batch),

@@ -12,6 +12,7 @@ import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.SimProcess;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.codec.Uuid;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -39,6 +40,7 @@ final class ReplicationLedger {
 
     private final List<ClusterNode> nodes;
     private final Durability durability;
+    private final Set<ClusterNode> withoutEpochFiles = new HashSet<>();
     private final Map<ClusterNode, NodeObservation> observations = new IdentityHashMap<>();
 
     /// The state of a node at its last inspection.
@@ -76,6 +78,10 @@ final class ReplicationLedger {
     ReplicationLedger(List<ClusterNode> nodes) {
         this.nodes = nodes;
         this.durability = new Durability(nodes);
+    }
+
+    void onEpochFilesDeleted(ClusterNode node) {
+        withoutEpochFiles.add(node);
     }
 
     Durability durability() {
@@ -244,7 +250,11 @@ final class ReplicationLedger {
                 checkInSync(node, partition, seen, leading, highWatermark);
             }
         }
-        if (highWatermark > log.logStartOffset() && !isStartInterrupted(node, partition)) {
+        if (highWatermark > log.logStartOffset()
+                && !isStartInterrupted(node, partition)
+                && !Exemption.EPOCH_FILE_DELETED.appliesIf(
+                        highWatermark <= log.localStartOffset()
+                                && withoutEpochFiles.contains(node))) {
             int epoch = log.epochs().epochForOffset(highWatermark - 1);
             int expected =
                     highWatermark <= known.lineage.committed()

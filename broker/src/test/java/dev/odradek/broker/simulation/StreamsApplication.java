@@ -1,6 +1,7 @@
 package dev.odradek.broker.simulation;
 
 import dev.odradek.broker.simulation.StreamsMembership.Role;
+import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.TopicPartition;
@@ -144,12 +145,14 @@ final class StreamsApplication {
         for (StreamsMembership other : threads) {
             if (other.equals(thread)
                     || !other.processId().equals(thread.processId())
-                    || !other.isCertainlyMember()) {
+                    || Exemption.MEMBER_MAY_HAVE_EXPIRED.appliesIf(!other.isCertainlyMember())) {
                 continue;
             }
             tasks.forEach((task, role) ->
                     ViolationException.check(
-                            !other.tasks().containsKey(task) || !thread.isCertainlyMember(),
+                            !other.tasks().containsKey(task)
+                                    || Exemption.MEMBER_MAY_HAVE_EXPIRED.appliesIf(
+                                            !thread.isCertainlyMember()),
                             ONCE_IN_A_PROCESS,
                             "%s is assigned to %s as %s, but %s in the same process owns it as"
                                     + " %s",

@@ -2,7 +2,6 @@ package dev.odradek.broker.simulation;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.odradek.broker.partition.Partition;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ImageDelta;
@@ -13,8 +12,6 @@ import dev.odradek.wire.metadata.PartitionChangeRecord;
 import dev.odradek.wire.record.RecordBatchBuilder;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +29,9 @@ class TamperedClusterTest {
 
     private final SimCluster cluster =
             SimCluster.started(
-                    new ClusterSetup(new ClusterPlan(1, true, 2, 2, 1, true, 30_000)).with(Map.of("log.dirs", "/disk0,/disk1")), 1);
+                    new ClusterSetup(new ClusterPlan(1, true, 2, 2, 1, true, 30_000))
+                            .with(Map.of("log.dirs", "/disk0,/disk1")),
+                    1);
     private final ClusterClient client = cluster.newClient();
     private final History history = new History();
 
@@ -65,9 +64,20 @@ class TamperedClusterTest {
     }
 
     @Test
-    void detectsCommitBeforeRequiredFlush() {
-        ReplicationLedger.COMMITTED_IS_FLUSHED.assertViolatedBy(
+    void detectsCommitWithoutFollower() {
+        ReplicationLedger.COMMITTED_ON_ALL_IN_SYNC.assertViolatedBy(
                 () -> tamper(LEADER, log -> commit(log, RECORDS)));
+    }
+
+    @Test
+    void detectsCommitBeforeRequiredFlush() {
+        Consumer<PartitionLog> commitOnBoth =
+                log -> {
+                    append(logOf(FOLLOWER), RECORDS);
+                    commit(log, RECORDS);
+                };
+
+        ReplicationLedger.COMMITTED_IS_FLUSHED.assertViolatedBy(() -> tamper(LEADER, commitOnBoth));
     }
 
     @Test
@@ -134,26 +144,21 @@ class TamperedClusterTest {
                 () -> new HealedBalance(cluster.fleet, ledger, operator).check(cluster.events);
         check.run();
 
-        tamper(
-                FOLLOWER,
-                log -> {
-                    try {
-                        cluster.node(FOLLOWER)
-                                .machine
-                                .disk()
-                                .mount()
-                                .createDirectories(
-                                        log.directory().resolveSibling("orders-0.0-future"));
-                    } catch (IOException e) {
-                        throw new UncheckedIOException(e);
-                    }
-                });
+        // The ledger attributes this move to the balancer, because its operator has not requested
+        // it.
+        ClusterAdmin stranger = cluster.newAdmin(_ -> {});
+        cluster.setup.logDirs().forEach(target -> stranger.move(ORDERS, FOLLOWER, target));
+        cluster.timeline.runFor(1_000);
 
         HealedBalance.BALANCER_RESTS.assertViolatedBy(check::run);
     }
 
     private BalancerPlan balancerPlan(int slowBroker) {
         return new BalancerPlan(cluster.setup.layout, 0, false, false, slowBroker, 9_000, 0);
+    }
+
+    private PartitionLog logOf(int brokerId) {
+        return cluster.node(brokerId).partitions().iterator().next().log();
     }
 
     private Lineage lineage() {
@@ -163,8 +168,8 @@ class TamperedClusterTest {
     /// Runs the change as one step of a broker, and lets the cluster continue.
     private void tamper(int brokerId, Consumer<PartitionLog> change) {
         ClusterNode node = cluster.node(brokerId);
-        Partition replica = node.partitions().iterator().next();
-        node.machine.process().queue("tampering", 1).execute(() -> change.accept(replica.log()));
+
+        node.machine.process().queue("tampering", 1).execute(() -> change.accept(logOf(brokerId)));
         cluster.timeline.runFor(3_000);
     }
 

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.odradek.broker.simulation.TierLedger.Replica;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
+import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.TopicPartition;
@@ -200,6 +201,7 @@ final class TierWorkload implements Workload {
         cluster.timeline.await(() -> !node.machine.isRunning(), "the broker stops");
         LostCheckpoints.deleteSome(node.machine.disk().mount(), node.logDirs(), random);
         ledger.onCheckpointsLost();
+        cluster.ledger.onEpochFilesDeleted(node);
         cluster.events.count(TierEvent.CHECKPOINTS_LOST);
         node.start();
         cluster.timeline.awaitPassing(
@@ -277,7 +279,7 @@ final class TierWorkload implements Workload {
         for (Replica replica : replicas) {
             long heldBytes = replica.local().remote().reader().bufferBytes();
             ViolationException.check(
-                    hangs || heldBytes == 0,
+                    heldBytes == 0 || Exemption.DOWNLOAD_HANGS_AT_SHUTDOWN.appliesIf(hangs),
                     BUFFERS_RELEASED,
                     "%s has closed without releasing %d bytes of remote reads",
                     replica.node(),

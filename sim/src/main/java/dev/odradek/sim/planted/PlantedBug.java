@@ -41,10 +41,6 @@ public record PlantedBug(
             return new Draft(fault, name, description, List.of(changes));
         }
 
-        public PlantedBug foundBy(String invariant, long seed, Tier tier) {
-            return foundBy(NamedInvariant.of(invariant), seed, tier);
-        }
-
         public PlantedBug foundBy(NamedInvariant invariant, long seed, Tier tier) {
             return new PlantedBug(fault, name, description, edits, invariant, seed, tier, false);
         }
