@@ -106,6 +106,17 @@ class LoopGuardTest {
     }
 
     @Test
+    void allowsExemptForceOnlyInADetachedCall(@TempDir Path directory) throws Exception {
+        Action force = () -> LoopGuard.allowingForce(() -> disk.syncDirectory(directory));
+
+        detached(force);
+        assertThat(LoopGuard.takeViolation()).isNull();
+
+        onLoop(force);
+        assertThat(LoopGuard.takeViolation()).hasMessage("guarded-loop forces " + directory);
+    }
+
+    @Test
     void reportsWriteLocksOnTheLoopEvenIfTheyAreFree(@TempDir Path directory) throws Exception {
         try (var logs = new TestLogs(directory)) {
             Partition partition = logs.led(0);
