@@ -323,7 +323,7 @@ final class KnownFaults {
                                             + " slow follower, blocks event loops, workers, metadata or request"
                                             + " memory that others need; a stalled directory keeps its partitions,"
                                             + " or takes the last replica offline",
-                                    "SlowSimulationTest.servesHealthyRequestsDespiteSlowComponents")),
+                                    "ClusterSimulationTest.everySeedKeepsInvariantsAndMakesProgress")),
                     section(
                             "Older nodes",
                             tested(
@@ -341,29 +341,29 @@ final class KnownFaults {
                                     "KAFKA-20732, KAFKA-17062: records are deleted locally before"
                                             + " their copy is complete and durable, or expire although no"
                                             + " retention limit covers them",
-                                    "TierSimulationTest.everySeedKeepsInvariantsAndCatchesUp"),
+                                    "ClusterSimulationTest.everySeedKeepsInvariantsAndMakesProgress"),
                             tested(
                                     51,
                                     "KIP-405, KAFKA-15241: a follower that starts from the remote"
                                             + " tier has other epochs or producers than its leader; a new"
                                             + " leader does not copy the records after an unclean election",
-                                    "TierSimulationTest.everySeedKeepsInvariantsAndCatchesUp"),
+                                    "ClusterSimulationTest.everySeedKeepsInvariantsAndMakesProgress"),
                             tested(
                                     52,
                                     "Redpanda #7819, KAFKA-17552, KAFKA-19462, KAFKA-19763: remote"
                                             + " reads expose aborted records, miss timestamps, exceed the"
                                             + " fetch limit or exhaust memory",
-                                    "TierSimulationTest.everySeedKeepsInvariantsAndCatchesUp"),
+                                    "ClusterSimulationTest.everySeedKeepsInvariantsAndMakesProgress"),
                             tested(
                                     53,
                                     "Redpanda #8331, KAFKA-16711: a slow store delays local records"
                                             + " or a shutdown; copying or local retention stops for good",
-                                    "TierSimulationTest.everySeedKeepsInvariantsAndCatchesUp"),
+                                    "ClusterSimulationTest.everySeedKeepsInvariantsAndMakesProgress"),
                             tested(
                                     54,
                                     "KAFKA-17428, AutoMQ #806: objects remain after a failed copy,"
                                             + " a failed deletion or the deletion of their topic",
-                                    "TierSimulationTest.everySeedKeepsInvariantsAndCatchesUp")),
+                                    "ClusterSimulationTest.everySeedKeepsInvariantsAndMakesProgress")),
                     section(
                             "Monitoring",
                             tested(
@@ -377,19 +377,19 @@ final class KnownFaults {
                             tested(
                                     56,
                                     "Cruise Control #1590, Redpanda #29241: a move fills a log directory, costs a partition a copy or a rack, or copies too fast",
-                                    "BalancerSimulationTest.everySeedKeepsInvariantsAndComesToRest"),
+                                    "ClusterSimulationTest.everySeedKeepsInvariantsAndMakesProgress"),
                             tested(
                                     57,
                                     "Redpanda #26282, Strimzi #13063: a balancer acts although it is off, or against the operator's requests",
-                                    "BalancerSimulationTest.everySeedKeepsInvariantsAndComesToRest"),
+                                    "ClusterSimulationTest.everySeedKeepsInvariantsAndMakesProgress"),
                             tested(
                                     58,
                                     "Redpanda #5894: live brokers are taken for dead, frozen or slow",
-                                    "BalancerSimulationTest.everySeedKeepsInvariantsAndComesToRest"),
+                                    "ClusterSimulationTest.everySeedKeepsInvariantsAndMakesProgress"),
                             tested(
                                     59,
                                     "Redpanda #15270, Cruise Control #1279: moves never end, or a fault is neither repaired nor reported",
-                                    "BalancerSimulationTest.everySeedKeepsInvariantsAndComesToRest")),
+                                    "ClusterSimulationTest.everySeedKeepsInvariantsAndMakesProgress")),
                     section(
                             "Kafka's fixes since 3.3: replication",
                             tested(

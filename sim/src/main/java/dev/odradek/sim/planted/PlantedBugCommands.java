@@ -15,6 +15,7 @@ import java.util.function.Predicate;
 /// ```
 ///
 /// `-Dplanted.seed=N` starts each search at seed N instead of the bug's recorded seed.
+/// `-Dplanted.seeds=N` gives up after N seeds.
 final class PlantedBugCommands {
     private static final int SEARCH_FACTOR = 10;
 
@@ -54,7 +55,7 @@ final class PlantedBugCommands {
         boolean passed = true;
         for (Simulation simulation : simulations) {
             var search = new BugSearch(simulation.run());
-            int seeds = simulation.seedsMax() * seedsFactor;
+            int seeds = Integer.getInteger("planted.seeds", simulation.seedsMax() * seedsFactor);
             passed &=
                     checkEach(
                             simulation.bugs().stream().filter(isSelected).toList(),
