@@ -184,6 +184,11 @@ public final class DirectoryHealth {
         }
     }
 
+    /// Whether a write has found the disk full, and no append has succeeded since.
+    boolean isFull() {
+        return full;
+    }
+
     /// Whether an append may be attempted.
     boolean mayHaveSpace() {
         if (!full) {

@@ -1,5 +1,6 @@
 package dev.odradek.log;
 
+import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskFailureKind;
 import dev.odradek.base.disk.ResidentReads;
 import dev.odradek.log.index.CorruptIndexException;
@@ -112,6 +113,23 @@ final class LogHealth {
         if (!directoryHealth.mayHaveSpace()) {
             throw new LogFailureException(
                     directory, "appends are rejected because the disk is full", null);
+        }
+    }
+
+    /// Guards an operation that cannot be undone if the disk is full. Blocking after it has been.
+    ///
+    /// @throws LogFailureException if the disk is still full
+    void checkSpace(Disk disk) {
+        if (!directoryHealth.isFull()) {
+            return;
+        }
+        try {
+            var space = new DiskSpace(disk.totalBytes(directory), disk.usableBytes(directory));
+            if (space.isKnown() && directoryHealth.lacksSpace(() -> space)) {
+                throw new LogFailureException(directory, "the disk is full", null);
+            }
+        } catch (IOException e) {
+            throw failedToRead("measuring the free space", e);
         }
     }
 

@@ -186,6 +186,8 @@ public final class LogTiering {
         if (!state.isTiered()) {
             return Restart.NOT_TIERED;
         }
+        // A follower with a full disk soon falls behind the local log of its leader.
+        state.health.checkSpace(state.environment.disk());
         LeaderEpochs kept =
                 epochs.truncateFromStart(logStartOffset).truncateFromEnd(localStartOffset);
         log.restart(

@@ -264,6 +264,21 @@ final class TieredStartTest {
     }
 
     @Test
+    void restartWaitsUntilAFullDiskHasSpace() throws IOException {
+        tiered.appendSegments(1);
+        byte[] snapshot = snapshotWithOpenTransaction();
+        LeaderEpochs epochs = tiered.log().epochs();
+        tiered.node.disk.capacityBytes(tiered.node.disk.usedBytes());
+        assertThatThrownBy(() -> tiered.appendSegments(1)).isInstanceOf(LogFailureException.class);
+        assertThatThrownBy(() -> tiered.tiering().restartFrom(0, 50, epochs, snapshot))
+                .hasMessageContaining("the disk is full");
+
+        tiered.node.disk.capacityBytes(Long.MAX_VALUE);
+        assertThat(tiered.tiering().restartFrom(0, 50, epochs, snapshot))
+                .isEqualTo(Restart.RESTARTED);
+    }
+
+    @Test
     void rejectedRestartDoesNotTouchTheDisk() throws IOException {
         tiered.appendSegments(1);
         byte[] snapshot = snapshotWithOpenTransaction();
