@@ -211,6 +211,10 @@ public enum Exemption {
             "MovesFitDisks, OperatorWins",
             "Neither the load reports nor the metadata reveal the true sizes on a target",
             "The planner can act only on its input"),
+    DISK_FILLED_IN_TRUNCATION(
+            "ProgressWhenHealed",
+            "The operator restarts a broker whose disk filled up partway through a truncation",
+            "Only recovery can complete it, as runbook-disks.md says"),
     RECENT_FIGURES(
             "MovesFitDisks",
             "A move that fitted at some time in the last 15 seconds",
@@ -233,8 +237,8 @@ public enum Exemption {
             "Such brokers receive no replicas"),
     SLOW_LEADER_OF_NEW_PARTITION(
             "SlowBrokerLeadsNothing",
-            "An unchanged new partition whose other replicas are drained",
-            "The slow broker was the best choice, and leads until the next scan"),
+            "A partition of the last 12 seconds for which too few other brokers were usable",
+            "The slow broker may lead it until the next scan"),
     UNFENCED_WHILE_DISABLED(
             "OneEarlyFence",
             "A false alarm that ended while early fences were disabled",

@@ -131,8 +131,11 @@ final class BalancerLedger {
         demotions.onChange(change);
         switch (change.record()) {
             case PartitionChangeRecord record -> onPartitionChange(record, change);
-            case PartitionRecord record ->
-                    moves.onNewPartition(record.replicas(), states(image, change.latestMs()));
+            case PartitionRecord record -> {
+                BrokerStates states = states(image, change.latestMs());
+                moves.onNewPartition(record.replicas(), states);
+                demotions.onNewPartition(record, states);
+            }
             case ConfigRecord record when record.name().startsWith(RequestedBalance.PREFIX) -> {
                 notes.accept("committed " + record.name() + "=" + record.value());
                 settingChanges.add(change);

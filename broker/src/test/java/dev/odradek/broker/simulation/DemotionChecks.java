@@ -1,5 +1,7 @@
 package dev.odradek.broker.simulation;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.odradek.broker.simulation.MetadataTail.Change;
 import dev.odradek.broker.simulation.MetadataTail.Epoch;
 import dev.odradek.metadata.PartitionRegistration;
@@ -7,6 +9,9 @@ import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.metadata.PartitionRecord;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Checks the leader changes that only the balancer makes.
@@ -19,9 +24,12 @@ final class DemotionChecks {
     private static final long SLOW_AFTER_MS = 30_000;
     // Allows for the first reports, and for a repeated scan of the broker's partitions.
     private static final long DEMOTED_AFTER_MS = 50_000;
+    private static final long SCAN_GAP_MS_MAX = 12_000;
 
     private final BalancerPlan plan;
     private final EventCounts events;
+    // For the partitions that had to be placed on the slow broker, the time of its next scan.
+    private final Map<TopicPartition, Long> scannedByMs = new HashMap<>();
     // The time since which the same controller has been acting without a pause, if it is.
     private long actingSinceMs = Long.MAX_VALUE;
     private @Nullable Epoch epoch;
@@ -42,6 +50,19 @@ final class DemotionChecks {
         }
         if (acts) {
             actingSinceMs = Math.min(actingSinceMs, change.latestMs());
+        }
+    }
+
+    void onNewPartition(PartitionRecord record, BrokerStates states) {
+        long others =
+                states.ids().stream()
+                        .filter(id -> id != plan.slowBroker() && states.isUsable(id))
+                        .count();
+        if (others < record.replicas().size()) {
+            String topic = requireNonNull(states.image().topics().topic(record.topicId())).name();
+            scannedByMs.put(
+                    new TopicPartition(topic, record.partitionId()),
+                    states.nowMs() + SCAN_GAP_MS_MAX);
         }
     }
 
@@ -104,17 +125,12 @@ final class DemotionChecks {
                                 partition.leader() != plan.slowBroker()
                                         || partition.isr().size() == 1
                                         || Exemption.SLOW_LEADER_OF_NEW_PARTITION.appliesIf(
-                                                isLastResort(partition, states)),
+                                                states.nowMs()
+                                                        < scannedByMs.getOrDefault(name, 0L)),
                                 SLOW_BROKER_LEADS_NOTHING,
                                 "the slow broker still leads %s: %s with %s",
                                 name,
                                 partition,
                                 states));
-    }
-
-    private static boolean isLastResort(PartitionRegistration partition, BrokerStates states) {
-        return partition.partitionEpoch() == 0
-                && partition.isr().stream()
-                        .allMatch(id -> id == partition.leader() || states.isDrained(id));
     }
 }

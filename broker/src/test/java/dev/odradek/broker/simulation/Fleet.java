@@ -3,6 +3,7 @@ package dev.odradek.broker.simulation;
 import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.DirectoryId;
 import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.sim.Exemption;
 import dev.odradek.sim.FaultSwarm;
 import dev.odradek.sim.SimDevice;
 import dev.odradek.sim.SimMachine;
@@ -144,13 +145,15 @@ final class Fleet implements FaultSwarm.Nodes {
         directory.volume().breakDown();
     }
 
-    /// Restarts the brokers that have given up a directory although it works, for example because
-    /// it was full.
+    /// Restarts the brokers that have given up a directory or a log although it works, for example
+    /// because it was full.
     ///
     /// @return whether there was none
     boolean recoverDirectories() {
         List<ClusterNode> impaired =
-                presentBrokers().stream().filter(this::hasGivenUpDirectory).toList();
+                presentBrokers().stream()
+                        .filter(node -> hasGivenUpDirectory(node) || hasUnfinishedTruncation(node))
+                        .toList();
         impaired.stream().filter(ClusterNode::isServing).forEach(ClusterNode::restart);
         return impaired.isEmpty();
     }
@@ -174,6 +177,14 @@ final class Fleet implements FaultSwarm.Nodes {
                             name,
                             partition);
                 });
+    }
+
+    private static boolean hasUnfinishedTruncation(ClusterNode node) {
+        return Exemption.DISK_FILLED_IN_TRUNCATION.appliesIf(
+                node.partitions().stream()
+                        .anyMatch(each ->
+                                each.log().failure() instanceof String failure
+                                        && failure.matches("(full )?truncation.*No space left.*")));
     }
 
     private boolean hasGivenUpDirectory(ClusterNode node) {

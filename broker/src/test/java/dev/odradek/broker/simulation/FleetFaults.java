@@ -69,7 +69,7 @@ final class FleetFaults {
     void enlargeFullDisks() {
         for (Directory directory : fleet.directories()) {
             SimVolume volume = directory.volume();
-            if (volume.freeBytes() < FREE_BYTES_MIN) {
+            if (volume.freeBytes() < Math.max(FREE_BYTES_MIN, volume.capacityBytes() / 100)) {
                 volume.capacityBytes(volume.capacityBytes() * 9 / 8);
                 notes.accept(directory + " is enlarged to " + volume.capacityBytes());
             }
