@@ -1,5 +1,6 @@
 package dev.odradek.log;
 
+import dev.odradek.base.disk.FileStamp;
 import dev.odradek.log.LogState.End;
 import dev.odradek.log.compact.CleanableLog;
 import dev.odradek.log.producer.ProducerStates;
@@ -23,6 +24,7 @@ import org.slf4j.LoggerFactory;
 /// Thread-safe: the methods take the log's locks themselves.
 public final class LogMaintenance {
     private static final Logger log = LoggerFactory.getLogger(LogMaintenance.class);
+    private static final FileStamp NEVER_MATCHES = new FileStamp(0, 0, -1);
 
     private final LogState state;
     private final ProducerStates producers;
@@ -449,14 +451,11 @@ public final class LogMaintenance {
 
     /// Returns the summary of a cleanly closed log, for the next startup.
     ///
-    /// @return null if the next startup has to recover or clean up the log
+    /// @return null if the next startup has to recover the log
     public @Nullable LogSummary summary() throws IOException {
         state.lock.lock();
         try {
-            boolean isClean =
-                    state.health.isClosed()
-                            && state.health.failure() == null
-                            && state.segmentsPendingDeletion.get() == 0;
+            boolean isClean = state.health.isClosed() && state.health.failure() == null;
             return isClean ? summarize() : null;
         } finally {
             state.lock.unlock();
@@ -470,10 +469,16 @@ public final class LogMaintenance {
         for (Segment segment : state.segments.all()) {
             segments.add(SegmentRecovery.summarize(segment));
         }
+        // The next startup must list a directory with files to delete. It still needs the summary,
+        // to notice lost records.
+        FileStamp directory =
+                state.segmentsPendingDeletion.get() == 0
+                        ? state.environment.disk().stamp(state.directory)
+                        : NEVER_MATCHES;
         return new LogSummary(
                 state.topicPartition,
                 state.topicId,
-                state.environment.disk().stamp(state.directory),
+                directory,
                 state.startOffset,
                 state.end.offset(),
                 state.epochs

@@ -364,4 +364,20 @@ final class DamagedLogTest {
 
         assertThat(node.start().producerCount()).isEqualTo(2);
     }
+
+    @Test
+    void noticesLostSegmentAfterShutdownWithPendingDeletions() throws IOException {
+        log.highWatermark(40);
+        log.deleteRecordsBefore(10);
+        assertThat(log.maintenance().applyRetention()).isOne();
+        node.stop();
+        for (Kind kind : Kind.values()) {
+            Files.deleteIfExists(file(20, kind));
+        }
+
+        log = node.start();
+
+        assertThatThrownBy(() -> countFrom(20)).isInstanceOf(LogFailureException.class);
+        assertThat(node.partitionPath()).isDirectoryNotContaining("glob:**.deleted");
+    }
 }
