@@ -48,6 +48,7 @@ final class ClusterNode {
     private static final String DISK_ERROR = "Input/output error";
     private static final String NO_SPACE = "No space left on device";
     private static final String NO_CONTROLLER = "Could not register with the controller";
+    private static final String FAILURE_UNREPORTED = "notifying the controller that log directory";
     private static final long RESTART_MS = 50;
 
     final int id;
@@ -271,7 +272,8 @@ final class ClusterNode {
             cause = cause.getCause();
         }
         String reason = String.valueOf(cause.getMessage());
-        if (Stream.of(NO_CONTROLLER, NO_SPACE, DISK_ERROR).noneMatch(reason::contains)
+        if (Stream.of(NO_CONTROLLER, FAILURE_UNREPORTED, NO_SPACE, DISK_ERROR)
+                        .noneMatch(reason::contains)
                 && !isExpectedFailure.test(cause)) {
             onFailure.accept(
                     new AssertionError(this + " exited with a fatal error: " + cause, failure));

@@ -24,7 +24,8 @@ record Scenario(Set<Trait> traits, ClusterPlan layout, long faultsMs) {
 
     private static final Map<String, String> METADATA_SNAPSHOTS =
             Map.ofEntries(
-                    Map.entry("internal.metadata.log.segment.bytes", "2048"),
+                    Map.entry("internal.metadata.log.segment.bytes", "16384"),
+                    Map.entry("metadata.log.segment.ms", "3000"),
                     Map.entry("metadata.max.retention.ms", "2000"),
                     Map.entry("metadata.log.max.record.bytes.between.snapshots", "1024"),
                     Map.entry("metadata.max.retention.bytes", "2048"));
