@@ -108,10 +108,11 @@ class FailedStartupTest {
         assertStartupFails("t-0 has offsets 0 to 0 only in remote storage");
     }
 
-    @Test
-    void rejectsTieredLogOnNodeThatLostItsMetadata() throws IOException {
+    @ParameterizedTest
+@ValueSource(booleans = {true, false})
+void rejectsTieredLogOnNodeThatLostItsMetadata(boolean wasKafka) throws IOException {
         deleteFirstSegment();
-        Files.createDirectory(node.directory.resolve("remote-log-index-cache"));
+        if (wasKafka) { Files.createDirectory(node.directory.resolve("remote-log-index-cache")); } else { Files.createFile(node.directory.resolve(".odradek-remote-segments")); }
         Files.move(node.directory.resolve(METADATA), root.resolve("lost"));
         Map<String, String> before = files();
 
