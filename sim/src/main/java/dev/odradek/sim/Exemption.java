@@ -190,6 +190,11 @@ public enum Exemption {
             "The first offset of an open transaction whose first record is deleted",
             "A replica that started later never saw that record"),
 
+    FUTURE_TIMESTAMP_UNLISTED(
+            "LogStartJustified",
+            "retention.ms passes a timestamp in the future after a permitted loss in __remote_log_metadata",
+            "A gap expires with the copy that follows it"),
+
     // The balancer
 
     FETCH_ABOVE_HIGH_WATERMARK(

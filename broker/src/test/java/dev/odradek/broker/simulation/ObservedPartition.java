@@ -108,12 +108,15 @@ final class ObservedPartition {
     /// Checks that each record that a replica has dropped from its log was due.
     ///
     /// @param nowMs the latest wall-clock time that any broker has had
-    void checkExpired(ClusterNode node, long offset, long nowMs) {
+    /// @param unknownAfterMs the true time if the catalog may lack timestamps, or else the maximum
+    void checkExpired(ClusterNode node, long offset, long nowMs, long unknownAfterMs) {
         long from = retainedFrom();
         for (CommittedLog.Batch batch : committed.between(from, offset)) {
             boolean isOld =
                     plan.retentionMs() != TierPlan.UNLIMITED
-                            && nowMs - batch.timestampMs >= plan.retentionMs();
+                            && (nowMs - batch.timestampMs >= plan.retentionMs()
+                                    || Exemption.FUTURE_TIMESTAMP_UNLISTED.appliesIf(
+                                            batch.timestampMs > unknownAfterMs));
             boolean isExcess =
                     plan.retentionBytes() != TierPlan.UNLIMITED
                             && receivedBytes - committed.bytesBefore(batch.nextOffset)

@@ -5,6 +5,7 @@ import dev.odradek.log.PartitionLog;
 import dev.odradek.log.remote.PartitionId;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.sim.Exemption;
+import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimProcess;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.InternalTopics;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class TierLedger {
     private final ClusterState cluster;
     private final Durability durability;
+    private final SimClock clock;
     private final Topics topics;
     private final TierPlan plan;
     private final StoredSegments stored;
@@ -73,6 +75,7 @@ final class TierLedger {
         this.topics = topics;
         this.cluster = cluster.state;
         this.durability = cluster.durability;
+        this.clock = cluster.clock;
         this.plan = plan;
         this.stored = stored;
         this.events = cluster.events;
@@ -239,7 +242,11 @@ final class TierLedger {
         if (!Exemption.FORKED_TIERED_LOG.appliesIf(partition.hasLost())
                 && !partition.isTopicDeleted()
                 && seen.logStart > partition.retainedFrom()) {
-            partition.checkExpired(replica.node(), seen.logStart, latestWallMs);
+            partition.checkExpired(
+                    replica.node(),
+                    seen.logStart,
+                    latestWallMs,
+                    hasCatalogLost() ? clock.wallMs() : Long.MAX_VALUE);
             events.count(TierEvent.RETENTION_APPLIED);
         }
         partition.onLogStart(seen.logStart);

@@ -39,6 +39,14 @@ public record ExpiryPlan(long startOffset, long nextExpiryMs, long nextExpiryByt
                     break;
                 }
                 long expiryMs = expiryMs(counted.segment(), limits.ms());
+                if (counted.startOffset() > start) {
+                    // The timestamps in a gap are unknown, but its records are older than this
+                    // copy.
+                    expiryMs =
+                            Math.max(
+                                    expiryMs,
+                                    expiryMs(counted.segment().eventTimestampMs(), limits.ms()));
+                }
                 if (expiryMs > nowMs) {
                     return new ExpiryPlan(start, expiryMs, bySize.nextExpiryBytes);
                 }
@@ -56,6 +64,10 @@ public record ExpiryPlan(long startOffset, long nextExpiryMs, long nextExpiryByt
                 segment.maxTimestampMs() >= 0
                         ? segment.maxTimestampMs()
                         : Math.max(0, segment.eventTimestampMs());
+        return expiryMs(timestampMs, retentionMs);
+    }
+
+    private static long expiryMs(long timestampMs, long retentionMs) {
         return retentionMs < 0 || timestampMs > NEVER - retentionMs
                 ? NEVER
                 : timestampMs + retentionMs;

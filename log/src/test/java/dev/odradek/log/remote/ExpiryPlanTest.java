@@ -62,6 +62,17 @@ class ExpiryPlanTest {
     }
 
     @Test
+    void oldTimestampsAfterAGapDoNotExpireItsRecords() {
+        RemoteSegment backfill = segment(20, 29).withState(SegmentState.COPY_FINISHED, 1, 500);
+        var log = new TierCoverage(of(segment(0, 9), backfill), epochs(0), 0, 30, 40);
+        var limits = new ExpiryPlan.Limits(100, -1);
+
+        assertThat(ExpiryPlan.of(log, 29, 0, limits, 599))
+                .isEqualTo(new ExpiryPlan(10, 600, NEVER));
+        assertThat(ExpiryPlan.of(log, 29, 0, limits, 600).startOffset()).isEqualTo(30);
+    }
+
+    @Test
     void keepsEverythingIfTheEpochsDoNotReachBackToTheLogStart() {
         var cut = LeaderEpochs.of(List.of(new EpochEntry(3, 20)));
         var log = new TierCoverage(of(segment(0, 9), segment(10, 19)), cut, 0, 20, 30);
