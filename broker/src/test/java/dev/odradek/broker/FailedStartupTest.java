@@ -109,10 +109,14 @@ class FailedStartupTest {
     }
 
     @ParameterizedTest
-@ValueSource(booleans = {true, false})
-void rejectsTieredLogOnNodeThatLostItsMetadata(boolean wasKafka) throws IOException {
+    @ValueSource(booleans = {true, false})
+    void rejectsTieredLogOnNodeThatLostItsMetadata(boolean wasKafka) throws IOException {
         deleteFirstSegment();
-        if (wasKafka) { Files.createDirectory(node.directory.resolve("remote-log-index-cache")); } else { Files.createFile(node.directory.resolve(".odradek-remote-segments")); }
+        if (wasKafka) {
+            Files.createDirectory(node.directory.resolve("remote-log-index-cache"));
+        } else {
+            Files.createFile(node.directory.resolve(".odradek-remote-segments"));
+        }
         Files.move(node.directory.resolve(METADATA), root.resolve("lost"));
         Map<String, String> before = files();
 

@@ -15,6 +15,8 @@ import java.util.stream.Stream;
 final class CatalogFaults {
     private static final String TOPIC = InternalTopics.REMOTE_LOG_METADATA;
     private static final int TIMEOUT_MS = 5_000;
+    // With fewer, no finished copy would be left, and so no gap between two.
+    private static final int RECORDS_MIN = 6;
     private static final long HIGH_WATERMARK = -1;
 
     private final SimCluster cluster;
@@ -29,15 +31,15 @@ final class CatalogFaults {
         this.random = cluster.newRandom();
     }
 
-    /// Sends a request that would make remote records unreadable in Kafka, and must not here.
+    /// Sends the requests that would make remote records unreadable in Kafka, and must not here.
     ///
     /// @param staysTiered whether some topic is tiered at all times, so that a deletion must fail
     void misuse(boolean staysTiered) {
-        switch (random.nextInt(staysTiered ? 4 : 3)) {
-            case 0 -> admin.alter(TOPIC, Map.of("retention.ms", "500"));
-            case 1 -> cluster.state.nodes().forEach(this::deleteRecords);
-            case 2 -> addPartition();
-            default -> admin.deleteTopic(TOPIC);
+        admin.alter(TOPIC, Map.of("retention.ms", "500"));
+        cluster.state.nodes().forEach(this::deleteRecords);
+        addPartition();
+        if (staysTiered) {
+            admin.deleteTopic(TOPIC);
         }
     }
 
@@ -74,10 +76,10 @@ final class CatalogFaults {
                         .flatMap(CatalogFaults::ledBy)
                         .max(Comparator.comparingLong(each -> each.log().highWatermark()))
                         .orElse(null);
-        if (leader == null || leader.log().highWatermark() == 0) {
+        if (leader == null || leader.log().highWatermark() < RECORDS_MIN) {
             return;
         }
-        long offset = random.nextLong(leader.log().highWatermark());
+        long offset = random.nextLong(RECORDS_MIN / 2, leader.log().highWatermark());
         for (ClusterNode node : cluster.state.nodes()) {
             if (node.isServing()
                     && !node.awaitsMaintenance()

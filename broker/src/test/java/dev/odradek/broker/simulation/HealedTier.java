@@ -14,7 +14,7 @@ import dev.odradek.sim.ViolationException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /// The state that tiered storage must reach once faults and writes have ended: everything is
 /// copied, retention is applied, and the catalog lists exactly the objects in the store.
@@ -47,6 +47,7 @@ final class HealedTier {
         var catalog = new CatalogReplay(cluster);
         ledger.noteDeletedTopics();
         catalog.deletions().forEach(this::checkDecided);
+        checkListed(catalog);
         Map<PartitionId, Replica> leaders = new HashMap<>();
         for (Replica replica : ledger.replicas()) {
             checkTiers(replica);
@@ -62,7 +63,7 @@ final class HealedTier {
             }
         }
         ViolationException.check(store.isSettled(), NO_ORPHANS, "the store keeps changing");
-        Set<String> names = new TreeSet<>();
+
         for (RemoteSegment segment : catalog.segments()) {
             Replica leader = leaders.get(segment.partition());
             ViolationException.check(
@@ -75,8 +76,12 @@ final class HealedTier {
                     segment,
                     segment.state(),
                     leader);
-            names.add(StoredSegments.nameOf(segment));
         }
+    }
+
+    private void checkListed(CatalogReplay catalog) {
+        Set<String> names =
+                catalog.segments().stream().map(StoredSegments::nameOf).collect(Collectors.toSet());
         for (String key : store.keys()) {
             ViolationException.check(
                     names.contains(StoredSegments.nameOf(key))

@@ -14,16 +14,16 @@ final class LostCheckpoints {
     private LostCheckpoints() {}
 
     /// Deletes each log start offset checkpoint, and each leader epoch checkpoint of a topic that
-    /// is not internal, with a probability of one half.
+    /// is not internal, with a probability of three quarters.
     static void deleteSome(Disk disk, List<Path> logDirs, SplittableRandom random) {
         try {
             for (Path logDir : logDirs) {
-                if (random.nextBoolean()) {
+                if (random.nextInt(4) > 0) {
                     disk.delete(logDir.resolve(OffsetCheckpoint.LOG_START.fileName()));
                 }
                 for (String name : disk.list(logDir).stream().sorted().toList()) {
                     Path log = logDir.resolve(name);
-                    if (!name.startsWith("__") && disk.isDirectory(log) && random.nextBoolean()) {
+                    if (!name.startsWith("__") && disk.isDirectory(log) && random.nextInt(4) > 0) {
                         disk.delete(log.resolve(EpochCheckpoint.FILE_NAME));
                     }
                 }

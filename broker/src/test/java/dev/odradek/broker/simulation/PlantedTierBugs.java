@@ -137,7 +137,7 @@ final class PlantedTierBugs {
                             .describedAs("retention applies to the remote log metadata")
                             .plantedBy(
                                     dropCall("broker.metadata.LiveConfig", "overrides", "putAll"))
-                            .foundBy(ObservedPartition.COMMITTED_READABLE, 1, LONG),
+                            .foundBy(HealedTier.NO_ORPHANS, 1, LONG),
                     bug(LOSS, "CATALOG_RECORDS_DELETED")
                             .describedAs("DeleteRecords applies to the remote log metadata")
                             .plantedBy(
@@ -145,7 +145,7 @@ final class PlantedTierBugs {
                                             "broker.request.log.DeleteRecordsHandler",
                                             "prepare",
                                             "equals"))
-                            .foundBy(ObservedPartition.COMMITTED_READABLE, 1, LONG),
+                            .foundBy(HealedTier.NO_ORPHANS, 1, LONG),
                     bug(LOSS, "CATALOG_TOPIC_DELETED")
                             .describedAs(
                                     "the remote log metadata can be deleted while topics are tiered")
@@ -154,7 +154,7 @@ final class PlantedTierBugs {
                                             "controller.topic.InternalTopicChecks",
                                             "unlessTiering",
                                             "parseBoolean"))
-                            .foundBy(ObservedPartition.COMMITTED_READABLE, 1, LONG),
+                            .foundBy(HealedTier.NO_ORPHANS, 1, LONG),
                     bug(LOSS, "CATALOG_PARTITIONS_ADDED")
                             .describedAs(
                                     "brokers miss the records of a catalog that was given more partitions")
@@ -166,7 +166,7 @@ final class PlantedTierBugs {
                                             REPLACEMENTS + "permit"),
                                     dropCall(
                                             "broker.tier.topic.ShardRouter", "onProgress", "merge"))
-                            .foundBy(Timeline.PROGRESS, 1, LONG),
+                            .foundBy(HealedTier.NO_ORPHANS, 1, LONG),
                     bug(STATE, "REBUILT_WITHOUT_PRODUCERS")
                             .describedAs(
                                     "a follower that starts from the remote tier ignores the producer snapshot")
