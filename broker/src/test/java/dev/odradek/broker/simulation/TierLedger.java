@@ -229,6 +229,8 @@ final class TierLedger {
         boolean isRelevant = seen.isTiered || hasNewStart || checkedDeletions != stored.deletions();
         if (!isTiered && mayBeDisabled && isRelevant) {
             replica.partition().onTieringDisabled();
+            // A follower may then have fewer records left than its leader.
+            durability.of(replica.local()).deleted.onRequested(replica.partition().retainedFrom());
             publishStart(replica.partition());
             events.count(TierEvent.TIERING_DISABLED, seen.isTiered ? 1 : 0);
         }
