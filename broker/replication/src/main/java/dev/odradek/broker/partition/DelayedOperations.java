@@ -2,18 +2,17 @@ package dev.odradek.broker.partition;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.log.LogOffsets;
-import dev.odradek.log.ReadBound;
 import dev.odradek.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 
 /// The delayed operations of a partition. Produce requests wait until their records are committed
-/// or flushed as required, DeleteRecords requests wait until all live replicas have applied them,
-/// and fetches, as listeners, wait for more data.
+/// or flushed as required, and DeleteRecords requests wait until all live replicas have applied
+/// them.
 ///
 /// When the partition changes, the operations that can now complete are collected under the
-/// partition's lock, and notified after it is released.
-@OwnedBy("the partition's lock; listeners are added, removed and notified without it")
+/// partition's lock, and passed to the [PartitionNotifier] after it is released.
+@OwnedBy("the partition's lock")
 final class DelayedOperations {
     private final OffsetWaiters commitWaiters = new OffsetWaiters();
     private final OffsetWaiters flushWaiters = new OffsetWaiters();
@@ -21,8 +20,6 @@ final class DelayedOperations {
     private final OffsetWaiters handoverWaiters = new OffsetWaiters();
     // DeleteRecords requests, each waiting until no live replica has records below its offset.
     private final OffsetWaiters deletionWaiters = new OffsetWaiters();
-    private final PartitionListeners listeners = new PartitionListeners();
-    private final PartitionListeners endListeners = new PartitionListeners();
     // The approximate size of the records between the high watermark and the log end offset.
     private long uncommittedBytes;
 
@@ -41,8 +38,6 @@ final class DelayedOperations {
             return new Completed(all, result, committedBytes);
         }
     }
-
-    // --- Waiters; called with the lock held ------------------------------------------------------
 
     void awaitCommit(long endOffset, CommitWaiter waiter) {
         commitWaiters.add(endOffset, waiter);
@@ -127,40 +122,5 @@ final class DelayedOperations {
     /// Fails all waiting operations.
     Completed failAll(ErrorCode error) {
         return failAppends(error).with(deletionWaiters.removeAll());
-    }
-
-    // --- Notifications; called without the lock --------------------------------------------------
-
-    void notifyCompleted(Completed completed) {
-        OffsetWaiters.notifyWaiters(completed.waiters(), completed.result());
-        if (completed.committedBytes() > 0) {
-            listeners.progress(completed.committedBytes());
-        }
-    }
-
-    /// @param bound the offset up to which `listener` reads; with LOG_END it is notified of
-    ///   appends, otherwise of commits
-    void watch(PartitionListener listener, ReadBound bound) {
-        (bound == ReadBound.LOG_END ? endListeners : listeners).add(listener);
-    }
-
-    void unwatch(PartitionListener listener) {
-        listeners.remove(listener);
-        endListeners.remove(listener);
-    }
-
-    void notifyAppended(int sizeBytes) {
-        endListeners.progress(sizeBytes);
-    }
-
-    /// Wakes the listeners that read up to the log end offset.
-    void wakeFollowers() {
-        endListeners.change();
-    }
-
-    /// Wakes all listeners after a leadership change.
-    void wakeAll() {
-        listeners.change();
-        endListeners.change();
     }
 }

@@ -25,6 +25,18 @@ public sealed interface Leadership {
                 : ErrorCode.UNKNOWN_LEADER_EPOCH;
     }
 
+    /// Whether this state may replace `before`. The leader epoch never decreases. While this broker
+    /// leads in one epoch, the partition epoch never decreases and the start offset is fixed.
+    default boolean mayReplace(Leadership before) {
+        if (epoch() == before.epoch()
+                && this instanceof Leading next
+                && before instanceof Leading last) {
+            return next.partitionEpoch() >= last.partitionEpoch()
+                    && next.startOffset() == last.startOffset();
+        }
+        return epoch() >= before.epoch();
+    }
+
     /// This broker is the leader.
     ///
     /// @param partitionEpoch incremented with each change that the controller makes to the

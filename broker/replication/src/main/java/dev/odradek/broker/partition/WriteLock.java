@@ -1,6 +1,8 @@
 package dev.odradek.broker.partition;
 
+import dev.odradek.base.check.Invariant;
 import dev.odradek.base.check.OwnedBy;
+import dev.odradek.log.PartitionLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.Condition;
@@ -21,11 +23,14 @@ final class WriteLock {
     private @Nullable Condition changed;
     private @Nullable Purpose heldFor;
     private long endOffsetBefore;
+    private long highWatermarkBefore;
     private List<Runnable> afterRelease = List.of();
 
     enum Purpose {
-        /// An append or a truncation.
-        RECORDS,
+        /// An append by the leader.
+        APPEND,
+        /// An append or a truncation by a follower.
+        REPLICATION,
         /// The log is replaced by its copy in another directory.
         LOG_REPLACEMENT
     }
@@ -43,11 +48,11 @@ final class WriteLock {
     }
 
     /// Acquires the write lock, which must be free.
-    ///
-    /// @param logEndOffset the log end offset before the write
-    void acquire(Purpose purpose, long logEndOffset) {
+    void acquire(Purpose purpose, PartitionLog log) {
+        Invariant.check(heldFor == null, "two threads write to one partition");
         heldFor = purpose;
-        endOffsetBefore = logEndOffset;
+        endOffsetBefore = log.logEndOffset();
+        highWatermarkBefore = log.highWatermark();
     }
 
     /// The log end offset before the current write.
@@ -55,8 +60,14 @@ final class WriteLock {
         return endOffsetBefore;
     }
 
+    /// The high watermark before the current write.
+    long highWatermarkBefore() {
+        return highWatermarkBefore;
+    }
+
     /// @return the tasks that waited for the release, to be run without the partition's lock
     List<Runnable> release() {
+        Invariant.check(heldFor != null, "a write to a partition ended twice");
         heldFor = null;
         wakeWaiters();
         List<Runnable> tasks = afterRelease;

@@ -1,0 +1,45 @@
+package dev.odradek.broker.partition;
+
+import dev.odradek.broker.partition.DelayedOperations.Completed;
+import dev.odradek.log.ReadBound;
+
+/// Notifies a partition's completed operations, and the fetches that listen for more data.
+///
+/// Thread-safe. It runs callbacks, so it is called without the partition's lock.
+final class PartitionNotifier {
+    private final PartitionListeners listeners = new PartitionListeners();
+    private final PartitionListeners endListeners = new PartitionListeners();
+
+    void notifyCompleted(Completed completed) {
+        OffsetWaiters.notifyWaiters(completed.waiters(), completed.result());
+        if (completed.committedBytes() > 0) {
+            listeners.progress(completed.committedBytes());
+        }
+    }
+
+    /// @param bound the offset up to which `listener` reads; with LOG_END it is notified of
+    ///   appends, otherwise of commits
+    void watch(PartitionListener listener, ReadBound bound) {
+        (bound == ReadBound.LOG_END ? endListeners : listeners).add(listener);
+    }
+
+    void unwatch(PartitionListener listener) {
+        listeners.remove(listener);
+        endListeners.remove(listener);
+    }
+
+    void notifyAppended(int sizeBytes) {
+        endListeners.progress(sizeBytes);
+    }
+
+    /// Wakes the listeners that read up to the log end offset.
+    void wakeFollowers() {
+        endListeners.change();
+    }
+
+    /// Wakes all listeners after a leadership change.
+    void wakeAll() {
+        listeners.change();
+        endListeners.change();
+    }
+}

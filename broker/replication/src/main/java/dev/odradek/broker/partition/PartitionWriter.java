@@ -1,0 +1,300 @@
+package dev.odradek.broker.partition;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.odradek.base.check.BrokenInvariantException;
+import dev.odradek.base.task.LoopGuard;
+import dev.odradek.broker.partition.DelayedOperations.Completed;
+import dev.odradek.broker.partition.Leadership.Following;
+import dev.odradek.broker.partition.Leadership.Leading;
+import dev.odradek.broker.partition.WriteLock.Purpose;
+import dev.odradek.log.AppendOutcome;
+import dev.odradek.log.AppendOutcome.Appended;
+import dev.odradek.log.AppendOutcome.Rejected;
+import dev.odradek.log.LogConfig;
+import dev.odradek.log.LogFailureException;
+import dev.odradek.log.PartitionLog;
+import dev.odradek.log.producer.AppendOrigin;
+import dev.odradek.log.producer.ProducerStateError;
+import dev.odradek.log.producer.VerificationGuard;
+import dev.odradek.log.producer.VerificationStart;
+import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.wire.ErrorCode;
+import io.netty.buffer.ByteBuf;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Writes to a partition's log: as the leader, as a follower, or to replace it with its copy.
+///
+/// Each write has three steps. Under the partition's lock, it checks the broker's role and acquires
+/// the [WriteLock]. It then does its I/O without the partition's lock. Finally it takes that lock
+/// again to publish the result ([#endWrite]).
+final class PartitionWriter {
+    private final PartitionState state;
+    private final TopicMeters meters;
+    private volatile PartitionTraffic traffic = PartitionTraffic.UNCOUNTED;
+
+    PartitionWriter(PartitionState state, TopicMeters meters) {
+        this.state = state;
+        this.meters = meters;
+    }
+
+    PartitionTraffic traffic() {
+        return traffic;
+    }
+
+    void countTrafficIn(PartitionTraffic counters) {
+        traffic = counters;
+    }
+
+    AppendOutcome append(
+            ByteBuf batch,
+            AppendOrigin origin,
+            boolean acksAll,
+            int leaderEpoch,
+            VerificationGuard guard,
+            int transactionVersion) {
+        LoopGuard.checkBlocking("takes a write lock of", state.topicPartition());
+        int sizeBytes = batch.readableBytes();
+        int epoch;
+        state.lock.lock();
+        try {
+            Rejected rejected;
+            while ((rejected = checkAppend(acksAll, leaderEpoch)) == null
+                    && state.writeLock.isHeld()) {
+                state.writeLock.await();
+            }
+            if (rejected != null) {
+                return rejected;
+            }
+            epoch = state.leadership().epoch();
+            state.writeLock.acquire(Purpose.APPEND, state.log());
+        } finally {
+            state.lock.unlock();
+        }
+        AppendOutcome outcome = null;
+        boolean isStillLeader;
+        try {
+            outcome = state.log().appendAsLeader(batch, epoch, origin, guard, transactionVersion);
+        } catch (LogFailureException e) {
+            outcome = new Rejected(ErrorCode.KAFKA_STORAGE_ERROR, e.toString());
+        } finally {
+            isStillLeader = endWrite(Purpose.APPEND, outcome instanceof Appended ? sizeBytes : 0);
+        }
+        if (!isStillLeader && !(outcome instanceof Rejected)) {
+            return epochEnded(epoch);
+        }
+        if (outcome instanceof Appended appended) {
+            state.notifier.notifyAppended(sizeBytes);
+            if (origin != AppendOrigin.CLIENT) {
+                meters.recordAppend(
+                        appended.lastOffset() - appended.baseOffset() + 1,
+                        sizeBytes,
+                        state.context.clock().nanoTime());
+            }
+        }
+        return outcome;
+    }
+
+    /// Returns the reason to reject an append now, or null if it is allowed.
+    @GuardedBy("state.lock")
+    private @Nullable Rejected checkAppend(boolean acksAll, int leaderEpoch) {
+        if (!(state.leadership() instanceof Leading leading)) {
+            return new Rejected(
+                    ErrorCode.NOT_LEADER_OR_FOLLOWER,
+                    "This broker is not the leader of " + state.topicPartition());
+        }
+        if (leaderEpoch != Partition.ANY_EPOCH && leaderEpoch != leading.epoch()) {
+            return epochEnded(leaderEpoch);
+        }
+        if (acksAll && PartitionLeader.isUnderMinInsync(leading, state.log())) {
+            return new Rejected(
+                    ErrorCode.NOT_ENOUGH_REPLICAS,
+                    "The ISR of %s has %d replicas, but min.insync.replicas requires %d"
+                            .formatted(
+                                    state.topicPartition(),
+                                    leading.isr().size(),
+                                    PartitionLeader.minInsync(leading, state.log())));
+        }
+        return null;
+    }
+
+    private Rejected epochEnded(int epoch) {
+        return new Rejected(
+                ErrorCode.NOT_LEADER_OR_FOLLOWER,
+                "Leader epoch %d of %s has ended".formatted(epoch, state.topicPartition()));
+    }
+
+    VerificationStart startVerification(
+            long producerId, short epoch, int sequence, boolean epochBumps) {
+        state.lock.lock();
+        try {
+            return state.leadership() instanceof Leading
+                    ? state.log().startVerification(producerId, epoch, sequence, epochBumps)
+                    : new VerificationStart.Rejected(
+                            new ProducerStateError(
+                                    ErrorCode.NOT_LEADER_OR_FOLLOWER,
+                                    "This broker is not the leader of " + state.topicPartition()));
+        } finally {
+            state.lock.unlock();
+        }
+    }
+
+    <T extends @Nullable Object> @Nullable T writeAsFollower(
+            int leaderEpoch, int sizeBytes, Function<PartitionLog, T> change) {
+        LoopGuard.checkBlocking("takes a write lock of", state.topicPartition());
+        state.lock.lock();
+        try {
+            while (follows(leaderEpoch) && state.writeLock.isHeld()) {
+                state.writeLock.await();
+            }
+            if (!follows(leaderEpoch)) {
+                return null;
+            }
+            state.writeLock.acquire(Purpose.REPLICATION, state.log());
+        } finally {
+            state.lock.unlock();
+        }
+        try {
+            return change.apply(state.log());
+        } finally {
+            endWrite(Purpose.REPLICATION, sizeBytes);
+        }
+    }
+
+    @GuardedBy("state.lock")
+    private boolean follows(int leaderEpoch) {
+        return state.leadership() instanceof Following(int epoch, int leaderId)
+                && epoch == leaderEpoch
+                && leaderId != PartitionRegistration.NO_LEADER;
+    }
+
+    /// @param onFlush the listener for the required flushes of the new log
+    boolean replaceLog(Supplier<@Nullable PartitionLog> swap, Runnable onFlush) {
+        LoopGuard.checkBlocking("takes a write lock of", state.topicPartition());
+        state.lock.lock();
+        try {
+            while (state.writeLock.isHeld()) {
+                state.writeLock.await();
+            }
+            state.writeLock.acquire(Purpose.LOG_REPLACEMENT, state.log());
+        } finally {
+            state.lock.unlock();
+        }
+        try {
+            PartitionLog copy = swap.get();
+            if (copy != null) {
+                switchTo(copy, onFlush);
+            }
+            return copy != null;
+        } finally {
+            endWrite(Purpose.LOG_REPLACEMENT, 0);
+        }
+    }
+
+    private void switchTo(PartitionLog copy, Runnable onFlush) {
+        state.lock.lock();
+        try {
+            copy.onRequiredFlush(onFlush);
+            state.replaceLog(copy);
+        } finally {
+            state.lock.unlock();
+        }
+    }
+
+    PartitionLog logAfterReplacement() {
+        state.lock.lock();
+        try {
+            state.awaitReplacement();
+            return state.log();
+        } finally {
+            state.lock.unlock();
+        }
+    }
+
+    void reconfigure(LogConfig config) {
+        state.lock.lock();
+        try {
+            state.log().reconfigure(config);
+        } finally {
+            state.lock.unlock();
+        }
+    }
+
+    /// Publishes the result of a write, releases the write lock, and notifies the waiters.
+    ///
+    /// @param sizeBytes the approximate size of the appended records
+    /// @return whether this broker was the leader when the write ended; if so the epoch was
+    ///   unchanged, because no epoch begins during a write
+    private boolean endWrite(Purpose purpose, int sizeBytes) {
+        Completed completed = Completed.NOTHING;
+        List<Runnable> tasks = List.of();
+        state.lock.lock();
+        try {
+            try {
+                completed =
+                        switch (purpose) {
+                            case APPEND -> onAppended(sizeBytes);
+                            case REPLICATION -> onReplicated(sizeBytes);
+                            case LOG_REPLACEMENT -> Completed.NOTHING;
+                        };
+                return state.isLeader();
+            } finally {
+                tasks = state.endWrite();
+            }
+        } finally {
+            state.lock.unlock();
+            state.notifier.notifyCompleted(completed);
+            if (!tasks.isEmpty()) {
+                tasks.forEach(Runnable::run);
+            }
+        }
+    }
+
+    @GuardedBy("state.lock")
+    private Completed onAppended(int sizeBytes) {
+        if (sizeBytes == 0 || !(state.leadership() instanceof Leading leading)) {
+            return Completed.NOTHING;
+        }
+        state.leader.onAppend(state.writeLock.endOffsetBefore());
+        state.delayed.onAppend(sizeBytes);
+        traffic.onAppend(sizeBytes);
+        return state.commitUpTo(state.log().logEndOffset(), leading);
+    }
+
+    @GuardedBy("state.lock")
+    private Completed onReplicated(int sizeBytes) {
+        PartitionLog log = state.log();
+        if (state.isLeader()) {
+            throw new BrokenInvariantException("the leader wrote as a follower to " + log);
+        }
+        if (log.logEndOffset() > state.writeLock.endOffsetBefore()) {
+            state.delayed.onAppend(sizeBytes);
+            traffic.onAppend(sizeBytes);
+        }
+        return state.delayed.onCommit(
+                state.writeLock.highWatermarkBefore(), log.offsets(), ErrorCode.NONE);
+    }
+
+    boolean whenWritten(Runnable task) {
+        state.lock.lock();
+        try {
+            if (state.writeLock.isHeld()) {
+                state.writeLock.afterRelease(task);
+            }
+            return state.writeLock.isHeld();
+        } finally {
+            state.lock.unlock();
+        }
+    }
+
+    boolean whenEpochBegins(Runnable task) {
+        state.lock.lock();
+        try {
+            return state.hasDeferredEpoch() && whenWritten(task);
+        } finally {
+            state.lock.unlock();
+        }
+    }
+}
