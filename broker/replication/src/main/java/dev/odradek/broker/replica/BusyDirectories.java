@@ -30,7 +30,7 @@ final class BusyDirectories {
 
     interface Fetcher {
         /// Excludes the partition from fetches until [#include] is called.
-        void exclude(FollowedPartition partition);
+        void awaitDirectory(FollowedPartition partition);
 
         void include(FollowedPartition partition);
 
@@ -71,15 +71,15 @@ final class BusyDirectories {
         if (!needsReview) {
             return true;
         }
-        if (partitions.stream().allMatch(each -> each.paused || directoryOf(each) != null)) {
+        if (partitions.stream()
+                .allMatch(each -> !each.state().isFetching() || directoryOf(each) != null)) {
             return false;
         }
         needsReview = false;
         for (FollowedPartition partition : partitions) {
             Directory directory = directoryOf(partition);
-            if (directory != null && !partition.paused) {
-                fetcher.exclude(partition);
-                partition.waitsForDirectory = true;
+            if (directory != null && partition.state().isFetching()) {
+                fetcher.awaitDirectory(partition);
                 directory.excluded.add(partition);
             }
         }
@@ -90,7 +90,8 @@ final class BusyDirectories {
     /// progress takes precedence, because the log may have moved to another directory since the
     /// append was submitted.
     private @Nullable Directory directoryOf(FollowedPartition partition) {
-        return partition.appendsIn != null ? partition.appendsIn : busy.get(partition.lane());
+        Directory appending = partition.state().appendDirectory();
+        return appending != null ? appending : busy.get(partition.lane());
     }
 
     /// A directory with operations in progress.
@@ -133,8 +134,7 @@ final class BusyDirectories {
                 lateTimer.cancel();
             }
             for (FollowedPartition partition : excluded) {
-                if (partition.waitsForDirectory) {
-                    partition.waitsForDirectory = false;
+                if (partition.state().phase() == FetchState.Phase.AWAITING_DIRECTORY) {
                     fetcher.include(partition);
                 }
             }

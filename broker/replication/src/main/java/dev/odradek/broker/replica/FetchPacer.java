@@ -34,13 +34,10 @@ final class FetchPacer {
     /// Counts the appended records of a response. A follower sees only the offsets of the leader's
     /// writes, so it estimates their size from the records that it is copying.
     void onAppended(FollowedPartition partition, int sizeBytes, long leaderHighWatermark) {
-        long offsets = partition.endOffset() - partition.sentOffset;
-        if (offsets > 0) {
-            partition.bytesPerOffset = (double) sizeBytes / offsets;
-        }
+        double bytesPerOffset = partition.measureBytesPerOffset(sizeBytes);
         ReassignmentPace.Replica paced = pace.find(partition.partition(), brokerId);
         if (paced != null) {
-            paced.onLeaderAt(leaderHighWatermark, partition.bytesPerOffset);
+            paced.onLeaderAt(leaderHighWatermark, bytesPerOffset);
             paced.onCopied(sizeBytes);
         }
     }

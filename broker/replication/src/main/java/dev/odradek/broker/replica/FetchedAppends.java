@@ -24,7 +24,9 @@ final class FetchedAppends {
     /// Callbacks that run on the event loop and must not throw.
     interface Fetcher {
         /// Called when an append has finished. Its records are valid until this method returns.
-        void onAppended(Append append);
+        ///
+        /// @param deferred the latest response that arrived during the append, or null
+        void onAppended(Append append, @Nullable PartitionData deferred);
 
         /// Called when the directory's write queue had no room for the append, which did not run.
         void onRejected(FollowedPartition partition);
@@ -74,8 +76,8 @@ final class FetchedAppends {
         DirectoryWrite write =
                 gathered.computeIfAbsent(
                         partition.lane(), lane -> new DirectoryWrite(directories.begin(lane)));
+        partition.state().beginAppend(write.directory);
         append.records.retain();
-        partition.appendsIn = write.directory;
         write.appends.add(append);
         write.sizeBytes += append.records.readableBytes();
     }
@@ -127,9 +129,9 @@ final class FetchedAppends {
 
         private void end(boolean hasRun) {
             for (Append append : appends) {
-                append.partition.appendsIn = null;
+                PartitionData deferred = append.partition.state().endAppend();
                 if (hasRun) {
-                    fetcher.onAppended(append);
+                    fetcher.onAppended(append, deferred);
                 } else {
                     fetcher.onRejected(append.partition);
                 }

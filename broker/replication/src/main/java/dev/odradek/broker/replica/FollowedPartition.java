@@ -2,7 +2,6 @@ package dev.odradek.broker.replica;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.disk.WriteLane;
-import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.RemoteLookups.LogState;
 import dev.odradek.log.AppendOutcome;
@@ -21,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A partition that this broker follows in one leader epoch: its fetcher's state, and the
-/// operations on its log. The log is changed only while the epoch lasts.
+/// A partition that this broker follows in one leader epoch: its [FetchState], its progress, and
+/// the operations on its log. The log is changed only while the epoch lasts.
 @OwnedBy("the fetcher's event loop; the log is changed through its directory's write lane")
 final class FollowedPartition {
     private static final Logger log = LoggerFactory.getLogger(FollowedPartition.class);
@@ -34,41 +33,27 @@ final class FollowedPartition {
     private final int leaderId;
     private final Key key;
     private final FetchedEpochs epochs;
-    // Whether the partition is in the leader's fetch session. The next three fields are the number
-    // of the request that last sent the partition's position, and the offsets that it sent.
-    boolean inSession;
-    long sentInRequest;
-    long sentOffset = -1;
-    long sentStartOffset = -1;
-    // Whether the log start offset is being made durable.
-    boolean isCheckpointing;
-    // Excluded from fetches, because it is backing off after a failure or its log is being changed.
-    boolean paused;
-    // Whether it is paused only until its log directory is no longer busy.
-    boolean waitsForDirectory;
-    // The directory in which an append for this partition is in progress, or null. A response that
-    // arrives during that append is kept in `deferred`.
-    BusyDirectories.@Nullable Directory appendsIn;
-    @Nullable PartitionData deferred;
+    private final FetchState state = new FetchState();
+    private final SentPosition sent = new SentPosition();
     // Whether this replica lacks committed records. Only then may it be throttled, so a replica
     // that is about to join the ISR never is.
-    boolean isBehind;
+    private boolean isBehind;
     // Whether the leader has checked this log for divergence. From then on, the log holds only
     // records that the leader also has.
-    boolean isValidated;
+    private boolean isValidated;
     // The size of the latest paced records, divided by the number of offsets that they span.
-    double bytesPerOffset;
+    private double bytesPerOffset;
     // The leader's high watermark in the latest response.
     private long leaderHighWatermark;
     // Returns an added replica that has left the paced fetcher to it. Null for all other replicas.
-    @Nullable Consumer<FollowedPartition> resumePacing;
-    int failures;
+    private @Nullable Consumer<FollowedPartition> resumePacing;
+    // The number of backoffs since the last successful append.
+    private int failures;
     // Whether appending the leader's data failed. This field and `lag` may be read by any thread.
-    volatile boolean hasFailed;
+    private volatile boolean hasFailed;
     // The number of committed records that this replica lacked after the last response; -1 before
     // the first response.
-    volatile long lag = -1;
-    @Nullable ScheduledTask backoffTask;
+    private volatile long lag = -1;
     private volatile boolean isRetired;
 
     /// Identifies a partition in fetch requests.
@@ -111,6 +96,71 @@ final class FollowedPartition {
         return hasAdvanced && isBehind;
     }
 
+    /// Notes that the leader has accepted this log's position, and that its records were appended.
+    void onAppendSucceeded() {
+        failures = 0;
+        hasFailed = false;
+        isValidated = true;
+    }
+
+    /// Counts the partition as failed until the next successful append.
+    void onFailed() {
+        hasFailed = true;
+    }
+
+    /// Counts a backoff, and returns the number of earlier ones since the last successful append.
+    int countBackoff() {
+        return failures++;
+    }
+
+    boolean isRetrying() {
+        return failures > 0;
+    }
+
+    boolean hasFailed() {
+        return hasFailed;
+    }
+
+    boolean isBehind() {
+        return isBehind;
+    }
+
+    boolean isValidated() {
+        return isValidated;
+    }
+
+    long lag() {
+        return lag;
+    }
+
+    /// Returns the bytes per offset of the latest response that had records.
+    ///
+    /// @param sizeBytes the size of the records just appended
+    double measureBytesPerOffset(int sizeBytes) {
+        long offsets = endOffset() - sent.fetchOffset();
+        if (offsets > 0) {
+            bytesPerOffset = (double) sizeBytes / offsets;
+        }
+        return bytesPerOffset;
+    }
+
+    /// Must be called before the partition is added to a fetcher.
+    void resumePacingWith(Consumer<FollowedPartition> handOver) {
+        resumePacing = handOver;
+    }
+
+    @Nullable Consumer<FollowedPartition> resumePacing() {
+        return resumePacing;
+    }
+
+    FetchState state() {
+        return state;
+    }
+
+    SentPosition sent() {
+        return sent;
+    }
+
     Key key() {
         return key;
     }
@@ -150,7 +200,7 @@ final class FollowedPartition {
 
     /// Whether the log start or end offset differs from the one last sent to the leader.
     boolean hasPositionChanged() {
-        return endOffset() != sentOffset || partition.log().durableStartOffset() != sentStartOffset;
+        return sent.differsFrom(endOffset(), partition.log().durableStartOffset());
     }
 
     /// Appends the leader's records, and adopts its high watermark and log start offset.

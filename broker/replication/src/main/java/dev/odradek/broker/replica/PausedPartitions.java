@@ -46,19 +46,18 @@ final class PausedPartitions {
 
     /// Pauses the partition with an exponential backoff.
     void pause(FollowedPartition partition) {
-        pause(partition, settings.backoffMs(partition.failures++));
+        pause(partition, settings.backoffMs(partition.countBackoff()));
     }
 
     void pause(FollowedPartition partition, long pauseMs) {
         fetcher.exclude(partition);
         if (fetcher.isFollowed(partition)) {
-            partition.backoffTask = loop.schedule(pauseMs, () -> resume(partition));
+            partition.state().becomeBackingOff(loop.schedule(pauseMs, () -> resume(partition)));
         }
     }
 
     /// Resumes fetching the partition if it is still followed.
     void resume(FollowedPartition partition) {
-        partition.backoffTask = null;
         if (fetcher.isFollowed(partition)) {
             fetcher.resumeFetching(partition);
         }
@@ -121,7 +120,7 @@ final class PausedPartitions {
         try {
             return change.getAsBoolean();
         } catch (LogFailureException e) {
-            if (partition.failures == 0) {
+            if (!partition.isRetrying()) {
                 log.warn(
                         "Failed to truncate {} for replication, retrying: {}",
                         partition,

@@ -86,7 +86,7 @@ final class RemoteStarts {
     ///
     /// @return false if the caller must handle the error
     boolean trySkipTieredRecords(FollowedPartition partition) {
-        if (partition.hasFailed || !skipsTieredRecords(partition)) {
+        if (partition.hasFailed() || !skipsTieredRecords(partition)) {
             return false;
         }
         start(partition);
@@ -124,7 +124,7 @@ final class RemoteStarts {
                                         + " remote.log.storage.system.enable=true and the remote storage"
                                         + " settings of the other brokers, or reassign the replica")
                                 .formatted(partition, leaderId, partition.endOffset()));
-        partition.hasFailed = true;
+        partition.onFailed();
         paused.pause(partition);
     }
 
@@ -192,10 +192,10 @@ final class RemoteStarts {
                 "Failed to start replicating %s from remote storage: %s. The replica stays out of the ISR. Retrying"
                         .formatted(partition, reason));
         log.debug("Failed to start replicating {} from remote storage: {}", partition, reason);
-        partition.hasFailed = true;
+        partition.onFailed();
         paused.pause(
                 partition,
                 ExponentialBackoff.delayMs(
-                        INITIAL_BACKOFF_MS, partition.failures++, BACKOFF_MS_MAX));
+                        INITIAL_BACKOFF_MS, partition.countBackoff(), BACKOFF_MS_MAX));
     }
 }

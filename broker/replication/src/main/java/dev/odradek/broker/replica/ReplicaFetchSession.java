@@ -42,8 +42,7 @@ final class ReplicaFetchSession {
     /// Removes the partition from the session.
     void forget(FollowedPartition partition) {
         changed.remove(partition);
-        if (partition.inSession) {
-            partition.inSession = false;
+        if (partition.sent().leaveSession()) {
             forgotten.add(partition.key());
         }
     }
@@ -61,8 +60,8 @@ final class ReplicaFetchSession {
         forgotten.clear();
         changed.clear();
         for (FollowedPartition partition : partitions) {
-            partition.inSession = false;
-            if (!partition.paused) {
+            partition.sent().leaveSession();
+            if (partition.state().isFetching()) {
                 changed.add(partition);
             }
         }
@@ -132,10 +131,7 @@ final class ReplicaFetchSession {
         FetchRequest.FetchTopic last = null;
         for (FollowedPartition partition : changed) {
             Position position = partition.position();
-            partition.inSession = true;
-            partition.sentInRequest = requests;
-            partition.sentOffset = position.fetchOffset();
-            partition.sentStartOffset = position.logStartOffset();
+            partition.sent().onSent(requests, position);
             if (last == null || !last.topicId().equals(partition.key().topicId())) {
                 last = new FetchRequest.FetchTopic().topicId(partition.key().topicId());
                 topics.add(last);

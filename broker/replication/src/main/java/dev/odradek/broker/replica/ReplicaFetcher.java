@@ -158,11 +158,9 @@ final class ReplicaFetcher
     }
 
     private void drop(FollowedPartition partition) {
-        exclude(partition);
+        session.forget(partition);
+        partition.state().becomeDropped();
         remoteStarts.cancel(partition);
-        if (partition.backoffTask != null) {
-            partition.backoffTask.cancel();
-        }
     }
 
     private void activate(FollowedPartition partition) {
@@ -234,7 +232,7 @@ final class ReplicaFetcher
 
     private boolean hasActivePartitions() {
         for (FollowedPartition partition : partitions.values()) {
-            if (!partition.paused) {
+            if (partition.state().isFetching()) {
                 return true;
             }
         }
@@ -315,19 +313,18 @@ final class ReplicaFetcher
     private void onPartition(FetchableTopicResponse topic, PartitionData data, long request) {
         FollowedPartition partition =
                 partitions.get(new Key(topic.topicId(), data.partitionIndex()));
-        if (partition == null || partition.paused) {
+        if (partition == null || !partition.state().isFetching()) {
             return;
         }
-        if (partition.appendsIn != null) {
-            partition.deferred = data;
+        if (partition.state().isAppending()) {
+            partition.state().defer(data);
             return;
         }
         try {
-            if (partition.sentInRequest > request
-                    || partition.sentOffset != partition.endOffset()) {
-                onStaleResponse(partition, data);
-            } else {
+            if (partition.sent().isContinuedBy(request, partition.endOffset())) {
                 onPartitionResponse(partition, data);
+            } else {
+                onStaleResponse(partition, data);
             }
         } catch (RuntimeException | LinkageError | VirtualMachineError e) {
             onFailure(partition, e);
@@ -337,13 +334,13 @@ final class ReplicaFetcher
     private void onFailure(FollowedPartition partition, Throwable failure) {
         if (!(failure instanceof LogFailureException)) {
             bugs.report("replicating " + partition, failure);
-        } else if (partition.failures == 0) {
+        } else if (!partition.isRetrying()) {
             log.warn(
                     "Failed to append replicated records to {}, retrying: {}",
                     partition,
                     failure.getMessage());
         }
-        partition.hasFailed = true;
+        partition.onFailed();
         paused.pause(partition);
     }
 
@@ -364,7 +361,7 @@ final class ReplicaFetcher
     private boolean reportPosition(FollowedPartition partition) {
         checkpointStart(partition);
         boolean hasMoved = partition.hasPositionChanged();
-        if (hasMoved && !partition.paused) {
+        if (hasMoved && partition.state().isFetching()) {
             session.include(partition);
         }
         return hasMoved;
@@ -373,11 +370,10 @@ final class ReplicaFetcher
     /// Makes a new log start offset durable and then reports it. Fetching continues meanwhile.
     private void checkpointStart(FollowedPartition partition) {
         PartitionLog followed = partition.partition().log();
-        if (partition.isCheckpointing
-                || followed.durableStartOffset() == followed.logStartOffset()) {
+        if (followed.durableStartOffset() == followed.logStartOffset()
+                || !partition.state().tryBeginCheckpoint()) {
             return;
         }
-        partition.isCheckpointing = true;
         followed.checkpointStartOffset(result ->
                 run(() -> {
                     if (result == ErrorCode.NONE) {
@@ -389,11 +385,11 @@ final class ReplicaFetcher
     }
 
     private void onStartCheckpointed(FollowedPartition partition) {
-        partition.isCheckpointing = false;
+        partition.state().endCheckpoint();
         // An append in progress reports the position when it finishes.
         if (isFollowed(partition)
-                && !partition.paused
-                && partition.appendsIn == null
+                && partition.state().isFetching()
+                && !partition.state().isAppending()
                 && reportPosition(partition)) {
             hasUrgentChanges = true;
             fetch();
@@ -406,7 +402,7 @@ final class ReplicaFetcher
             case NONE -> {
                 if (data.divergingEpoch().epoch() >= 0) {
                     truncate(partition, data);
-                } else if (!partition.isValidated
+                } else if (!partition.isValidated()
                         && partition.partition().mustRestartCopy(leaderId, data.highWatermark())) {
                     paused.truncateOnWorker(partition, partition::restartCopy);
                 } else {
@@ -442,10 +438,8 @@ final class ReplicaFetcher
     }
 
     @Override
-    public void onAppended(Append append) {
+    public void onAppended(Append append, @Nullable PartitionData deferred) {
         FollowedPartition partition = append.partition;
-        PartitionData deferred = partition.deferred;
-        partition.deferred = null;
         if (!isFollowed(partition)) {
             return;
         }
@@ -457,7 +451,7 @@ final class ReplicaFetcher
             } else {
                 onAppendOutcome(partition, append.data, append.records, append.outcome);
             }
-            if (deferred != null && !partition.paused) {
+            if (deferred != null && partition.state().isFetching()) {
                 onStaleResponse(partition, deferred);
             }
         } catch (RuntimeException | LinkageError | VirtualMachineError e) {
@@ -467,7 +461,6 @@ final class ReplicaFetcher
 
     @Override
     public void onRejected(FollowedPartition partition) {
-        partition.deferred = null;
         paused.pause(partition);
     }
 
@@ -490,12 +483,10 @@ final class ReplicaFetcher
                     leaderId,
                     partition.endOffset(),
                     rejected.detail());
-            partition.hasFailed = true;
+            partition.onFailed();
             paused.pause(partition);
         } else {
-            partition.failures = 0;
-            partition.hasFailed = false;
-            partition.isValidated = true;
+            partition.onAppendSucceeded();
             throttle.count(partition.partition().topicPartition(), records.readableBytes());
             count(partition.partition(), records.readableBytes());
             if (reportPosition(partition)) {
@@ -504,9 +495,9 @@ final class ReplicaFetcher
             boolean isLeftBehind = partition.onLeaderHighWatermark(data.highWatermark());
             if (pacer != null) {
                 pace(pacer, partition, records.readableBytes(), data.highWatermark());
-            } else if (isLeftBehind && partition.resumePacing != null) {
+            } else if (isLeftBehind && partition.resumePacing() != null) {
                 exclude(partition);
-                partition.resumePacing.accept(partition);
+                partition.resumePacing().accept(partition);
             } else if (isThrottled(partition)) {
                 paused.pause(partition, THROTTLE_BACKOFF_MS);
             }
@@ -516,7 +507,7 @@ final class ReplicaFetcher
     private void pace(
             FetchPacer pacer, FollowedPartition partition, int sizeBytes, long highWatermark) {
         pacer.onAppended(partition, sizeBytes, highWatermark);
-        if (!partition.isBehind) {
+        if (!partition.isBehind()) {
             exclude(partition);
             pacer.onCaughtUp(partition);
         }
@@ -535,7 +526,7 @@ final class ReplicaFetcher
 
     /// Whether the partition must wait because the follower replication quota is exceeded.
     private boolean isThrottled(FollowedPartition partition) {
-        return partition.isBehind
+        return partition.isBehind()
                 && throttle.isThrottled(partition.partition().topicPartition())
                 && throttle.isExceeded();
     }
@@ -583,13 +574,18 @@ final class ReplicaFetcher
     @Override
     public void exclude(FollowedPartition partition) {
         session.forget(partition);
-        partition.paused = true;
-        partition.waitsForDirectory = false;
+        partition.state().becomePaused();
+    }
+
+    @Override
+    public void awaitDirectory(FollowedPartition partition) {
+        session.forget(partition);
+        partition.state().becomeAwaitingDirectory();
     }
 
     @Override
     public void include(FollowedPartition partition) {
-        partition.paused = false;
+        partition.state().becomeFetching();
         session.include(partition);
         hasUrgentChanges = true;
         directories.onPartitionAdded();

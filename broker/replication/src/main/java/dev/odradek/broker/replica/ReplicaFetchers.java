@@ -69,8 +69,8 @@ public final class ReplicaFetchers implements Replicator {
             return new FollowerLag(
                     fetcher.threadName(),
                     partition.partition().topicPartition(),
-                    partition.lag,
-                    partition.hasFailed);
+                    partition.lag(),
+                    partition.hasFailed());
         }
     }
 
@@ -139,8 +139,9 @@ public final class ReplicaFetchers implements Replicator {
                         new FetcherId(leadership.leaderId(), number),
                         new FollowedPartition(partition, leadership.epoch()));
         if (throttle.pace().isReleased(partition, settings.brokerId())) {
-            now.partition().resumePacing =
-                    behind -> metadataQueue.execute(() -> handOver(behind, false));
+            now.partition()
+                    .resumePacingWith(
+                            behind -> metadataQueue.execute(() -> handOver(behind, false)));
         }
         followed.put(id, now);
         FetcherAssignment assignment =

@@ -170,7 +170,7 @@ class ReplicaFetcherTest {
                         .errorCode(ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE.code()));
         cluster.tasks.runForMs(2_000);
 
-        assertThat(followed.hasFailed).isTrue();
+        assertThat(followed.hasFailed()).isTrue();
         assertThat(followed.position().fetchOffset()).isZero();
         assertThat(leader.requestedPartitions()).containsExactly(followed.key());
     }
