@@ -65,6 +65,13 @@ final class Append {
                                 + (previous + 1));
                 return;
             }
+            if (batch.nextOffset() <= previous) {
+                // The CRC does not cover the base offset, so the last offset may even overflow.
+                reject(
+                        ErrorCode.CORRUPT_MESSAGE,
+                        "the batch at offset " + batch.baseOffset() + " ends before it begins");
+                return;
+            }
             track(batch);
         }
         if (scanner.end() == BatchScanner.End.MALFORMED) {

@@ -260,6 +260,18 @@ final class LogLifecycleTest {
     }
 
     @Test
+    void followerRejectsBatchThatWouldTakeTheLogEndBack() {
+        ByteBuf overflowing = batch().epoch(0).of("a", "b").setLong(0, Long.MAX_VALUE);
+
+        assertThat(log.appendAsFollower(overflowing))
+                .isInstanceOfSatisfying(
+                        AppendOutcome.Rejected.class,
+                        rejected ->
+                                assertThat(rejected.detail()).contains("ends before it begins"));
+        assertThat(log.logEndOffset()).isZero();
+    }
+
+    @Test
     void flushAdvancesRecoveryPoint() {
         fill(3, 1_000);
         long before = log.recoveryPoint();
