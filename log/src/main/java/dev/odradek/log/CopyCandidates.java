@@ -19,6 +19,7 @@ final class CopyCandidates {
 
     /// See [LogTiering#nextToCopy]. The caller holds the segments lock.
     NextCopy next(long fromOffset) throws IOException {
+        state.segmentsLock.checkHeld();
         TieringConfig config = state.config.tiering();
         if (!config.copies()) {
             return new NotYet(Reason.DISABLED);

@@ -1,5 +1,6 @@
 package dev.odradek.log;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskActivity;
 import dev.odradek.base.logging.RateLimitedLog;
@@ -40,12 +41,17 @@ public final class DirectoryHealth {
     private final DiskActivity activity;
     // Guards the [PageCacheMark] file. No other lock is taken while this one is held.
     private final Object markLock = new Object();
+
+    @GuardedBy("markLock")
     private boolean distrusted;
+
     private volatile @Nullable String failure;
     private volatile boolean full;
     private volatile boolean lacksSpace;
     private final AtomicLong retryAtMs = new AtomicLong();
     private final RateLimitedLog fullWarnings;
+
+    @GuardedBy("this")
     private @Nullable Consumer<String> onFailure;
 
     /// @param path the log directory

@@ -1,5 +1,6 @@
 package dev.odradek.log;
 
+import dev.odradek.base.check.BrokenInvariantException;
 import dev.odradek.base.task.LoopGuard;
 import java.nio.file.Path;
 import java.util.concurrent.locks.ReentrantLock;
@@ -19,5 +20,14 @@ final class DiskLock extends ReentrantLock {
     public void lock() {
         LoopGuard.checkBlocking("takes a write lock of", directory);
         super.lock();
+    }
+
+    /// Asserts that this thread holds the lock. The components of a log each have their own
+    /// reference to it, so `@GuardedBy` cannot check a call from one to another.
+    void checkHeld() {
+        if (!isHeldByCurrentThread()) {
+            throw new BrokenInvariantException(
+                    "the log in " + directory + " is accessed without its lock");
+        }
     }
 }

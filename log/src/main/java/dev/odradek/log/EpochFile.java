@@ -1,5 +1,6 @@
 package dev.odradek.log;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.odradek.log.checkpoint.EpochCheckpoint;
 import dev.odradek.log.epoch.EpochEntry;
 import java.io.IOException;
@@ -16,7 +17,11 @@ final class EpochFile {
     private final LogState state;
     // The content of the file, or null if unknown.
     private volatile @Nullable List<EpochEntry> written;
+
+    @GuardedBy("this")
     private @Nullable List<EpochEntry> staged;
+
+    @GuardedBy("this")
     private boolean closed;
 
     /// @param state the state of a log whose epochs match the file, unless it has lost those of its

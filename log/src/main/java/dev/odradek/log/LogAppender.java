@@ -49,6 +49,7 @@ final class LogAppender {
     /// @param guard the verification guard for the first batch of a transaction
     AppendOutcome append(Append append, VerificationGuard guard, int transactionVersion)
             throws IOException {
+        state.lock.checkHeld();
         AppendOutcome.Rejected rejected = append.rejection(state.config.segments().segmentBytes());
         if (rejected != null) {
             return rejected;
@@ -150,6 +151,7 @@ final class LogAppender {
     /// Rolls a new segment at `expectedOffset` or the log end offset, whichever is greater. An
     /// empty active segment with that base offset is reused.
     Segment rollTo(long expectedOffset) throws IOException {
+        state.lock.checkHeld();
         End end = state.end;
         long baseOffset = Math.max(expectedOffset, end.offset());
         if (end.segment().sizeBytes() == 0 && end.segment().baseOffset() == baseOffset) {

@@ -1,5 +1,6 @@
 package dev.odradek.log;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskFailureKind;
 import dev.odradek.base.task.LoopGuard;
@@ -45,12 +46,18 @@ final class LogFlush {
     // Records below this offset must be durable before they count as committed. Decreases only on
     // truncation.
     private volatile long requiredOffset;
+
     // Whether a required flush, which records must wait for before they count as committed, is in
-    // flight. Guarded by the log's lock.
+    // flight.
+    @GuardedBy("state.lock")
     private boolean requiredFlushInFlight;
+
     private volatile @Nullable Runnable onRequiredFlush;
-    // Whether the scheduler has been notified of unflushed data. Guarded by the log's lock.
+
+    // Whether the scheduler has been notified of unflushed data.
+    @GuardedBy("state.lock")
     private boolean schedulerNotified;
+
     // The base offset of the newest segment whose directory entry is durable, and the value of
     // `state.truncations` when the entry was synced. The count is needed because a truncation may
     // create another segment with the same name.
@@ -61,8 +68,12 @@ final class LogFlush {
     private volatile boolean directoryDurable;
     // Set while retention has renamed segments and has not synced the directory yet.
     private volatile boolean hasUnsyncedRemovals;
-    // The end position of the log when the last flush started. Guarded by the log's lock.
+
+    // The end position of the log when the last flush started.
+    @GuardedBy("state.lock")
     private long flushStartBaseOffset;
+
+    @GuardedBy("state.lock")
     private int flushStartPosition;
 
     /// @param log the log that owns `state` and `epochFile`
@@ -143,7 +154,9 @@ final class LogFlush {
 
     /// Notifies the background flusher of an append, and starts a required flush if one is due. The
     /// caller holds the log's lock.
+    @SuppressWarnings("GuardedBy") // Checked at run time.
     void appended() {
+        state.lock.checkHeld();
         if (!schedulerNotified) {
             schedulerNotified = true;
             scheduler.onUnflushedData(log);
@@ -155,7 +168,9 @@ final class LogFlush {
 
     /// Whether the background flush scheduled for this log is still needed. If not, the next append
     /// notifies the scheduler again. The caller holds the log's lock.
+    @SuppressWarnings("GuardedBy") // Checked at run time.
     boolean needsBackgroundFlush() {
+        state.lock.checkHeld();
         boolean isCovered = isDone() || (requiredFlushInFlight && awaitsFlush(state.end.offset()));
         if (isCovered) {
             schedulerNotified = false;
@@ -165,7 +180,9 @@ final class LogFlush {
 
     /// Returns the approximate number of bytes appended since the last flush started. The caller
     /// holds the log's lock.
+    @SuppressWarnings("GuardedBy") // Checked at run time.
     long unflushedBytes() {
+        state.lock.checkHeld();
         SegmentList segments = state.segments;
         int first = segments.floor(flushStartBaseOffset);
         long bytes = first < 0 ? 0 : -flushStartPosition;
@@ -175,6 +192,7 @@ final class LogFlush {
         return Math.max(0, bytes);
     }
 
+    @GuardedBy("state.lock")
     private void recordFlushStart() {
         flushStartBaseOffset = state.end.segment().baseOffset();
         flushStartPosition = state.end.position();
@@ -207,6 +225,7 @@ final class LogFlush {
 
     /// Schedules a required flush: the records appended so far do not count as committed until it
     /// completes.
+    @GuardedBy("state.lock")
     private void requireFlush() {
         requiredOffset = state.end.offset();
         if (!requiredFlushInFlight) {
@@ -390,6 +409,7 @@ final class LogFlush {
 
     /// Makes the existence of this log durable. The caller holds the log's lock.
     void makeDirectoryDurable() throws IOException {
+        state.lock.checkHeld();
         if (!directoryDurable) {
             force(state.end.offset());
         }
@@ -472,6 +492,7 @@ final class LogFlush {
     /// Records that the indexes of the active segment are complete and durable, as after a clean
     /// close. The caller holds the log's lock.
     void activeIndexesForced() {
+        state.lock.checkHeld();
         checkpointOffset = recoveryPoint;
     }
 

@@ -1,5 +1,8 @@
 package dev.odradek.log;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.odradek.base.check.BrokenInvariantException;
+import dev.odradek.base.check.Invariant;
 import dev.odradek.base.disk.ResidentReads;
 import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.producer.ProducerStates;
@@ -71,10 +74,13 @@ final class LogState {
     volatile TieredOffset tieredOffset = TieredOffset.NONE;
     volatile @Nullable Runnable onRoll;
     volatile @Nullable Runnable onLogStartRaised;
-    // Guarded by the state lock.
+
+    @GuardedBy("producers")
     private boolean isTruncating;
+
     // Whether a crash may take the log start offset back to the checkpointed one, below the first
-    // segment. The leader epochs must then reach back that far. Guarded by the state lock.
+    // segment. The leader epochs must then reach back that far.
+    @GuardedBy("producers")
     private boolean startsAtCheckpoint;
 
     LogState(
@@ -107,6 +113,11 @@ final class LogState {
     /// Publishes the new log end after the producer state is updated, so that the high watermark
     /// cannot pass a transaction that is not yet known to be open.
     void appended(End newEnd) {
+        if (newEnd.offset() < end.offset()) {
+            throw new BrokenInvariantException(
+                    "an append takes the end of %s back from %d to %d"
+                            .formatted(topicPartition, end.offset(), newEnd.offset()));
+        }
         synchronized (producers) {
             producers.endOffset(newEnd.offset());
             updateFirstUnstableOffset();
@@ -175,6 +186,7 @@ final class LogState {
     /// Invalidates the cached file positions, and the slices that reach beyond `offset`. The caller
     /// holds the write lock.
     void invalidateReadsFrom(long offset) {
+        lock.checkHeld();
         truncations++;
         truncationWatch = truncationWatch.truncateTo(offset);
     }
@@ -185,6 +197,15 @@ final class LogState {
         synchronized (producers) {
             isTruncating = now;
             dropRemoteUnlessTiered();
+        }
+    }
+
+    /// Asserts that this thread may lower the offsets, and that no other can raise them meanwhile.
+    void checkTruncating() {
+        segmentsLock.checkHeld();
+        lock.checkHeld();
+        synchronized (producers) {
+            Invariant.check(isTruncating, "%s is cut outside a truncation", topicPartition);
         }
     }
 
@@ -233,6 +254,7 @@ final class LogState {
     /// Removes the first segment from the list, without deleting its records from a tiered log. The
     /// caller holds the write lock.
     void dropFirstSegment() {
+        lock.checkHeld();
         synchronized (producers) {
             segments = segments.withoutFirst(1);
             dropRemoteUnlessTiered();
@@ -241,6 +263,7 @@ final class LogState {
 
     /// Advances the start of a log that is not tiered to its first segment (KIP-950). Every change
     /// that can race with disabling calls this, under the state lock.
+    @GuardedBy("producers")
     private boolean dropRemoteUnlessTiered() {
         if (isTiered()) {
             return false;

@@ -1,5 +1,7 @@
 package dev.odradek.log;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.odradek.base.check.Invariant;
 import dev.odradek.log.LogState.End;
 import dev.odradek.log.checkpoint.TruncationMark;
 import dev.odradek.log.epoch.LeaderEpochs;
@@ -44,6 +46,7 @@ final class LogTrimmer {
     ///
     /// @return the number of deleted segments
     int applyRetention(LogStartCheckpoint startCheckpoint) throws IOException {
+        state.segmentsLock.checkHeld();
         LongConsumer secureStart =
                 offset -> {
                     if (state.mayLoadAsTiered()) {
@@ -76,6 +79,7 @@ final class LogTrimmer {
     /// Checks the timestamps of the segments that `retention.ms` is about to delete against their
     /// batches. The caller holds the segments lock.
     void confirmExpiry() throws IOException {
+        state.segmentsLock.checkHeld();
         RetentionConfig config = state.config.retention();
         if (!config.enabled() || config.retentionMs() < 0) {
             return;
@@ -101,6 +105,7 @@ final class LogTrimmer {
 
     /// The caller holds the write lock.
     List<Retention.Candidate> candidates() throws IOException {
+        state.lock.checkHeld();
         SegmentList segments = state.segments;
         var candidates = new ArrayList<Retention.Candidate>(segments.size());
         for (int i = 0; i < segments.size(); i++) {
@@ -129,6 +134,7 @@ final class LogTrimmer {
             Function<List<Retention.Candidate>, Retention.Selection> rule,
             LongConsumer beforeRemoval)
             throws IOException {
+        state.segmentsLock.checkHeld();
         Retention.Selection selection;
         boolean deletesAll;
         state.lock.lock();
@@ -163,6 +169,7 @@ final class LogTrimmer {
         return selection.count();
     }
 
+    @GuardedBy("state.lock")
     private void removeOldest(Retention.Selection selection) throws IOException {
         int count = selection.count();
         List<Segment> dropped = state.segments.all().subList(0, count);
@@ -187,6 +194,7 @@ final class LogTrimmer {
 
     /// Removes the records at or above `offset`, which must be within the log.
     void truncateTo(long offset) throws IOException {
+        state.checkTruncating();
         SegmentList before = state.segments;
         int keptCount = before.floor(offset) + 1;
         List<Segment> dropped = before.all().subList(keptCount, before.size());
@@ -214,6 +222,12 @@ final class LogTrimmer {
         forceTruncation(segment);
         TruncationMark.clear(environment.disk(), state.directory);
         state.updateFirstUnstableOffset();
+        Invariant.check(
+                state.startOffset <= state.highWatermark
+                        && state.highWatermark <= state.end.offset(),
+                "the truncation of %s leaves its offsets out of order: %s",
+                state.topicPartition,
+                state.offsets());
     }
 
     /// Removes segments from newest to oldest, each durably before the next, so that a crash cannot
@@ -272,6 +286,7 @@ final class LogTrimmer {
 
     /// Removes all segments and snapshots, for a log that continues at `offset`.
     private void removeAll(long offset) throws IOException {
+        state.checkTruncating();
         // Everything below `offset` will count as flushed, so the partition directory must be
         // durable.
         flush.makeDirectoryDurable();

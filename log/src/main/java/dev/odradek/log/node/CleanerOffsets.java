@@ -1,5 +1,6 @@
 package dev.odradek.log.node;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.checkpoint.OffsetCheckpoint;
 import dev.odradek.log.compact.CleanableLog;
@@ -27,6 +28,8 @@ final class CleanerOffsets implements CleanerCheckpoints {
     private final List<LogDirectory> directories;
     private final Function<TopicPartition, @Nullable PartitionLog> logs;
     private final Function<TopicPartition, @Nullable PartitionLog> futures;
+
+    @GuardedBy("this")
     private final Map<LogDirectory, Map<TopicPartition, Long>> offsets = new HashMap<>();
 
     /// Reads the checkpoint files. Entries for unknown logs, or beyond a log's end offset, are
@@ -167,6 +170,7 @@ final class CleanerOffsets implements CleanerCheckpoints {
         return new HashMap<>(offsetsIn(directory));
     }
 
+    @GuardedBy("this")
     private Map<TopicPartition, Long> offsetsIn(LogDirectory directory) {
         return Objects.requireNonNull(offsets.get(directory));
     }

@@ -1,5 +1,6 @@
 package dev.odradek.log.node;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.odradek.base.disk.WriteLane;
 import dev.odradek.base.task.Tasks;
 import dev.odradek.base.task.WorkerPool;
@@ -42,8 +43,11 @@ final class DirectoryWorkers implements LogScheduler, AutoCloseable {
     private final WorkerPool flushers;
     private final WorkerPool background;
     private final WriteLane writes;
-    // The logs written to since the last takeWritten(). Guarded by this.
+
+    // The logs written to since the last takeWritten().
+    @GuardedBy("this")
     private Set<PartitionLog> written = new LinkedHashSet<>();
+
     private volatile int threads;
     private volatile boolean hasWritten;
     private volatile BooleanSupplier behind = () -> false;

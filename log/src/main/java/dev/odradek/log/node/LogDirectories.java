@@ -1,5 +1,6 @@
 package dev.odradek.log.node;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskActivity;
 import dev.odradek.base.disk.HandleCache;
@@ -69,8 +70,11 @@ public final class LogDirectories {
     private final PartitionLocks locks = new PartitionLocks();
     private final LogChanges changes;
     private final Map<LogDirectory, DirectorySpace> spaces = new LinkedHashMap<>();
+
     // The offline directories, in the order in which they went offline.
+    @GuardedBy("this")
     private final List<OfflineDirectory> offline = new ArrayList<>();
+
     private volatile @Nullable DirectoryListener listener;
     private volatile boolean closed;
     private volatile int recoveryThreads;

@@ -1,5 +1,6 @@
 package dev.odradek.log.node;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.odradek.base.disk.DirectoryLock;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskFailureKind;
@@ -54,13 +55,21 @@ final class LogDirectory implements PartitionLog.Checkpoints {
     private final DirectoryWorkers workers;
     private volatile TruncationListener truncationListener = (_, _) -> {};
     private volatile Consumer<PartitionLog> logStartWriter = _ -> {};
-    private Map<TopicPartition, LogSummary> summaries;
+
+    private volatile Map<TopicPartition, LogSummary> summaries;
+
     // Whether the clean-shutdown marker of the previous process is still in place.
     private volatile boolean markedClean;
+
+    @GuardedBy("this")
     private boolean isLoaded;
+
     // Whether the previous broker epoch was removed from the disk for the duration of recovery.
+    @GuardedBy("this")
     private boolean isEpochWithdrawn;
+
     // The content of the checkpoint files, so that unchanged files are not rewritten.
+    @GuardedBy("this")
     private final Map<OffsetCheckpoint, Map<TopicPartition, Long>> written =
             new EnumMap<>(OffsetCheckpoint.class);
 

@@ -1,5 +1,6 @@
 package dev.odradek.log.node;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.Tasks;
 import dev.odradek.base.task.WorkerPool;
@@ -24,12 +25,26 @@ final class MoveQueue {
     // Unbounded, because this class limits the number of concurrent steps and the pool starts
     // threads only on demand.
     private final WorkerPool pool;
+
+    @GuardedBy("this")
     private final Queue<LogMove> waitingForTurn = new ArrayDeque<>();
+
+    @GuardedBy("this")
     private final Set<LogMove> copying = new HashSet<>();
+
+    @GuardedBy("this")
     private final Queue<LogMove> waitingForThread = new ArrayDeque<>();
+
+    @GuardedBy("this")
     private final Set<LogMove> running = new HashSet<>();
+
+    @GuardedBy("this")
     private int threads;
+
+    @GuardedBy("this")
     private boolean isCheckScheduled;
+
+    @GuardedBy("this")
     private boolean closed;
 
     /// @param threads the initial limit; see [#threads]
@@ -73,6 +88,7 @@ final class MoveQueue {
         dispatch();
     }
 
+    @GuardedBy("this")
     private void dispatch() {
         if (closed) {
             return;
@@ -97,6 +113,7 @@ final class MoveQueue {
         }
     }
 
+    @GuardedBy("this")
     private boolean hasRoom(Collection<LogMove> moves) {
         return moves.stream().filter(move -> !move.isStalled()).count() < threads;
     }

@@ -1,5 +1,6 @@
 package dev.odradek.log.node;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.WorkerPool;
 import java.util.function.BooleanSupplier;
@@ -14,8 +15,11 @@ final class TimedWorker {
 
     private final WorkerPool thread;
     private final BooleanSupplier isStalled;
-    // Guarded by this.
+
+    @GuardedBy("this")
     private int unfinished;
+
+    @GuardedBy("this")
     private boolean overdue;
 
     /// @param thread a single-threaded pool

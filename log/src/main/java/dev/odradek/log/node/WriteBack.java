@@ -1,5 +1,6 @@
 package dev.odradek.log.node;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.logging.RateLimitedLog;
@@ -52,10 +53,15 @@ final class WriteBack {
     private final boolean slowsAppends;
     private final Timer flushes;
     private final Runnable checkpoint;
+
     private long nextCheckpointMs;
+
     // Whether a round is scheduled. Written under this object's monitor.
     private volatile boolean armed;
+
+    @GuardedBy("this")
     private boolean started;
+
     // Everything appended before this time is durable. Valid only while `armed` is true.
     private volatile long flushedBeforeMs;
     private volatile boolean flushing;
@@ -109,6 +115,7 @@ final class WriteBack {
         }
     }
 
+    @GuardedBy("this")
     private void scheduleRound() {
         if (started) {
             workers.schedule(Math.max(1, window.lengthMs() / 2), this::runRoundAndReschedule);

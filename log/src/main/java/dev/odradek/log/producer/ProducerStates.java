@@ -1,5 +1,6 @@
 package dev.odradek.log.producer;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.odradek.base.check.Invariant;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskFile;
@@ -42,12 +43,18 @@ public final class ProducerStates {
     private final ProducerSettings settings;
     private Path directory;
     private Map<Long, ProducerEntry> producers = Map.of();
+
+    @GuardedBy("this")
     private Map<Long, Verification> verifications = Map.of();
+
     // Both maps are keyed by the first offset of a transaction. `openTransactions` holds the
     // producer ID of each transaction without a marker. `unreplicatedEnds` holds the offset of each
     // marker that is not yet below the high watermark.
     private TreeMap<Long, Long> openTransactions = new TreeMap<>();
+
+    @GuardedBy("this")
     private TreeMap<Long, Long> unreplicatedEnds = new TreeMap<>();
+
     private final TreeSet<Long> snapshots = new TreeSet<>();
     private long endOffset;
     private long snapshotOffset;
@@ -159,6 +166,7 @@ public final class ProducerStates {
         return completed;
     }
 
+    @GuardedBy("this")
     private @Nullable ProducerStateError applyToUpdate(
             RecordBatchView batch,
             AppendOrigin origin,
@@ -199,6 +207,7 @@ public final class ProducerStates {
     /// With transaction version 2, verification of the next transaction may already have started
     /// when the marker of the previous one arrives. The check runs after the batch is written,
     /// because a verification can start during the write.
+    @GuardedBy("this")
     private void endVerification(TransactionalBatch batch) {
         Verification verification = verifications.get(batch.producerId());
         boolean isForNextTransaction =
@@ -211,6 +220,7 @@ public final class ProducerStates {
         }
     }
 
+    @GuardedBy("this")
     private @Nullable ProducerStateError checkVerification(
             RecordBatchView batch, AppendOrigin origin, VerificationGuard guard) {
         boolean checked = origin == AppendOrigin.CLIENT || origin == AppendOrigin.COORDINATOR;

@@ -1,5 +1,6 @@
 package dev.odradek.broker.fetch;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.odradek.base.disk.ColdReads;
 import dev.odradek.base.disk.ResidentReads;
 import dev.odradek.broker.dispatch.FetchAuthorization;
@@ -23,6 +24,8 @@ final class ColdPass {
     private final ColdReads coldReads;
     private final Listener listener;
     private volatile Path directory;
+
+    @GuardedBy("this")
     private boolean isTakenBack;
 
     interface Listener {

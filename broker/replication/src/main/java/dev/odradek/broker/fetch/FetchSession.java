@@ -1,5 +1,6 @@
 package dev.odradek.broker.fetch;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.broker.dispatch.FetchKey;
 import dev.odradek.broker.fetch.FetchContext.PartitionRead;
@@ -8,6 +9,7 @@ import dev.odradek.broker.partition.PartitionListener;
 import dev.odradek.log.ReadBound;
 import dev.odradek.wire.ErrorCode;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,16 +46,35 @@ final class FetchSession {
     private final boolean follower;
     private final boolean byTopicId;
     private final long createdMs;
+
+    @GuardedBy("this")
     private final LinkedHashMap<FetchKey, SessionPartition> partitions = new LinkedHashMap<>();
+
     private final AtomicLong changes = new AtomicLong();
     private volatile @Nullable PartitionListener waiting;
+
+    @GuardedBy("this")
     private int epoch = 1;
+
+    @GuardedBy("this")
     private int fetches;
+
+    @GuardedBy("this")
     private long countedMs;
+
+    @GuardedBy("this")
     private long lastUsedMs;
+
+    @GuardedBy("this")
     private long refreshedMs;
+
+    @GuardedBy("this")
     private long brokerEpoch = -1;
+
+    @GuardedBy("this")
     private long permissionChanges;
+
+    @GuardedBy("this")
     private boolean closed;
 
     /// Relays the events of one partition to the waiting fetch, if there is one.
@@ -168,6 +189,7 @@ final class FetchSession {
         }
     }
 
+    @GuardedBy("this")
     private void update(Map<FetchKey, FetchPosition> requested, List<FetchKey> forgotten) {
         requested.forEach((key, position) -> {
             SessionPartition known = partitions.get(key);
@@ -183,16 +205,22 @@ final class FetchSession {
             SessionPartition removed = partitions.remove(key);
             if (removed != null) {
                 removed.unwatch();
-                SessionPartition.count(
-                        List.of(removed), each -> each.takeUncountedFetches(fetches));
+                countFetchesOf(List.of(removed));
             }
         }
     }
 
     /// Updates the per-topic fetch counts in bulk. Every fetch counts for all topics in the
     /// session, including those of partitions that it does not read.
+    @GuardedBy("this")
     private void countFetches() {
-        SessionPartition.count(partitions.values(), each -> each.takeUncountedFetches(fetches));
+        countFetchesOf(partitions.values());
+    }
+
+    @GuardedBy("this")
+    private void countFetchesOf(Collection<SessionPartition> counted) {
+        int total = fetches;
+        SessionPartition.count(counted, each -> each.takeUncountedFetches(total));
     }
 
     /// Returns the partitions to read now, in serving order, omitting those known to be unchanged.
@@ -238,6 +266,7 @@ final class FetchSession {
         }
     }
 
+    @GuardedBy("this")
     private void watchAndMarkQuiet(List<PartitionRead> reads, ReadBound bound) {
         for (PartitionRead read : reads) {
             Partition source = read.source();
@@ -285,6 +314,7 @@ final class FetchSession {
         return changed;
     }
 
+    @GuardedBy("this")
     private void moveToEnd(FetchKey key) {
         SessionPartition served = partitions.remove(key);
         if (served != null) {

@@ -1,5 +1,6 @@
 package dev.odradek.broker.partition;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.odradek.base.disk.ColdReads;
 import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.Tasks;
@@ -28,8 +29,10 @@ public final class DirectoryPools implements AutoCloseable {
     private final Tasks tasks;
     private final IntSupplier threadsPerDirectory;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private final Map<Path, WorkerPool> pools = new LinkedHashMap<>();
+
+    @GuardedBy("this")
     private boolean closed;
 
     public DirectoryPools(Tasks tasks, IntSupplier threadsPerDirectory) {

@@ -1,6 +1,8 @@
 package dev.odradek.broker.partition;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.odradek.balance.BalancerSettings;
+import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.time.Clock;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.PartitionRegistration;
@@ -24,9 +26,16 @@ public final class ReassignmentPace {
 
     private final Clock clock;
     private final Predicate<TopicPartition> hasOperatorThrottle;
+
+    @GuardedBy("this")
     private final Map<Key, Replica> replicas = new HashMap<>();
+
+    @GuardedBy("this")
     private CopyBudget budget;
+
+    @GuardedBy("this")
     private boolean balancerActs;
+
     private volatile boolean isActive;
 
     private record Key(Uuid topicId, int partition, int brokerId) {
@@ -110,11 +119,14 @@ public final class ReassignmentPace {
     }
 
     /// A paced replica.
+    @OwnedBy("the monitor of its ReassignmentPace")
     public final class Replica {
         private static final long UNKNOWN = -1;
 
         private long leaderPosition = UNKNOWN;
+
         private long observedMs;
+
         private boolean isReleased;
 
         private Replica() {}

@@ -4,6 +4,7 @@ import static dev.odradek.broker.partition.TestLogs.BROKER;
 import static dev.odradek.broker.partition.TestLogs.batch;
 import static dev.odradek.broker.partition.TestLogs.registration;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.log.AppendOutcome;
 import dev.odradek.log.FlushConfig;
@@ -61,6 +62,33 @@ class PartitionTest {
 
         partition.apply(registration(2, 1, List.of(BROKER, 2), List.of(2)));
         assertThat(append(partition)).isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    }
+
+    @Test
+    void leaderCommitsNothingInLogThatWasTruncatedBelowItsEpoch() {
+        Partition partition = logs.partition(0);
+        partition.apply(registration(BROKER, 0, List.of(BROKER), List.of(BROKER)));
+        append(partition);
+        append(partition);
+        partition.apply(registration(BROKER, 1, List.of(BROKER), List.of(BROKER)));
+        partition.log().truncateTo(0);
+
+        assertThatThrownBy(() -> append(partition)).hasMessageContaining("was truncated while");
+        assertThat(partition.log().highWatermark()).isZero();
+        assertThat(partition.whenWritten(() -> {})).as("the write lock is held").isFalse();
+    }
+
+    @Test
+    void epochsNeverDecrease() {
+        Partition partition = logs.partition(0);
+        partition.apply(registration(BROKER, 3, List.of(BROKER), List.of(BROKER)));
+        var first = (Leadership.Leading) partition.leadership();
+        var second = first.with(first.partitionEpoch() + 1, first.isr(), first.isr());
+
+        assertThat(second.mayReplace(first)).isTrue();
+        assertThat(first.mayReplace(second)).isFalse();
+        assertThat(new Leadership.Following(3, -1).mayReplace(first)).isTrue();
+        assertThat(new Leadership.Following(2, 2).mayReplace(first)).isFalse();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.odradek.broker.replica.local;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.odradek.balance.PartitionId;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.broker.metadata.HeartbeatExtension;
@@ -44,12 +45,22 @@ public final class LogEndReporter implements MetadataPublisher.Subscriber, Heart
     private final Runnable heartbeatNow;
     // The partitions that have lost records, and have not been in sync since.
     private final Set<TopicPartition> incomplete;
+
+    @GuardedBy("this")
     private final Map<PartitionId, Replica> leaderless = new LinkedHashMap<>();
+
+    @GuardedBy("this")
     private final Map<PartitionId, Replica> unconfirmed = new LinkedHashMap<>();
+
     // The content of the latest report.
+    @GuardedBy("this")
     private final Map<PartitionId, Replica> sent = new HashMap<>();
+
+    @GuardedBy("this")
     private long number;
+
     // Null unless the active controller accepts reports.
+    @GuardedBy("this")
     private LogEndTag.@Nullable Receipt receipt;
 
     public LogEndReporter(
@@ -87,6 +98,7 @@ public final class LogEndReporter implements MetadataPublisher.Subscriber, Heart
         return wasIdle && !unconfirmed.isEmpty() && receipt != null;
     }
 
+    @GuardedBy("this")
     private void apply(
             TopicImage topic, int index, PartitionRegistration partition, boolean isCurrent) {
         var id = new PartitionId(topic.id(), index);
@@ -108,6 +120,7 @@ public final class LogEndReporter implements MetadataPublisher.Subscriber, Heart
         }
     }
 
+    @GuardedBy("this")
     private void forget(PartitionId id) {
         leaderless.remove(id);
         unconfirmed.remove(id);

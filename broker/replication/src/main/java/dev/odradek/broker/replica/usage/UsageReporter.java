@@ -1,5 +1,6 @@
 package dev.odradek.broker.replica.usage;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.odradek.base.measure.Meter;
 import dev.odradek.broker.dispatch.RequestDispatcher;
 import dev.odradek.broker.node.NodeContext;
@@ -30,7 +31,11 @@ public final class UsageReporter {
     private final Partitions partitions;
     private final BrokerMeters meters;
     private final LogDirectories logs;
+
+    @GuardedBy("this")
     private TrafficHistory history = TrafficHistory.EMPTY;
+
+    @GuardedBy("this")
     private long nextSampleMs = Long.MIN_VALUE;
 
     public UsageReporter(
