@@ -114,6 +114,7 @@ final class PartitionDurability {
                 || leaderLog == null
                 || node.hasHadDiskTrouble(leaderLog.directory())
                 || !now.hasLeader()
+                || (before.elr().contains(now.leader()) && now.replicas().contains(node.id))
                 || now.leaderEpoch() != before.leaderEpoch() + 1) {
             return false;
         }
