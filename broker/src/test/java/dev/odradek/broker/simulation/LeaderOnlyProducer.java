@@ -20,6 +20,7 @@ final class LeaderOnlyProducer {
     private final ClusterClient client;
     private final SplittableRandom random;
     private long nextNumber;
+    private int inFlight;
     private boolean isStopped;
 
     LeaderOnlyProducer(SimCluster cluster, Topics topics) {
@@ -38,6 +39,10 @@ final class LeaderOnlyProducer {
 
     void end() {
         isStopped = true;
+    }
+
+    boolean isIdle() {
+        return inFlight == 0;
     }
 
     private void writeLater() {
@@ -67,6 +72,7 @@ final class LeaderOnlyProducer {
         }
         long value = History.value(NUMBER, nextNumber++);
         topics.history.sending(partition, value);
+        inFlight++;
         client.send(
                 leader.address(),
                 Apis.PRODUCE,
@@ -75,6 +81,7 @@ final class LeaderOnlyProducer {
                                 .request(partition, client)
                                 .acks((short) 1),
                 outcome -> {
+                    inFlight--;
                     if (outcome instanceof PeerOutcome.Responded<ProduceResponse> responded) {
                         var result =
                                 responded

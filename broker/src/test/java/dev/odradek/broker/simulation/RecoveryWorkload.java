@@ -63,6 +63,10 @@ final class RecoveryWorkload implements Workload {
     public void checkRecovered() {
         ViolationException.check(
                 runbooks.isDone(), Timeline.PROGRESS, "the runbooks have not repaired the cluster");
+        ViolationException.check(
+                producer == null || producer.isIdle(),
+                Timeline.PROGRESS,
+                "a request with acks=1 is still in flight");
         for (ClusterNode node : cluster.state.nodes()) {
             for (Partition each : node.partitions()) {
                 ViolationException.check(

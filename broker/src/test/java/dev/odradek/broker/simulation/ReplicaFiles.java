@@ -7,6 +7,7 @@ import dev.odradek.log.checkpoint.PartitionMetadata;
 import dev.odradek.log.segment.PartitionDirectoryName;
 import dev.odradek.sim.SimDisk;
 import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.BatchScanner;
 import dev.odradek.wire.record.RecordBatchView;
 import io.netty.buffer.Unpooled;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// Reads the segment files of a replica behind its broker's back, so that no fault is triggered and
 /// the run stays the same.
 final class ReplicaFiles {
-    private static final byte MAGIC = 2;
+
     private static final String SUFFIX = ".log";
     private static final String DELETED_SUFFIX = ".log.deleted";
 
@@ -98,7 +99,7 @@ final class ReplicaFiles {
                             .over(Unpooled.wrappedBuffer(requireNonNull(disk.peek(segment))));
             while (scanner.next()) {
                 RecordBatchView batch = scanner.batch();
-                if (batch.magic() != MAGIC
+                if (batch.magic() != BatchLayout.MAGIC
                         || !batch.isCrcValid()
                         || batch.baseOffset() < end
                         || batch.partitionLeaderEpoch() != epochs.applyAsInt(batch.baseOffset())) {
