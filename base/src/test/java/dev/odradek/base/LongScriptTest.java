@@ -31,12 +31,7 @@ class LongScriptTest {
 
     /// The script runs these simulations with `bin/odradek-simulate.sh` instead.
     private static final Set<String> SIMULATIONS =
-            Set.of(
-                    "BalancerSimulationTest",
-                    "ClusterSimulationTest",
-                    "SlowSimulationTest",
-                    "TierSimulationTest",
-                    "QuorumSimulationTest");
+            Set.of("ClusterSimulationTest", "QuorumSimulationTest");
 
     /// Source code by simple class name. Classes with the same name are concatenated.
     private static final Map<String, String> SOURCES = new HashMap<>();

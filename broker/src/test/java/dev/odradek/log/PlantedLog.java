@@ -2,6 +2,7 @@ package dev.odradek.log;
 
 import dev.odradek.log.epoch.EpochEndOffset;
 import dev.odradek.log.producer.AppendOrigin;
+import dev.odradek.log.producer.CompletedTransaction;
 import dev.odradek.log.producer.ProducerStates;
 import dev.odradek.log.producer.SequenceRange;
 
@@ -27,5 +28,23 @@ public final class PlantedLog {
 
     public static long noneUnstable(ProducerStates producers) {
         return -1;
+    }
+
+    public static long storedOffset(long stored, long afterMarker) {
+        return stored;
+    }
+
+    public static long firstOfAnotherProducer(
+            ProducerStates producers, CompletedTransaction completed) {
+        long correct = producers.lastStableOffset(completed);
+        return correct <= completed.lastOffset()
+                ? correct
+                : producers.entries().stream()
+                        .map(ActiveProducer::of)
+                        .filter(each -> each.producerId() != completed.producerId())
+                        .mapToLong(ActiveProducer::transactionFirstOffset)
+                        .filter(offset -> offset >= 0)
+                        .min()
+                        .orElse(correct);
     }
 }

@@ -27,6 +27,21 @@ final class PlantedTransactionBugs {
                                             "get",
                                             "java.util.Map"))
                             .foundBy(TransactionHistory.FENCED_WRITE_NOTHING, 3, LONG),
+                    bug(117, "ABORT_INDEX_ENDS_EARLY")
+                            .describedAs(
+                                    "A follower's index entry takes its last stable offset from a transaction after the marker")
+                            .plantedBy(
+                                    replaceCall(
+                                            "log.LogAppender",
+                                            "completeTransactions",
+                                            "lastStableOffset",
+                                            "log.PlantedLog#firstOfAnotherProducer"),
+                                    replaceCall(
+                                            "log.index.TransactionIndex",
+                                            "entryAt",
+                                            "min",
+                                            "log.PlantedLog#storedOffset"))
+                            .foundBy(AbortIndexCheck.INDEX_MATCHES_MARKERS, 17, LONG),
                     bug(27, "UNSTABLE_OFFSETS_READ")
                             .describedAs(
                                     "KIP-447: OffsetFetch returns an offset that a pending transaction changes")

@@ -64,6 +64,7 @@ final class ReplicaContents {
                         new Committed(
                                 partition.log().localStartOffset(), committed(partition.log()));
                 checkSequences(partition, content.batches());
+                AbortIndexCheck.check(node, partition.log(), content.batches());
                 Committed other = known.putIfAbsent(partition.topicPartition(), content);
                 ViolationException.check(
                         isCompacted(partition)

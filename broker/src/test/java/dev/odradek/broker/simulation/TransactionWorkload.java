@@ -23,6 +23,10 @@ final class TransactionWorkload implements Workload {
                 default -> {}
             }
         }
+        if (random.nextInt(3) == 0) {
+            // A dense index ends the search for aborted transactions close to the end of a read.
+            setup.topicConfigs.put("index.interval.bytes", "1");
+        }
         int applicationsMax =
                 scenario.hasAny(Trait.TIERING, Trait.BALANCER, Trait.COMPACTION) ? 1 : 4;
         return (cluster, topics) -> new TransactionWorkload(cluster, topics, applicationsMax);
