@@ -229,9 +229,7 @@ final class TierLedger {
         boolean isRelevant = seen.isTiered || hasNewStart || checkedDeletions != stored.deletions();
         if (!isTiered && mayBeDisabled && isRelevant) {
             replica.partition().onTieringDisabled();
-            // A follower may then have fewer records left than its leader.
-            durability.of(replica.local()).deleted.onRequested(replica.partition().retainedFrom());
-            publishStart(replica.partition());
+            publishStart(replica);
             events.count(TierEvent.TIERING_DISABLED, seen.isTiered ? 1 : 0);
         }
         seen.isTiered = isTiered;
@@ -252,10 +250,13 @@ final class TierLedger {
             events.count(TierEvent.RETENTION_APPLIED);
         }
         partition.onLogStart(seen.logStart);
-        publishStart(partition);
+        publishStart(replica);
     }
 
-    private void publishStart(ObservedPartition partition) {
+    private void publishStart(Replica replica) {
+        ObservedPartition partition = replica.partition();
+        // Retention and disabling can leave a follower with fewer records than its leader.
+        durability.of(replica.local()).deleted.onRequested(partition.retainedFrom());
         if (!partition.id.topic().equals(TierAdmin.RECREATED_TOPIC)) {
             topics.discardBefore(partition.id.topicPartition(), partition.retainedFrom());
         }
