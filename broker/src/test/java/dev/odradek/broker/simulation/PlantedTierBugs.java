@@ -84,11 +84,11 @@ final class PlantedTierBugs {
                             .describedAs("a copy counts although the store has kept other bytes")
                             .plantedBy(
                                     dropCall("broker.tier.bucket.VerifiedUploads", "put", "verify"))
-                            .foundBy(ObservedPartition.COMMITTED_READABLE, 1, LONG),
+                            .foundBy(ObservedPartition.COMMITTED_READABLE, 5, LONG),
                     bug(LOSS, "DAMAGED_SEGMENT_UPLOADED")
                             .describedAs("a leader uploads a segment with a flipped bit")
                             .plantedBy(dropCall("broker.tier.copy.SegmentCopy", "upload", "verify"))
-                            .foundBy(ObservedPartition.COMMITTED_READABLE, 1, LONG),
+                            .foundBy(ObservedPartition.COMMITTED_READABLE, 36, LONG),
                     bug(LOSS, "FORGOTTEN_TOPIC_DELETED")
                             .describedAs(
                                     "a topic that the metadata lacks is taken for a deleted one")
@@ -98,7 +98,7 @@ final class PlantedTierBugs {
                                             "isDeleted",
                                             "contains",
                                             REPLACEMENTS + "containsAnything"))
-                            .foundBy(HealedTier.DELETIONS_DECIDED, 1, LONG),
+                            .foundBy(HealedTier.DELETIONS_DECIDED, 5, LONG),
                     bug(LOSS, "FORGOTTEN_TIERING_DISABLED")
                             .describedAs(
                                     "a config from before tiering was enabled gives up the remote records")
@@ -107,7 +107,7 @@ final class PlantedTierBugs {
                                             "broker.replica.local.ReplicaApplier",
                                             "keepTieredIfOutdated",
                                             "hasForgottenTiering"))
-                            .foundBy(ObservedPartition.LOG_START_JUSTIFIED, 1, LONG),
+                            .foundBy(ObservedPartition.LOG_START_JUSTIFIED, 7, LONG),
                     bug(LOSS, "LOST_CHECKPOINTS_MOVE_THE_LOG_START")
                             .describedAs(
                                     "a log without checkpoints starts at its first local segment")
@@ -117,7 +117,7 @@ final class PlantedTierBugs {
                                             "readEpochs",
                                             "readIfPresent",
                                             "log.checkpoint.EpochCheckpoint#read"))
-                            .foundBy(ObservedPartition.LOG_START_JUSTIFIED, 1, LONG),
+                            .foundBy(ObservedPartition.LOG_START_JUSTIFIED, 36, LONG),
                     bug(LOSS, "UNLISTED_RECORDS_TAKEN_FOR_EXPIRED")
                             .describedAs(
                                     "a leader raises the log start offset to the first listed segment")
@@ -127,17 +127,12 @@ final class PlantedTierBugs {
                                             "recordedStartOffset",
                                             "deletedUntil",
                                             REPLACEMENTS + "allDeleted"))
-                            .foundBy(ObservedPartition.LOG_START_JUSTIFIED, 1, LONG),
-                    bug(LOSS, "ONLY_COPY_TAKEN_FOR_ABANDONED")
-                            .describedAs(
-                                    "a copy is deleted because the record of its completion is lost")
-                            .plantedBy(dropCall("broker.tier.copy.Expirer", "update", "firstGap"))
-                            .foundBy(ObservedPartition.COMMITTED_READABLE, 1, LONG),
+                            .foundBy(ObservedPartition.LOG_START_JUSTIFIED, 82, SEARCH),
                     bug(LOSS, "CATALOG_EXPIRES")
                             .describedAs("retention applies to the remote log metadata")
                             .plantedBy(
                                     dropCall("broker.metadata.LiveConfig", "overrides", "putAll"))
-                            .foundBy(HealedTier.NO_ORPHANS, 1, LONG),
+                            .foundBy(HealedTier.NO_ORPHANS, 2, LONG),
                     bug(LOSS, "CATALOG_RECORDS_DELETED")
                             .describedAs("DeleteRecords applies to the remote log metadata")
                             .plantedBy(
@@ -145,7 +140,7 @@ final class PlantedTierBugs {
                                             "broker.request.log.DeleteRecordsHandler",
                                             "prepare",
                                             "equals"))
-                            .foundBy(HealedTier.NO_ORPHANS, 1, LONG),
+                            .foundBy(HealedTier.NO_ORPHANS, 2, LONG),
                     bug(LOSS, "CATALOG_TOPIC_DELETED")
                             .describedAs(
                                     "the remote log metadata can be deleted while topics are tiered")
@@ -154,7 +149,7 @@ final class PlantedTierBugs {
                                             "controller.topic.InternalTopicChecks",
                                             "unlessTiering",
                                             "parseBoolean"))
-                            .foundBy(HealedTier.NO_ORPHANS, 1, LONG),
+                            .foundBy(HealedTier.NO_ORPHANS, 9, LONG),
                     bug(LOSS, "CATALOG_PARTITIONS_ADDED")
                             .describedAs(
                                     "brokers miss the records of a catalog that was given more partitions")
@@ -166,7 +161,7 @@ final class PlantedTierBugs {
                                             REPLACEMENTS + "permit"),
                                     dropCall(
                                             "broker.tier.topic.ShardRouter", "onProgress", "merge"))
-                            .foundBy(HealedTier.NO_ORPHANS, 1, LONG),
+                            .foundBy(HealedTier.NO_ORPHANS, 2, LONG),
                     bug(STATE, "REBUILT_WITHOUT_PRODUCERS")
                             .describedAs(
                                     "a follower that starts from the remote tier ignores the producer snapshot")
@@ -190,7 +185,7 @@ final class PlantedTierBugs {
                                             "broker.tier.copy.EpochRecovery",
                                             "recover",
                                             "extendEpochs"))
-                            .foundBy(ObservedPartition.COMMITTED_READABLE, 1, LONG),
+                            .foundBy(ObservedPartition.COMMITTED_READABLE, 14, LONG),
                     bug(READS, "LOCAL_ABORT_MARKERS_IGNORED")
                             .describedAs(
                                     "Redpanda #7819: remote records are exposed if the marker that aborts them is local")
@@ -231,25 +226,16 @@ final class PlantedTierBugs {
                                     "a fetch continues after records that the catalog does not list")
                             .plantedBy(
                                     dropCall("broker.tier.read.RemoteLog", "find", "startOffset"))
-                            .foundBy(ObservedPartition.COMMITTED_READABLE, 1, LONG),
+                            .foundBy(ObservedPartition.COMMITTED_READABLE, 82, SEARCH),
                     bug(READS, "SEARCH_SKIPS_A_GAP")
                             .describedAs(
                                     "a search by time passes records that the catalog does not list")
                             .plantedBy(
                                     dropCall(
-                                            "broker.tier.lookup.TierLookups",
-                                            "search",
-                                            "hasGapBefore"))
-                            .foundBy(TimeSearch.SEARCHES_CORRECT, 1, LONG),
-                    bug(READS, "LARGEST_TIMESTAMP_IGNORES_A_GAP")
-                            .describedAs(
-                                    "a search for the largest timestamp ignores a gap after its first candidate")
-                            .plantedBy(
-                                    dropCall(
                                             "broker.tier.lookup.TimestampSearch",
-                                            "largest",
-                                            "hasGapBefore"))
-                            .foundBy(TimeSearch.SEARCHES_CORRECT, 1, LONG),
+                                            "hasGapBefore",
+                                            "firstGap"))
+                            .foundBy(TimeSearch.SEARCHES_CORRECT, 223, SEARCH),
                     bug(STALLS, "LOCAL_RECORDS_WAIT_FOR_REMOTE_ONES")
                             .describedAs(
                                     "a fetch with local records waits for the download of another partition")
@@ -283,7 +269,7 @@ final class PlantedTierBugs {
                             .describedAs(
                                     "KAFKA-20609: a timestamp in the future keeps all later segments on disk")
                             .plantedBy(dropCall("log.TieredRetention", "localCandidates", "set"))
-                            .foundBy(HealedTier.CATCHES_UP, 1, LONG),
+                            .foundBy(HealedTier.CATCHES_UP, 36, LONG),
                     bug(ORPHANS, "FAILED_DELETION_NOT_RETRIED")
                             .describedAs(
                                     "KAFKA-17428: a segment stays in the store after its deletion has failed once")

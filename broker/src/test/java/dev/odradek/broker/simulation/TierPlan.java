@@ -22,7 +22,8 @@ record TierPlan(
         long retentionBytes,
         long copyLagMs,
         int chunkBytes,
-        boolean startsAtLastTiered) {
+        boolean startsAtLastTiered,
+        boolean losesCheckpoints) {
     static final long UNLIMITED = -1;
     static final int CATALOG_PARTITIONS = 2;
 
@@ -39,7 +40,8 @@ record TierPlan(
                 random.nextInt(4) == 0 ? random.nextLong(1_000, 4_000) : UNLIMITED,
                 random.nextInt(8) == 0 ? 200 : 0,
                 random.nextInt(4) == 0 ? random.nextInt(100, 600) : 0,
-                random.nextBoolean());
+                random.nextBoolean(),
+                random.nextInt(3) == 0);
     }
 
     /// Short intervals let a run of a few seconds pass through many copies, deletions and

@@ -186,7 +186,7 @@ final class TierWorkload implements Workload {
     public void check() {
         // After a loss, the remote segments may not determine the lost epochs.
         if (ledger.partitions().stream().noneMatch(ObservedPartition::hasLost)
-                && random.nextInt(3) == 0) {
+                && plan.losesCheckpoints()) {
             loseCheckpoints();
         }
         readEverything();
@@ -201,6 +201,7 @@ final class TierWorkload implements Workload {
         cluster.timeline.await(() -> !node.machine.isRunning(), "the broker stops");
         LostCheckpoints.deleteSome(node.machine.disk().mount(), node.logDirs(), random);
         ledger.onCheckpointsLost();
+        cluster.durability.onLogStartsLost(node);
         cluster.ledger.onEpochFilesDeleted(node);
         cluster.events.count(TierEvent.CHECKPOINTS_LOST);
         node.start();
