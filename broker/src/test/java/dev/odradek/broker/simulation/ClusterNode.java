@@ -59,6 +59,7 @@ final class ClusterNode {
     private final TaskQueue operator;
 
     private final Map<Path, Uuid> directoryIds = new HashMap<>();
+    private final DuplicateReplicas duplicates = new DuplicateReplicas(this);
     private @Nullable EmbeddedNode node;
     private ReleaseProfile release = ReleaseProfile.REFERENCE;
     private ReleaseProfile installed = ReleaseProfile.REFERENCE;
@@ -215,6 +216,9 @@ final class ClusterNode {
         if (isRetired) {
             return;
         }
+        if (node != null) {
+            duplicates.onExit(node.partitions());
+        }
         if (!finishMaintenance()) {
             startLater();
             return;
@@ -274,6 +278,7 @@ final class ClusterNode {
         String reason = String.valueOf(cause.getMessage());
         if (Stream.of(NO_CONTROLLER, FAILURE_UNREPORTED, NO_SPACE, DISK_ERROR)
                         .noneMatch(reason::contains)
+                && !duplicates.remove(reason)
                 && !isExpectedFailure.test(cause)) {
             onFailure.accept(
                     new AssertionError(this + " exited with a fatal error: " + cause, failure));

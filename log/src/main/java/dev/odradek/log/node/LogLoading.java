@@ -275,7 +275,8 @@ final class LogLoading {
                                 path,
                                 "duplicate log directory: the partition also exists in "
                                         + other.directory()
-                                        + "; delete the outdated one",
+                                        + "; if one of these log directories was offline, its copy is outdated."
+                                        + " Move the outdated copy out of the log directories",
                                 null));
             }
         } catch (IOException e) {
