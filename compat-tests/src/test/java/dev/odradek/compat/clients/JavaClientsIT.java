@@ -134,6 +134,7 @@ class JavaClientsIT {
         task.setProperty("count", Long.toString(count));
         task.setProperty("partitions", Integer.toString(PARTITIONS));
         task.setProperty("timeout.ms", Long.toString(TIMEOUT.toMillis()));
+        task.setProperty("to.end", Boolean.toString(!at.isEmpty() && read(at) + count == RECORDS));
         task.setProperty("max.poll.records", "5000");
         at.forEach((name, value) -> {
             if (name.startsWith("next.")) {

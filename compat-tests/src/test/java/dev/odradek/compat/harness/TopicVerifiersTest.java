@@ -42,6 +42,7 @@ class TopicVerifiersTest {
                 Consume.read(
                         Tampering.consumerOf(ORDERS, numbers, Produce::value),
                         RECORDS,
+                        true,
                         new long[1],
                         System.nanoTime() + timeout(numbers).toNanos()));
     }

@@ -15,9 +15,9 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 /// the record numbers in each partition increase by the partition count, so that none is lost,
 /// duplicated or reordered.
 ///
-/// Takes `topic`, `count`, `partitions`, `timeout.ms` and `next.<partition>` (the next expected
-/// number) in addition to the consumer's properties. Returns the new `next.<partition>` values and
-/// the number of records read.
+/// Takes `topic`, `count`, `to.end`, `partitions`, `timeout.ms` and `next.<partition>` (the next
+/// expected number) in addition to the consumer's properties. Returns the new `next.<partition>`
+/// values and the number of records read.
 public final class Consume implements Function<Properties, Map<String, String>> {
     @Override
     public Map<String, String> apply(Properties task) {
@@ -26,6 +26,7 @@ public final class Consume implements Function<Properties, Map<String, String>> 
         int partitions = Integer.parseInt(task.getProperty("partitions"));
         long deadline =
                 System.nanoTime() + 1_000_000 * Long.parseLong(task.getProperty("timeout.ms"));
+        boolean toEnd = Boolean.parseBoolean(task.getProperty("to.end"));
         long[] next = new long[partitions];
         Properties clientProperties = new Properties();
         clientProperties.putAll(task);
@@ -33,7 +34,7 @@ public final class Consume implements Function<Properties, Map<String, String>> 
             Object given = clientProperties.remove("next." + partition);
             next[partition] = given == null ? partition : Long.parseLong(given.toString());
         }
-        for (String name : new String[] {"topic", "count", "partitions", "timeout.ms"}) {
+        for (String name : new String[] {"topic", "count", "to.end", "partitions", "timeout.ms"}) {
             clientProperties.remove(name);
         }
         clientProperties.putIfAbsent("auto.offset.reset", "earliest");
@@ -45,7 +46,7 @@ public final class Consume implements Function<Properties, Map<String, String>> 
                         new ByteArrayDeserializer(),
                         new ByteArrayDeserializer())) {
             consumer.subscribe(java.util.List.of(topic));
-            read = read(consumer, count, next, deadline);
+            read = read(consumer, count, toEnd, next, deadline);
             consumer.commitSync();
         }
         Map<String, String> result = new TreeMap<>();
@@ -56,13 +57,18 @@ public final class Consume implements Function<Properties, Map<String, String>> 
         return result;
     }
 
-    /// Reads at least `count` records, and continues to the end offsets, where a duplicate may be.
+    /// Reads at least `count` records.
     ///
+    /// @param toEnd whether to continue to the end offsets, where a duplicate may be
     /// @return the number of records
     public static long read(
-            Consumer<byte[], byte[]> consumer, long count, long[] next, long deadlineNanos) {
+            Consumer<byte[], byte[]> consumer,
+            long count,
+            boolean toEnd,
+            long[] next,
+            long deadlineNanos) {
         long read = 0;
-        while (read < count || !isAtEnd(consumer)) {
+        while (read < count || (toEnd && !isAtEnd(consumer))) {
             if (System.nanoTime() > deadlineNanos) {
                 throw new IllegalStateException(
                         "Timed out after reading " + read + " of " + count + " records");
