@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.disk.Disk;
 import dev.odradek.sim.SimMachine;
+import dev.odradek.wire.TopicPartition;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -150,5 +151,21 @@ class UncleanRecoveryTest {
 
             assertThat(world.partition().leader()).as("seed %d", seed).isEqualTo(LEADER);
         }
+    }
+
+    @Test
+    void partitionWhoseOnlyBrokerIsGoneRestartsEmptyAfterReassignmentAndUncleanElection() {
+        var lone = new RestartWorld(1, true, Map.of(), List.of(2));
+        lone.node(2).machine.cutPower();
+        lone.await("the partition is offline", () -> !lone.partition().hasLeader());
+
+        lone.administer(admin -> admin.reassign(RestartWorld.TOPIC, 0, List.of(3)));
+        assertThat(lone.partition().addingReplicas()).containsExactly(3);
+        assertThat(lone.partition().hasLeader()).isFalse();
+
+        lone.administer(admin -> admin.electUncleanly(new TopicPartition(RestartWorld.TOPIC, 0)));
+
+        lone.await("the move completes", () -> lone.partition().replicas().equals(List.of(3)));
+        assertThat(lone.write(1)).isOne();
     }
 }

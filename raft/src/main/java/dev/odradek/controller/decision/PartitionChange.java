@@ -146,6 +146,7 @@ public final class PartitionChange {
         completeReassignment();
         populateElr();
         elect(record);
+        completeWithOnlyTarget(record.leader());
         if (record.leader() == NO_LEADER_CHANGE && !replicas.containsAll(current.replicas())) {
             // Bump the leader epoch, so that a removed replica cannot consider itself a member of
             // the current epoch.
@@ -206,6 +207,16 @@ public final class PartitionChange {
             replicas = keptReplicas;
             removing = List.of();
             adding = List.of();
+        }
+    }
+
+    /// Completes a reassignment whose only target has been elected from outside the ISR. If the
+    /// removed replicas never return, no later change would complete it.
+    private void completeWithOnlyTarget(int elected) {
+        if (!removing.isEmpty() && without(replicas, removing).equals(List.of(elected))) {
+            isr = List.of(elected);
+            elr = List.of();
+            completeReassignment();
         }
     }
 
