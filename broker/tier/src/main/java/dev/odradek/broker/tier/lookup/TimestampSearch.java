@@ -82,14 +82,22 @@ final class TimestampSearch {
     }
 
     /// Returns the first match, or [OffsetQuery#NO_MATCH].
-    Found first(Source source, CountedSegment firstCandidate) throws StoreException {
+    OffsetQuery first(Source source, CountedSegment firstCandidate) throws StoreException {
         for (CountedSegment each = firstCandidate; each != null; each = candidateAfter(each)) {
             Found found = scan(source, each, timestampMsMin, timestampMsMin);
             if (found != null) {
-                return found;
+                return each.equals(firstCandidate)
+                        ? found
+                        : unlessGapBefore(each.startOffset(), found);
             }
         }
-        return OffsetQuery.NO_MATCH;
+        return unlessGapBefore(localStartOffset, OffsetQuery.NO_MATCH);
+    }
+
+    private OffsetQuery unlessGapBefore(long offset, Found result) {
+        return hasGapBefore(offset)
+                ? new OffsetQuery.Failed(ErrorCode.REPLICA_NOT_AVAILABLE)
+                : result;
     }
 
     /// Returns the first of the matches with the largest timestamp, or [OffsetQuery#NO_MATCH].

@@ -385,4 +385,15 @@ class TimestampSearchTest {
         assertThat(search(OffsetForTime.MAX_TIMESTAMP))
                 .isEqualTo(new OffsetQuery.Failed(ErrorCode.REPLICA_NOT_AVAILABLE));
     }
+
+    @Test
+    void searchDoesNotPassAGapAfterACandidateWithoutMatch() {
+        remoteSegment(50, 10);
+        append(99);
+        var _ = TestTiering.rollAndCopy(tier.log);
+        remoteSegment(60);
+        tier.log.deleteRecordsBefore(1);
+
+        assertThat(search(40)).isEqualTo(new OffsetQuery.Failed(ErrorCode.REPLICA_NOT_AVAILABLE));
+    }
 }
