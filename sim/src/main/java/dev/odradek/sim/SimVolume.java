@@ -37,6 +37,11 @@ public final class SimVolume {
         isBroken = true;
     }
 
+    /// Lets a broken volume work again, with its data.
+    public void repair() {
+        isBroken = false;
+    }
+
     public boolean isBroken() {
         return isBroken;
     }

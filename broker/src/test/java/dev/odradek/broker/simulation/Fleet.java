@@ -119,6 +119,14 @@ final class Fleet implements FaultSwarm.Nodes {
         return victims.stream().noneMatch(voters::contains) || 2 * left > plan.controllers();
     }
 
+    /// Brings back the broken directories of a broker, which uses them from its next start.
+    void repairDirectories(ClusterNode node) {
+        List<Directory> repaired =
+                broken.stream().filter(each -> each.node().equals(node)).toList();
+        repaired.forEach(each -> each.volume().repair());
+        broken.removeAll(repaired);
+    }
+
     boolean hasBrokenDirectory(ClusterNode node) {
         return broken.stream().anyMatch(each -> each.node().equals(node));
     }

@@ -102,8 +102,14 @@ final class Runbooks {
             cluster.fleet.presentBrokers().stream()
                     .filter(node -> !partition.replicas().contains(node.id))
                     .findFirst()
-                    .ifPresent(node ->
-                            admin.reassign(name.topic(), name.partition(), List.of(node.id)));
+                    .ifPresentOrElse(
+                            node ->
+                                    admin.reassign(
+                                            name.topic(), name.partition(), List.of(node.id)),
+                            () ->
+                                    cluster.fleet
+                                            .presentBrokers()
+                                            .forEach(cluster.fleet::repairDirectories));
         }
     }
 

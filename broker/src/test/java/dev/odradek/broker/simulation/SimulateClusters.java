@@ -42,7 +42,7 @@ final class SimulateClusters {
                                         + "  # "
                                         + ClusterRun.scenarioOf(preset, seed, maxBrokers).traits());
         System.out.println("Reached: " + events);
-        if (preset == Preset.ALL) {
+        if (preset == Preset.ALL && !args[1].equals("1")) {
             pairs.missing().forEach(line -> System.out.println("Never together: " + line));
         }
         System.exit(passed ? 0 : 1);

@@ -201,6 +201,11 @@ final class TierWorkload implements Workload {
         cluster.timeline.await(() -> !node.machine.isRunning(), "the broker stops");
         LostCheckpoints.deleteSome(node.machine.disk().mount(), node.logDirs(), random);
         ledger.onCheckpointsLost();
+        topics.partitions()
+                .forEach(partition ->
+                        cluster.durability
+                                .of(partition)
+                                .ifPresent(each -> each.deleted.onCheckpointLost(node.id)));
         cluster.durability.onLogStartsLost(node);
         cluster.ledger.onEpochFilesDeleted(node);
         cluster.events.count(TierEvent.CHECKPOINTS_LOST);
