@@ -14,6 +14,7 @@ import dev.odradek.metadata.LeaderRecoveryState;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.sim.Exemption;
 import dev.odradek.sim.ViolationException;
+import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import java.util.ArrayList;
@@ -176,7 +177,10 @@ final class PartitionDurability {
         term.logEnd = Math.max(term.logEnd, log.logEndOffset());
         judge(lineage.commit(term, log.highWatermark()), node, leading);
         deleted.onLogStart(term.logStart, mayExpire(log.config()));
-        flushesEachRecord &= log.config().flush().messages() == 1;
+        // docs/reference/remote-log-metadata.md promises flushes, whatever the configuration is.
+        flushesEachRecord &=
+                log.config().flush().messages() == 1
+                        || name.topic().equals(InternalTopics.REMOTE_LOG_METADATA);
         isCompacted |= log.config().compaction().enabled();
         if (term.equals(lineage.newest())) {
             config = log.config();
