@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 
 /// Searches the seeds of one simulation for planted bugs.
 ///
@@ -13,21 +14,26 @@ import java.util.TreeMap;
 /// seed that fails in another way proves nothing, and the search continues. A [LinkageError] shows
 /// that the planted code is broken, and fails the search at once.
 final class BugSearch {
-    private final Simulation.Run run;
+    private final Simulation simulation;
     // Results without a bug, by seed. Many bugs share a seed.
     private final Map<Long, Optional<Throwable>> controlRuns = new HashMap<>();
 
-    BugSearch(Simulation.Run run) {
-        this.run = run;
+    BugSearch(Simulation simulation) {
+        this.simulation = simulation;
     }
 
-    /// Tries up to `seeds` consecutive seeds.
+    /// Tries up to `seeds` suitable seeds.
     ///
     /// @throws InvalidEditException if the bug cannot be planted
     Verdict find(PlantedBug bug, long firstSeed, int seeds) {
         Map<String, Integer> otherFailures = new TreeMap<>();
+        long[] candidates =
+                LongStream.iterate(firstSeed, seed -> seed + 1)
+                        .filter(simulation.isSuitable())
+                        .limit(seeds)
+                        .toArray();
         try (Planting planting = Planting.plant(bug)) {
-            for (long seed = firstSeed; seed < firstSeed + seeds; seed++) {
+            for (long seed : candidates) {
                 Throwable failure = failureOf(seed).orElse(null);
                 if (failure instanceof LinkageError) {
                     return Verdict.fail(bug, "the planted code does not link: %s", failure);
@@ -46,7 +52,7 @@ final class BugSearch {
                 bug,
                 "no seed from %d to %d violates %s; other failures: %s",
                 firstSeed,
-                firstSeed + seeds - 1,
+                candidates[seeds - 1],
                 bug.invariant(),
                 otherFailures.isEmpty() ? "none" : otherFailures);
     }
@@ -62,7 +68,7 @@ final class BugSearch {
 
     private Optional<Throwable> failureOf(long seed) {
         try {
-            run.withSeed(seed);
+            simulation.run().withSeed(seed);
             return Optional.empty();
         } catch (IOException | RuntimeException | AssertionError | LinkageError e) {
             return Optional.of(

@@ -54,7 +54,7 @@ final class PlantedBugCommands {
     private boolean search(Predicate<PlantedBug> isSelected, int seedsFactor) {
         boolean passed = true;
         for (Simulation simulation : simulations) {
-            var search = new BugSearch(simulation.run());
+            var search = new BugSearch(simulation);
             int seeds = Integer.getInteger("planted.seeds", simulation.seedsMax() * seedsFactor);
             passed &=
                     checkEach(

@@ -53,7 +53,13 @@ final class AccountBugs extends PlantedBugSuite {
                                 dropCall("sim.Absent", "withdraw", "exceedsBalance")),
                         notFound("MISSING_CALL", dropCall(ACCOUNT, "withdraw", "absent")),
                         notFound("UNVERIFIABLE", dropCall(ACCOUNT, "<init>", "<init>")));
-        return List.of(new Simulation(AccountBugs::withdrawSeed, SEEDS_MAX, bugs));
+        return List.of(
+                new Simulation(AccountBugs::withdrawSeed, SEEDS_MAX, bugs),
+                new Simulation(
+                        AccountBugs::withdrawSeed,
+                        seed -> seed % 100 == 0,
+                        1,
+                        List.of(bug("SELECTIVE", NO_LIMIT).foundBy(NOT_OVERDRAWN, 1, Tier.BUILD))));
     }
 
     @Override

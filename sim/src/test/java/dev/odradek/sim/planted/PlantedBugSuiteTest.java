@@ -21,7 +21,8 @@ class PlantedBugSuiteTest {
         assertThat(result.output().lines())
                 .contains(
                         "FRESH_SEED: seed 7 violates NotOverdrawn",
-                        "STALE_SEED: seed 5 violates NotOverdrawn (the recorded seed is 1)");
+                        "STALE_SEED: seed 5 violates NotOverdrawn (the recorded seed is 1)",
+                        "SELECTIVE: seed 100 violates NotOverdrawn (the recorded seed is 1)");
     }
 
     @Test
