@@ -11,6 +11,8 @@
 #                                                   the same with consumer groups
 #   bin/odradek-simulate.sh --shares FROM COUNT [BROKERS]
 #                                                   the same with share groups
+#   bin/odradek-simulate.sh --coordinators FROM COUNT
+#                                                   short runs in which these clients stall and are replaced often
 #   bin/odradek-simulate.sh --upgrades FROM COUNT [BROKERS]
 #                                                   the same with nodes of an older Kafka release, which are replaced
 #   bin/odradek-simulate.sh --slow FROM COUNT       small clusters with a slow disk, follower or client, which must
@@ -59,7 +61,7 @@ case ${1:-} in
         bugs=PlantedQuorumBugsTest
         shift
         ;;
-    --all | --transactions | --groups | --shares | --upgrades | --slow | --pipeline | --compaction | --losses | --tiering | --balancer)
+    --all | --transactions | --groups | --shares | --coordinators | --upgrades | --slow | --pipeline | --compaction | --losses | --tiering | --balancer)
         SIMULATE_OPTS="-Dpreset=${1#--} ${SIMULATE_OPTS:-}"
         shift
         ;;

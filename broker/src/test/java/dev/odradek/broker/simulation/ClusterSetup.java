@@ -49,6 +49,9 @@ final class ClusterSetup {
 
     long faultsMs;
 
+    /// See [Preset#hasClientChurn].
+    boolean hasClientChurn;
+
     /// The limit of each wait for progress.
     long timeoutMs = 60_000;
 

@@ -29,12 +29,14 @@ final class GroupWork {
     private static final int PROTOCOL_SWITCH_ODDS = 8;
     private static final long CHANGE_MS_MAX = 10_000;
     private static final long PAUSE_MS_MAX = 15_000;
+    private static final int CHURN_SPEEDUP = 5;
 
     private final TaskQueue operator;
     private final List<ClusterClient> clients;
     private final List<String> groupIds;
     private final SplittableRandom random;
     private final LongSupplier nowMs;
+    private final boolean hasChurn;
     private final @Nullable Function<String, ShareGroupHistory> shares;
     private final List<TopicPartition> partitions = new ArrayList<>();
     private final List<Group> groups = new ArrayList<>();
@@ -57,6 +59,7 @@ final class GroupWork {
         this.random = cluster.newRandom();
         this.nowMs = cluster.clock::monotonicMs;
         this.shares = shares;
+        this.hasChurn = cluster.setup.hasClientChurn;
     }
 
     /// Starts only classic consumers until `isUpgraded` holds. Must be called before [#begin].
@@ -68,7 +71,7 @@ final class GroupWork {
     ///
     /// @param topicCount the number of topics that will be created
     void begin(int topicCount) {
-        int count = 1 + random.nextInt(groupIds.size());
+        int count = hasChurn ? groupIds.size() : 1 + random.nextInt(groupIds.size());
         for (int i = 0; i < count; i++) {
             var group =
                     new Group(
@@ -76,7 +79,7 @@ final class GroupWork {
                             clients.subList(i * MEMBERS_MAX, (i + 1) * MEMBERS_MAX),
                             Topics.NAMES.subList(0, topicCount));
             groups.add(group);
-            int members = 1 + random.nextInt(MEMBERS_MAX);
+            int members = hasChurn ? MEMBERS_MAX : 1 + random.nextInt(MEMBERS_MAX);
             for (int j = 0; j < members; j++) {
                 group.join();
             }
@@ -126,6 +129,10 @@ final class GroupWork {
         return groups.toString();
     }
 
+    private long drawDelayMs(long maxMs) {
+        return random.nextLong(hasChurn ? maxMs / CHURN_SPEEDUP : maxMs);
+    }
+
     private final class Group {
         private final GroupHistory history;
         private final @Nullable ShareGroupHistory shared;
@@ -142,7 +149,10 @@ final class GroupWork {
             shared = shares == null ? null : shares.apply(groupId);
             free = new ArrayDeque<>(clients);
             this.read = read;
-            isStreams = shares == null && hasNewProtocols.getAsBoolean() && random.nextInt(3) == 0;
+            isStreams =
+                    shares == null
+                            && hasNewProtocols.getAsBoolean()
+                            && random.nextInt(hasChurn ? 2 : 3) == 0;
             if (isStreams && random.nextBoolean()) {
                 switchProtocol();
             }
@@ -188,7 +198,12 @@ final class GroupWork {
                         }
                         return classic
                                 ? new ClassicMembership(self, Topics.NAMES, partitions)
-                                : new HeartbeatMembership(self, client, Topics.NAMES, id);
+                                : new HeartbeatMembership(
+                                        self,
+                                        client,
+                                        Topics.NAMES,
+                                        id,
+                                        () -> hasChurn && random.nextBoolean());
                     };
             var member =
                     new GroupMember(
@@ -209,7 +224,7 @@ final class GroupWork {
 
         void change() {
             operator.schedule(
-                    random.nextLong(CHANGE_MS_MAX),
+                    drawDelayMs(CHANGE_MS_MAX),
                     () -> {
                         if (!ending) {
                             disturb();
@@ -234,7 +249,7 @@ final class GroupWork {
             }
             GroupMember one = List.copyOf(members.keySet()).get(random.nextInt(members.size()));
             switch (random.nextInt(4)) {
-                case 0 -> one.pause(random.nextLong(PAUSE_MS_MAX));
+                case 0 -> one.pause(drawDelayMs(PAUSE_MS_MAX));
                 case 1 -> {
                     if (!free.isEmpty()) {
                         join();
@@ -252,6 +267,10 @@ final class GroupWork {
         void end() {
             if (shared != null) {
                 shared.calm();
+            }
+            if (hasChurn && members.size() > 1) {
+                // No later rebalance removes this member, so its session must expire.
+                members.keySet().iterator().next().end(true);
             }
             if (members.isEmpty()) {
                 join();

@@ -2,6 +2,7 @@ package dev.odradek.broker.simulation;
 
 import dev.odradek.metadata.Feature;
 import dev.odradek.sim.Exemption;
+import dev.odradek.sim.FaultKind;
 import dev.odradek.wire.InternalTopics;
 import java.util.List;
 
@@ -57,6 +58,12 @@ final class GroupWorkload implements Workload {
     @Override
     public void end() {
         groups.end();
+        if (cluster.setup.hasClientChurn && !cluster.setup.faults.isEmpty()) {
+            // New coordinators inherit the members that have just died.
+            cluster.fleet
+                    .presentBrokers()
+                    .forEach(node -> cluster.faults.inject(FaultKind.KILL, node.machine));
+        }
     }
 
     @Override
@@ -65,7 +72,7 @@ final class GroupWorkload implements Workload {
             isAbandoned = false;
             groups = newGroups();
             begin();
-            end();
+            groups.end();
         }
         groups.checkSettled();
     }

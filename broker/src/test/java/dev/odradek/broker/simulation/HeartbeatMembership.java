@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The KIP-848 consumer protocol, as Kafka's clients use it: the coordinator computes the
@@ -26,18 +27,25 @@ final class HeartbeatMembership implements GroupMember.Membership {
     private final ClusterClient client;
     private final List<String> topics;
     private final String memberId;
+    private final BooleanSupplier delaysRevocation;
     private int epoch = JOINING;
     private @Nullable Set<TopicPartition> reported;
     private ConsumerGroupHeartbeatResponse.@Nullable Assignment assignment;
     private long sentMs;
 
     /// @param topics the topics that the member subscribes to
+    /// @param delaysRevocation whether the rebalance listener runs until after the next heartbeat
     HeartbeatMembership(
-            GroupMember member, ClusterClient client, List<String> topics, Uuid memberId) {
+            GroupMember member,
+            ClusterClient client,
+            List<String> topics,
+            Uuid memberId,
+            BooleanSupplier delaysRevocation) {
         this.member = member;
         this.client = client;
         this.topics = List.copyOf(topics);
         this.memberId = memberId.toString();
+        this.delaysRevocation = delaysRevocation;
     }
 
     @Override
@@ -137,6 +145,9 @@ final class HeartbeatMembership implements GroupMember.Membership {
         Set<TopicPartition> revoked = new TreeSet<>(held);
         revoked.removeAll(assigned);
         member.onRecognized(sentMs, revoked.isEmpty());
+        if (!revoked.isEmpty() && delaysRevocation.getAsBoolean()) {
+            return false;
+        }
         member.revoke(revoked);
         member.take(assigned);
         return !member.held().equals(held);

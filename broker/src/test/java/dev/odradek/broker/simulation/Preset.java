@@ -17,6 +17,17 @@ enum Preset {
     SHARES(
             60_000,
             Map.of(Trait.SHARE_GROUPS, 100, Trait.DEAD_LETTERS, 25, Trait.RECORD_DELETIONS, 60)),
+    COORDINATORS(
+            15_000,
+            Map.ofEntries(
+                    entry(Trait.TRANSACTIONS, 50),
+                    entry(Trait.GROUPS, 50),
+                    entry(Trait.SHARE_GROUPS, 20),
+                    entry(Trait.SHORT_TIMEOUTS, 90),
+                    entry(Trait.ONE_CONTROLLER, 100),
+                    entry(Trait.FREQUENT_FAULTS, 30),
+                    entry(Trait.DATA_LOSS, 0),
+                    entry(Trait.CALM, 25))),
     UPGRADES(60_000, Map.of(Trait.UPGRADE, 100, Trait.TRANSACTIONS, 55, Trait.GROUPS, 55)),
     SLOW(0, Map.of(Trait.SLOWDOWN, 100, Trait.ONE_REPLICA, 20)),
     PIPELINE(
@@ -97,6 +108,12 @@ enum Preset {
     /// @param name the script's option without its dashes
     static Preset named(String name) {
         return valueOf(name.toUpperCase(Locale.ROOT));
+    }
+
+    /// Whether group members and transactional producers are replaced about once a second, and
+    /// stall before they give up a partition or end a transaction.
+    boolean hasClientChurn() {
+        return this == COORDINATORS;
     }
 
     /// Returns a modifiable set.

@@ -10,7 +10,7 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
 /// The traits and the layout that a seed has drawn.
-record Scenario(Set<Trait> traits, ClusterPlan layout, long faultsMs) {
+record Scenario(Set<Trait> traits, ClusterPlan layout, Preset preset) {
     private static final int DEFAULT_LAG_MS = 30_000;
     private static final int SHORT_LAG_MS = 1_500;
 
@@ -72,7 +72,7 @@ record Scenario(Set<Trait> traits, ClusterPlan layout, long faultsMs) {
         set(traits, Trait.TWO_REPLICAS, replicas == 2);
         set(traits, Trait.MIN_ISR_ONE, minIsr == 1 && replicas > 1);
         set(traits, Trait.MIN_ISR_ALL, minIsr == replicas);
-        return new Scenario(traits, layout, preset.faultsMs);
+        return new Scenario(traits, layout, preset);
     }
 
     private static int drawBrokers(Set<Trait> traits, int maxBrokers, SplittableRandom random) {
@@ -118,7 +118,8 @@ record Scenario(Set<Trait> traits, ClusterPlan layout, long faultsMs) {
     /// Returns the setup before the workloads have added to it.
     ClusterSetup newSetup(SplittableRandom random) {
         var setup = new ClusterSetup(layout);
-        setup.faultsMs = faultsMs;
+        setup.faultsMs = preset.faultsMs;
+        setup.hasClientChurn = preset.hasClientChurn();
         setup.metadataOrder = random.nextInt(4) == 0 ? MetadataOrder.ANY : MetadataOrder.JOURNALLED;
         if (!has(Trait.CALM)) {
             setup.faults.addAll(StorageFaults.kindsFor(this));

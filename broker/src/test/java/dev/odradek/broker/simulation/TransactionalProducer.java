@@ -71,11 +71,14 @@ final class TransactionalProducer {
     /// The identity that successive producers share.
     ///
     /// @param hasEpochPerTransaction true for a KIP-890 client, false for a client from before 4.0
+    /// @param pausesBeforeEnd whether a producer pauses before it ends a transaction, instead of
+    ///   before it begins the next one
     /// @param input the partition whose offsets are committed, in a group named after the
     ///   transactional ID
     record Identity(
             String transactionalId,
             boolean hasEpochPerTransaction,
+            boolean pausesBeforeEnd,
             int timeoutMs,
             TopicPartition input) {
         Key transaction() {
@@ -211,7 +214,9 @@ final class TransactionalProducer {
     private void next() {
         client.loop()
                 .schedule(
-                        random.nextLong(PAUSE_MS_MAX),
+                        identity.pausesBeforeEnd() && !partitions.isEmpty()
+                                ? 0
+                                : random.nextLong(PAUSE_MS_MAX),
                         () -> {
                             if (stopped) {
                                 return;
@@ -480,8 +485,23 @@ final class TransactionalProducer {
                     identity.group(),
                     new CoordinatorCall<>(
                             Apis.TXN_OFFSET_COMMIT, this::offsetCommit, Work::errorOf),
-                    _ -> end(commits),
+                    _ -> onOffsetsCommitted(),
                     this::fail);
+        }
+
+        private void onOffsetsCommitted() {
+            if (!identity.pausesBeforeEnd()) {
+                end(commits);
+                return;
+            }
+            client.loop()
+                    .schedule(
+                            random.nextLong(PAUSE_MS_MAX),
+                            () -> {
+                                if (!stopped) {
+                                    end(commits);
+                                }
+                            });
         }
 
         private TxnOffsetCommitRequest offsetCommit() {

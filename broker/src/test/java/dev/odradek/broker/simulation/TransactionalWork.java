@@ -19,6 +19,7 @@ final class TransactionalWork {
 
     private static final int TIMEOUT_MS_MAX = 10_000;
     private static final long LIFE_MS_MAX = 20_000;
+    private static final long CHURN_LIFE_MS_MAX = 2_000;
     private static final int PRODUCERS_PER_APPLICATION = 1_000;
 
     private final String name;
@@ -29,6 +30,7 @@ final class TransactionalWork {
     private final TransactionHistory history = new TransactionHistory();
     private final List<TopicPartition> partitions = new ArrayList<>();
     private final List<Application> applications = new ArrayList<>();
+    private final boolean hasChurn;
     private boolean ending;
 
     /// @param name the prefix of the transactional IDs
@@ -40,6 +42,7 @@ final class TransactionalWork {
                         ? List.of(cluster.newClient(OLDER_CLIENT))
                         : List.of(cluster.newClient(OLDER_CLIENT), cluster.newClient());
         this.records = records;
+        this.hasChurn = cluster.setup.hasClientChurn;
         this.random = cluster.newRandom();
         cluster.durability.onLoss((partition, _) -> {
             if (Exemption.TRANSACTION_STATE_LOST.appliesIf(dependsOn(partition))) {
@@ -78,7 +81,7 @@ final class TransactionalWork {
     }
 
     void begin(int applicationsMax) {
-        int count = 1 + random.nextInt(applicationsMax);
+        int count = hasChurn ? applicationsMax : 1 + random.nextInt(applicationsMax);
         for (int i = 0; i < count; i++) {
             var application = new Application(i);
             applications.add(application);
@@ -143,6 +146,7 @@ final class TransactionalWork {
                     new Identity(
                             name + index,
                             protocol > 0,
+                            hasChurn,
                             random.nextInt(1_000, TIMEOUT_MS_MAX),
                             new TopicPartition(Topics.FIRST, 0));
         }
@@ -172,7 +176,7 @@ final class TransactionalWork {
         void disturb() {
             client.loop()
                     .schedule(
-                            random.nextLong(LIFE_MS_MAX),
+                            random.nextLong(hasChurn ? CHURN_LIFE_MS_MAX : LIFE_MS_MAX),
                             () -> {
                                 if (ending) {
                                     return;
