@@ -1,7 +1,6 @@
 package dev.odradek.broker.simulation;
 
 import static java.util.Objects.requireNonNull;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.metadata.MetadataVersion;
@@ -140,7 +139,10 @@ final class DemotionWorld implements AutoCloseable {
 
     void await(String goal, long timeoutMs, BooleanSupplier condition) {
         for (long waitedMs = 0; !condition.getAsBoolean(); waitedMs += CHECK_MS) {
-            assertThat(waitedMs).as("ms until %s", goal).isLessThan(timeoutMs);
+            if (waitedMs >= timeoutMs) {
+                throw new AssertionError(
+                        "Timed out after %d ms waiting until %s".formatted(waitedMs, goal));
+            }
             runFor(CHECK_MS);
         }
     }

@@ -5,6 +5,7 @@ import static dev.odradek.sim.planted.CodeEdit.dropLoad;
 import static dev.odradek.sim.planted.CodeEdit.replaceCall;
 import static dev.odradek.sim.planted.PlantedBug.Tier.BUILD;
 import static dev.odradek.sim.planted.PlantedBug.Tier.LONG;
+import static dev.odradek.sim.planted.PlantedBug.Tier.SEARCH;
 import static dev.odradek.sim.planted.PlantedBug.bug;
 
 import dev.odradek.sim.planted.PlantedBug;
@@ -38,7 +39,7 @@ final class PlantedBalancerBugs {
                             .plantedBy(
                                     dropCall(
                                             "balance.planner.MoveRules", "keepsRacks", "losesRack"))
-                            .foundBy(MoveChecks.MOVES_KEEP_RACKS, 15, LONG),
+                            .foundBy(MoveChecks.MOVES_KEEP_RACKS, 34, LONG),
                     bug(HARM, "DISK_BOUND_IGNORED")
                             .describedAs(
                                     "Cruise Control #1590: the planner fills directories up to their capacity")
@@ -49,19 +50,10 @@ final class PlantedBalancerBugs {
                                             "diskPercent",
                                             REPLACEMENTS + "wholeDisk"))
                             .foundBy(DiskChecks.MOVES_FIT_DISKS, 2, LONG),
-                    bug(HARM, "FIGURES_NOT_AWAITED")
-                            .describedAs(
-                                    "a broker that has just started receives replicas before it has reported its disks")
-                            .plantedBy(
-                                    dropLoad(
-                                            "balance.planner.ProjectedBroker",
-                                            "mayReceive",
-                                            "isAwaited"))
-                            .foundBy(DiskChecks.MOVES_FIT_DISKS, 31, LONG),
                     bug(HARM, "SLOTS_NOT_TAKEN")
                             .describedAs("a broker takes part in any number of moves at a time")
                             .plantedBy(dropCall("balance.planner.MoveSlots", "take", "merge"))
-                            .foundBy(PaceCheck.MOVES_ARE_PACED, 15, LONG),
+                            .foundBy(PaceCheck.MOVES_ARE_PACED, 22, LONG),
                     bug(DISOBEDIENCE, "ADVICE_CARRIED_OUT")
                             .describedAs(
                                     "Redpanda #26282: the controller starts the moves that it should only advise")
@@ -76,16 +68,7 @@ final class PlantedBalancerBugs {
                                             "start",
                                             "acts",
                                             REPLACEMENTS + "actsUnlessOff"))
-                            .foundBy(MoveChecks.OFF_MEANS_OFF, 1, BUILD),
-                    bug(DISOBEDIENCE, "ADVICE_FENCES_EARLY")
-                            .describedAs("brokers are fenced early in mode advise")
-                            .plantedBy(
-                                    replaceCall(
-                                            "balance.BalancerSettings",
-                                            "fencesEarly",
-                                            "acts",
-                                            REPLACEMENTS + "actsUnlessOff"))
-                            .foundBy(MoveChecks.OFF_MEANS_OFF, 19, LONG),
+                            .foundBy(MoveChecks.OFF_MEANS_OFF, 2, BUILD),
                     bug(DISOBEDIENCE, "HEAL_EVENS_OUT")
                             .describedAs("mode heal pursues all goals")
                             .plantedBy(
@@ -99,11 +82,6 @@ final class PlantedBalancerBugs {
                             .describedAs("excluded topics move like all others")
                             .plantedBy(dropCall("balance.planner.MoveRules", "check", "isExcluded"))
                             .foundBy(MoveChecks.OPERATOR_WINS, 19, LONG),
-                    bug(DISOBEDIENCE, "REASSIGNMENT_OVERWRITTEN")
-                            .describedAs("the planner moves a partition that is being reassigned")
-                            .plantedBy(
-                                    dropCall("balance.planner.MoveRules", "check", "isReassigning"))
-                            .foundBy(MoveChecks.OPERATOR_WINS, 37, LONG),
                     bug(DISOBEDIENCE, "NEW_TOPIC_ON_DRAINED_BROKER")
                             .describedAs(
                                     "Strimzi #13063: the placement of new topics ignores the drain list")
@@ -112,7 +90,7 @@ final class PlantedBalancerBugs {
                                             "controller.balance.BalanceControl",
                                             "avoidedBrokers",
                                             "forEach"))
-                            .foundBy(MoveChecks.OPERATOR_WINS, 44, LONG),
+                            .foundBy(MoveChecks.OPERATOR_WINS, 60, LONG),
                     bug(FALSE_ALARMS, "FENCE_TIMER_SURVIVES_RETURN")
                             .describedAs(
                                     "the outages of a broker that has returned count towards dead.ms")
@@ -122,11 +100,6 @@ final class PlantedBalancerBugs {
                                             "forgetUnfenced",
                                             "removeIf"))
                             .foundBy(MoveChecks.NO_EARLY_REBUILD, 4, LONG),
-                    bug(FALSE_ALARMS, "MASS_FAILURE_REBUILT")
-                            .describedAs(
-                                    "the replicas of a whole rack or of many brokers are rebuilt without the operator")
-                            .plantedBy(dropCall("balance.planner.Outages", "<init>", "brake"))
-                            .foundBy(MoveChecks.NO_EARLY_REBUILD, 7, LONG),
                     bug(FALSE_ALARMS, "EARLY_FENCES_UNBRAKED")
                             .describedAs("several brokers are fenced early within 30 seconds")
                             .plantedBy(
@@ -134,7 +107,7 @@ final class PlantedBalancerBugs {
                                             "controller.balance.fence.EarlyFenceControl",
                                             "obstacle",
                                             "isBraking"))
-                            .foundBy(FenceChecks.ONE_EARLY_FENCE, 11, LONG),
+                            .foundBy(FenceChecks.ONE_EARLY_FENCE, 15, LONG),
                     bug(FALSE_ALARMS, "REPORT_ALONE_FENCES")
                             .describedAs(
                                     "the report of a partner fences a broker that the controller has heard from")
@@ -143,34 +116,7 @@ final class PlantedBalancerBugs {
                                             "controller.balance.fence.EarlyFenceControl",
                                             "check",
                                             "allowanceMs"))
-                            .foundBy(FenceChecks.ONE_EARLY_FENCE, 7, LONG),
-                    bug(NO_END, "DEMOTION_UNDONE")
-                            .describedAs(
-                                    "auto.leader.rebalance.enable returns leaderships to a slow broker")
-                            .plantedBy(
-                                    replaceCall(
-                                            "controller.partition.PartitionControl",
-                                            "balance",
-                                            "ratings",
-                                            REPLACEMENTS + "allHealthy"))
-                            .foundBy(DemotionChecks.SLOW_BROKER_LEADS_NOTHING, 52, LONG),
-                    bug(NO_END, "SLOW_BROKER_KEPT")
-                            .describedAs("a slow broker is recognized, but keeps its leaderships")
-                            .plantedBy(
-                                    dropCall(
-                                            "controller.balance.slow.SlowBrokers",
-                                            "check",
-                                            "chooseDemoted"))
-                            .foundBy(DemotionChecks.SLOW_BROKER_LEADS_NOTHING, 52, LONG),
-                    bug(NO_END, "FAILED_DIRECTORY_NOT_REBUILT")
-                            .describedAs(
-                                    "the replicas of a failed log directory are neither rebuilt nor reported")
-                            .plantedBy(
-                                    dropCall(
-                                            "balance.planner.RebuildGoal",
-                                            "isLost",
-                                            "isInOfflineDirectory"))
-                            .foundBy(HealedBalance.HEALED_OR_EXPLAINED, 53, LONG),
+                            .foundBy(FenceChecks.ONE_EARLY_FENCE, 13, LONG),
                     bug(NO_END, "FULL_DIRECTORY_NOT_REPORTED")
                             .describedAs("a directory that cannot be relieved has no obstacle")
                             .plantedBy(
@@ -184,6 +130,67 @@ final class PlantedBalancerBugs {
                             .describedAs("copied bytes are not charged to the rate limit")
                             .plantedBy(dropCall("broker.partition.CopyBudget", "onCopied", "count"))
                             .foundBy(PaceCheck.MOVES_ARE_PACED, 1, BUILD));
+
+    static final List<PlantedBug> IN_CALM_CLUSTERS =
+            List.of(
+                    bug(HARM, "FIGURES_NOT_AWAITED")
+                            .describedAs(
+                                    "a broker that has just started receives replicas before it has reported its disks")
+                            .plantedBy(
+                                    dropLoad(
+                                            "balance.planner.ProjectedBroker",
+                                            "mayReceive",
+                                            "isAwaited"))
+                            .foundBy(DiskChecks.MOVES_FIT_DISKS, 417, SEARCH),
+                    bug(DISOBEDIENCE, "ADVICE_FENCES_EARLY")
+                            .describedAs("brokers are fenced early in mode advise")
+                            .plantedBy(
+                                    replaceCall(
+                                            "balance.BalancerSettings",
+                                            "fencesEarly",
+                                            "acts",
+                                            REPLACEMENTS + "actsUnlessOff"))
+                            .foundBy(MoveChecks.OFF_MEANS_OFF, 162, SEARCH),
+                    bug(DISOBEDIENCE, "REASSIGNMENT_OVERWRITTEN")
+                            .describedAs("the planner moves a partition that is being reassigned")
+                            .plantedBy(
+                                    dropCall("balance.planner.MoveRules", "check", "isReassigning"))
+                            .foundBy(MoveChecks.OPERATOR_WINS, 332, SEARCH),
+                    bug(FALSE_ALARMS, "MASS_FAILURE_REBUILT")
+                            .describedAs(
+                                    "the replicas of a whole rack or of many brokers are rebuilt without the operator")
+                            .plantedBy(dropCall("balance.planner.Outages", "<init>", "brake"))
+                            .foundBy(MoveChecks.NO_EARLY_REBUILD, 87, LONG),
+                    bug(NO_END, "DEMOTION_UNDONE")
+                            .describedAs(
+                                    "auto.leader.rebalance.enable returns leaderships to a slow broker")
+                            .plantedBy(
+                                    replaceCall(
+                                            "controller.partition.PartitionControl",
+                                            "balance",
+                                            "ratings",
+                                            REPLACEMENTS + "allHealthy"))
+                            .foundBy(DemotionChecks.SLOW_BROKER_LEADS_NOTHING, 50, LONG),
+                    bug(NO_END, "SLOW_BROKER_KEPT")
+                            .describedAs("a slow broker is recognized, but keeps its leaderships")
+                            .plantedBy(
+                                    dropCall(
+                                            "controller.balance.slow.SlowBrokers",
+                                            "check",
+                                            "chooseDemoted"))
+                            .foundBy(DemotionChecks.SLOW_BROKER_LEADS_NOTHING, 50, LONG));
+
+    static final List<PlantedBug> WITH_TWO_LOG_DIRS =
+            List.of(
+                    bug(NO_END, "FAILED_DIRECTORY_NOT_REBUILT")
+                            .describedAs(
+                                    "the replicas of a failed log directory are neither rebuilt nor reported")
+                            .plantedBy(
+                                    dropCall(
+                                            "balance.planner.RebuildGoal",
+                                            "isLost",
+                                            "isInOfflineDirectory"))
+                            .foundBy(HealedBalance.HEALED_OR_EXPLAINED, 135, LONG));
 
     private PlantedBalancerBugs() {}
 }

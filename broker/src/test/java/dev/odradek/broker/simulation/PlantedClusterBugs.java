@@ -35,19 +35,7 @@ final class PlantedClusterBugs {
                                             "truncate",
                                             "truncationOffset",
                                             "broker.replica.PlantedReplica#ownEnd"))
-                            .foundBy(Timeline.PROGRESS, 1, LONG),
-                    bug(3, "FOREIGN_TAIL_KEPT")
-                            .describedAs(
-                                    "KAFKA-7164: a follower that missed an epoch does not truncate")
-                            .plantedBy(
-                                    new CodeEdit(
-                                            CodeEdit.Kind.CALL,
-                                            "broker.replica.ReplicaFetchSession",
-                                            "topics",
-                                            "lastFetchedEpoch",
-                                            "dev.odradek.broker.replica.FollowedPartition$Position",
-                                            "broker.replica.PlantedReplica#noEpoch"))
-                            .foundBy(ReplicationLedger.COMMITTED_EPOCHS_AGREE, 107, SEARCH),
+                            .foundBy(Timeline.PROGRESS, 2, LONG),
                     bug(8, "COMMITTED_WITHOUT_ENOUGH_REPLICAS")
                             .describedAs(
                                     "KIP-966: the high watermark advances although the ISR is too small")
@@ -56,7 +44,7 @@ final class PlantedClusterBugs {
                                             "broker.partition.PartitionLeader",
                                             "commit",
                                             "isUnderMinInsync"))
-                            .foundBy(ReplicationLedger.COMMITTED_ON_ALL_IN_SYNC, 10, SEARCH),
+                            .foundBy(ReplicationLedger.COMMITTED_ON_ALL_IN_SYNC, 18, SEARCH),
                     bug(9, "HIGH_WATERMARK_BEFORE_DIVERGENCE")
                             .describedAs(
                                     "KAFKA-14704: a follower takes the leader's high watermark before it has truncated")
@@ -66,7 +54,7 @@ final class PlantedClusterBugs {
                                             "onPartitionResponse",
                                             "truncate",
                                             "broker.replica.PlantedReplica#commitThenTruncate"))
-                            .foundBy(ReplicationLedger.COMMITTED_EPOCHS_AGREE, 146, SEARCH),
+                            .foundBy(ReplicationLedger.COMMITTED_EPOCHS_AGREE, 147, SEARCH),
                     bug(7, "JOINING_REPLICAS_NOT_WAITED_FOR")
                             .describedAs(
                                     "KIP-841: commits ignore a replica that may already be in the ISR")
@@ -80,7 +68,7 @@ final class PlantedClusterBugs {
                                             "broker.partition.Followers",
                                             "minEndOffset",
                                             "isAboutToJoin"))
-                            .foundBy(ReplicationLedger.COMMITTED_ON_ALL_IN_SYNC, 79, SEARCH),
+                            .foundBy(ReplicationLedger.COMMITTED_ON_ALL_IN_SYNC, 80, SEARCH),
                     bug(17, "UNFLUSHED_RECORDS_FETCHED")
                             .describedAs(
                                     "KAFKA-10101: a follower reports records before they are durable")
@@ -90,31 +78,13 @@ final class PlantedClusterBugs {
                                             "appendAsFollower",
                                             "appended",
                                             "log.PlantedLog#appendedUnflushed"))
-                            .foundBy(ReplicationLedger.LEADER_COMPLETENESS, 11, SEARCH),
-                    bug(18, "CRASH_TAKEN_FOR_A_CLEAN_STOP")
-                            .describedAs(
-                                    "KAFKA-10471: the clean shutdown marker outlives the next start")
-                            .plantedBy(
-                                    dropCall(
-                                            "log.node.LogDirectory", "deleteCleanMarker", "delete"))
-                            .foundBy(ReplicationLedger.COMMITTED_EPOCHS_AGREE, 24, SEARCH)
-                            .missedByUnitTests(),
-                    bug(25, "END_OF_EPOCH_NOT_KNOWN")
-                            .describedAs(
-                                    "Redpanda #15112: a leader returns its log end offset for every epoch")
-                            .plantedBy(
-                                    replaceCall(
-                                            "broker.fetch.PartitionReader",
-                                            "read",
-                                            "endOffsetForEpoch",
-                                            "log.PlantedLog#endOfLog"))
-                            .foundBy(ReplicaContents.LOGS_MATCH, 39, SEARCH),
+                            .foundBy(ReplicationLedger.LEADER_COMPLETENESS, 23, SEARCH),
                     bug(23, "FETCHER_ENDS_ON_AN_ERROR")
                             .describedAs(
                                     "KAFKA-4384: a follower never retries a partition after a fetch error")
                             .plantedBy(
                                     dropCall("broker.replica.PausedPartitions", "pause", "resume"))
-                            .foundBy(Timeline.PROGRESS, 4, SEARCH),
+                            .foundBy(Timeline.PROGRESS, 8, SEARCH),
                     bug(36, "PRODUCERS_UNKNOWN_TO_FOLLOWERS")
                             .describedAs("AutoMQ #437: followers do not track producer state")
                             .plantedBy(
@@ -123,7 +93,7 @@ final class PlantedClusterBugs {
                                             "append",
                                             "hasProducers",
                                             "log.PlantedLog#hasProducersOfLeader"))
-                            .foundBy(History.WRITTEN_ONCE, 1, LONG)
+                            .foundBy(History.WRITTEN_ONCE, 7, LONG)
                             .missedByUnitTests(),
                     bug(36, "DUPLICATE_TAKEN_FOR_NEW")
                             .describedAs(
@@ -142,21 +112,57 @@ final class PlantedClusterBugs {
                                             "firstOffset",
                                             "dev.odradek.log.producer.SequenceRange",
                                             "log.PlantedLog#offsetAfterBatch"))
-                            .foundBy(History.WRITTEN_ONCE, 1, LONG),
+                            .foundBy(History.WRITTEN_ONCE, 7, LONG));
+
+    static final List<PlantedBug> UNDER_FREQUENT_FAULTS =
+            List.of(
+                    bug(25, "END_OF_EPOCH_NOT_KNOWN")
+                            .describedAs(
+                                    "Redpanda #15112: a leader returns its log end offset for every epoch")
+                            .plantedBy(
+                                    replaceCall(
+                                            "broker.fetch.PartitionReader",
+                                            "read",
+                                            "endOffsetForEpoch",
+                                            "log.PlantedLog#endOfLog"))
+                            .foundBy(ReplicationLedger.COMMITTED_EPOCHS_AGREE, 2, LONG),
+                    bug(18, "CRASH_TAKEN_FOR_A_CLEAN_STOP")
+                            .describedAs(
+                                    "KAFKA-10471: the clean shutdown marker outlives the next start")
+                            .plantedBy(
+                                    dropCall(
+                                            "log.node.LogDirectory", "deleteCleanMarker", "delete"))
+                            .foundBy(ReplicationLedger.COMMITTED_EPOCHS_AGREE, 6, LONG)
+                            .missedByUnitTests(),
                     bug(30, "PRODUCERS_NOT_TRUNCATED")
                             .describedAs(
                                     "KAFKA-7298: a truncation does not reload the producer state")
                             .plantedBy(dropCall("log.LogTrimmer", "truncateTo", "reload"))
-                            .foundBy(Timeline.PROGRESS, 9, SEARCH)
+                            .foundBy(IdempotentProducer.SEQUENCES_GAPLESS, 8, SEARCH)
                             .missedByUnitTests(),
                     bug(18, "TRUNCATION_KEEPS_THE_RECOVERY_POINT")
                             .describedAs(
-                                    "Redpanda #9711: recovery skips offsets that were truncated and rewritten")
+                                    "Redpanda #9711: a truncation keeps the recovery point and the tail of the last segment")
                             .plantedBy(
                                     dropCall("log.LogTrimmer", "truncateTo", "truncateTo"),
                                     dropCall("log.node.LogDirectory", "truncated", "lower"))
-                            .foundBy(ReplicationLedger.COMMITTED_ON_ALL_IN_SYNC, 407, SEARCH)
+                            .foundBy(ReplicationLedger.COMMITTED_EPOCHS_AGREE, 149, SEARCH)
                             .missedByUnitTests());
+
+    static final List<PlantedBug> AFTER_UNCLEAN_ELECTIONS =
+            List.of(
+                    bug(3, "FOREIGN_TAIL_KEPT")
+                            .describedAs(
+                                    "KAFKA-7164: a follower that missed an epoch does not truncate")
+                            .plantedBy(
+                                    new CodeEdit(
+                                            CodeEdit.Kind.CALL,
+                                            "broker.replica.ReplicaFetchSession",
+                                            "topics",
+                                            "lastFetchedEpoch",
+                                            "dev.odradek.broker.replica.FollowedPartition$Position",
+                                            "broker.replica.PlantedReplica#noEpoch"))
+                            .foundBy(ReplicationLedger.COMMITTED_EPOCHS_AGREE, 172, SEARCH));
 
     private PlantedClusterBugs() {}
 }

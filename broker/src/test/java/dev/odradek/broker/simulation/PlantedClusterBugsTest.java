@@ -15,20 +15,49 @@ class PlantedClusterBugsTest extends PlantedBugSuite {
     protected List<Simulation> simulations() {
         return List.of(
                 cluster(Preset.PLAIN, PlantedClusterBugs.ALL),
+                cluster(Preset.LOSSES, PlantedClusterBugs.UNDER_FREQUENT_FAULTS),
+                cluster(
+                        Preset.LOSSES,
+                        PlantedClusterBugs.AFTER_UNCLEAN_ELECTIONS,
+                        Trait.UNCLEAN_ELECTIONS),
                 cluster(Preset.LOSSES, PlantedLossBugs.ALL),
                 cluster(Preset.TRANSACTIONS, PlantedTransactionBugs.ALL),
+                cluster(
+                        Preset.COORDINATORS,
+                        PlantedTransactionBugs.UNDER_CHURN,
+                        Trait.TRANSACTIONS),
                 cluster(Preset.GROUPS, PlantedGroupBugs.ALL),
+                cluster(Preset.COORDINATORS, PlantedGroupBugs.UNDER_CHURN, Trait.GROUPS),
                 cluster(Preset.SHARES, PlantedShareBugs.ALL),
+                cluster(
+                        Preset.COORDINATORS,
+                        PlantedShareBugs.AFTER_UNCLEAN_ELECTIONS,
+                        Trait.SHARE_GROUPS,
+                        Trait.UNCLEAN_ELECTIONS,
+                        Trait.CALM),
                 cluster(Preset.UPGRADES, PlantedUpgradeBugs.ALL),
                 cluster(Preset.PIPELINE, PlantedPipelineBugs.ALL),
                 cluster(Preset.SLOW, PlantedSlowBugs.ALL),
+                cluster(Preset.SLOW, PlantedSlowBugs.WITH_ONE_REPLICA, Trait.ONE_REPLICA),
                 cluster(Preset.COMPACTION, PlantedCompactionBugs.ALL),
                 cluster(Preset.TIERING, PlantedTierBugs.ALL),
+                cluster(
+                        Preset.TIERING,
+                        PlantedTierBugs.AFTER_UNCLEAN_ELECTIONS,
+                        Trait.UNCLEAN_ELECTIONS),
+                cluster(
+                        Preset.TIERING,
+                        PlantedTierBugs.AFTER_POWER_CUTS,
+                        Trait.DATA_LOSS,
+                        Trait.FREQUENT_FAULTS),
+                cluster(Preset.TIERING, PlantedTierBugs.IN_CALM_CLUSTERS, Trait.CALM),
                 new Simulation(
                         _ -> new EvacuationSpeedTest().drainKeepsAllTargetsBusy(),
                         1,
                         PlantedBalancerBugs.IN_DRAIN),
-                cluster(Preset.BALANCER, PlantedBalancerBugs.ALL));
+                cluster(Preset.BALANCER, PlantedBalancerBugs.ALL),
+                cluster(Preset.BALANCER, PlantedBalancerBugs.WITH_TWO_LOG_DIRS, Trait.TWO_LOG_DIRS),
+                cluster(Preset.BALANCER, PlantedBalancerBugs.IN_CALM_CLUSTERS, Trait.CALM));
     }
 
     /// Excludes the console, net and security tests. They do not exercise replication, and some
@@ -39,9 +68,14 @@ class PlantedClusterBugsTest extends PlantedBugSuite {
                 && !className.matches(".*\\.(console|net|security)\\..*");
     }
 
-    private static Simulation cluster(Preset preset, List<PlantedBug> bugs) {
+    /// @param needed the traits without which a seed is skipped
+    private static Simulation cluster(Preset preset, List<PlantedBug> bugs, Trait... needed) {
         return new Simulation(
                 seed -> new ClusterRun(preset, seed, MAX_BROKERS).run(),
+                seed ->
+                        ClusterRun.scenarioOf(preset, seed, MAX_BROKERS)
+                                .traits()
+                                .containsAll(List.of(needed)),
                 preset == Preset.BALANCER ? MAX_BALANCER_SEEDS : MAX_SEEDS,
                 bugs);
     }

@@ -21,7 +21,7 @@ final class PlantedCompactionBugs {
                                             "log.LogCompaction",
                                             "retainsTombstones",
                                             "retainsTombstones"))
-                            .foundBy(KeyValueLog.COMPACTION_KEEPS_LATEST, 1, LONG));
+                            .foundBy(KeyValueLog.COMPACTION_KEEPS_LATEST, 12, LONG));
 
     private PlantedCompactionBugs() {}
 }

@@ -22,12 +22,7 @@ final class PlantedGroupBugs {
                             .describedAs(
                                     "KIP-848: a partition is assigned while another member still owns it")
                             .plantedBy(dropCall(RECONCILIATION, "advance", "isOwned"))
-                            .foundBy(GroupHistory.ONE_OWNER, 1, LONG),
-                    bug(REBALANCES, "REVOCATION_NOT_WAITED_FOR")
-                            .describedAs(
-                                    "KIP-848: a revocation counts before the member confirms it")
-                            .plantedBy(dropCall(RECONCILIATION, "advance", "mayOwnAny"))
-                            .foundBy(GroupHistory.ONE_OWNER, 35, SEARCH),
+                            .foundBy(GroupHistory.ONE_OWNER, 3, LONG),
                     bug(MOVED_COORDINATORS, "SESSIONS_FORGOTTEN")
                             .describedAs(
                                     "KAFKA-12890: a new coordinator never expires dead members")
@@ -36,20 +31,13 @@ final class PlantedGroupBugs {
                                             "groups.consumer.ConsumerGroups",
                                             "onLoaded",
                                             "startTimers"))
-                            .foundBy(GroupHistory.GROUPS_SETTLE, 1, LONG),
-                    bug(MOVED_COORDINATORS, "CLASSIC_SESSIONS_FORGOTTEN")
-                            .describedAs(
-                                    "KAFKA-12890: a new coordinator never expires dead classic members")
-                            .plantedBy(
-                                    dropCall(
-                                            "groups.classic.ClassicProtocol", "onLoaded", "extend"))
-                            .foundBy(GroupHistory.GROUPS_SETTLE, 10, SEARCH),
+                            .foundBy(GroupHistory.GROUPS_SETTLE, 3, LONG),
                     bug(REBALANCES, "PARTITIONS_OF_THE_GONE_KEPT")
                             .describedAs(
                                     "KAFKA-8069: the partitions of a removed member are not reassigned")
                             .plantedBy(
                                     dropCall("groups.consumer.Members", "remove", "maybeBumpEpoch"))
-                            .foundBy(GroupHistory.GROUPS_SETTLE, 1, LONG),
+                            .foundBy(GroupHistory.GROUPS_SETTLE, 4, LONG),
                     bug(REBALANCES, "PARTITIONS_OF_THE_SILENT_KEPT")
                             .describedAs(
                                     "KAFKA-8069: an expired classic member causes no rebalance")
@@ -58,7 +46,7 @@ final class PlantedGroupBugs {
                                             "groups.classic.Rebalances",
                                             "onSessionTimer",
                                             "advance"))
-                            .foundBy(GroupHistory.GROUPS_SETTLE, 10, SEARCH),
+                            .foundBy(GroupHistory.GROUPS_SETTLE, 20, SEARCH),
                     bug(REBALANCES, "NEW_PARTITIONS_NOT_SEEN")
                             .describedAs("KIP-848: added partitions are never assigned")
                             .plantedBy(
@@ -67,7 +55,7 @@ final class PlantedGroupBugs {
                                             "maybeBumpEpoch",
                                             "of",
                                             "dev.odradek.groups.heartbeat.TopicHashCache"))
-                            .foundBy(GroupHistory.GROUPS_SETTLE, 25, SEARCH),
+                            .foundBy(GroupHistory.GROUPS_SETTLE, 30, SEARCH),
                     bug(REBALANCES, "CLASSIC_MEMBERS_NOT_TOLD")
                             .describedAs("KIP-848: classic members are not notified of a rebalance")
                             .plantedBy(
@@ -75,7 +63,7 @@ final class PlantedGroupBugs {
                                             "groups.consumer.ClassicMembers",
                                             "heartbeat",
                                             "mustRejoin"))
-                            .foundBy(GroupHistory.GROUPS_SETTLE, 1, LONG),
+                            .foundBy(GroupHistory.GROUPS_SETTLE, 3, LONG),
                     bug(MOVED_COORDINATORS, "GROUPS_NOT_LOADED")
                             .describedAs(
                                     "AutoMQ #437: a new coordinator does not load groups and offsets")
@@ -89,7 +77,7 @@ final class PlantedGroupBugs {
                             .describedAs(
                                     "KIP-1071: a task is assigned while another member still runs it")
                             .plantedBy(dropCall(TASK_RECONCILIATION, "available", "isActive"))
-                            .foundBy(GroupHistory.ONE_OWNER, 20, LONG),
+                            .foundBy(GroupHistory.ONE_OWNER, 31, LONG),
                     bug(REBALANCES, "TASK_REVOCATION_NOT_WAITED_FOR")
                             .describedAs(
                                     "KIP-1071: a revocation counts before the member confirms it")
@@ -99,7 +87,7 @@ final class PlantedGroupBugs {
                                             "onMemberChanged",
                                             "revoking",
                                             "groups.streams.PlantedTasks#revokedImmediately"))
-                            .foundBy(StreamsApplication.ONCE_IN_A_PROCESS, 43, SEARCH),
+                            .foundBy(StreamsApplication.ONCE_IN_A_PROCESS, 56, SEARCH),
                     bug(REBALANCES, "TASK_TWICE_IN_A_PROCESS")
                             .describedAs(
                                     "KAFKA-4175: threads of one process have the same standby task")
@@ -108,7 +96,7 @@ final class PlantedGroupBugs {
                                             TASK_RECONCILIATION,
                                             "isHeldByAnotherThread",
                                             "hasBeyond"))
-                            .foundBy(StreamsApplication.ONCE_IN_A_PROCESS, 42, SEARCH),
+                            .foundBy(StreamsApplication.ONCE_IN_A_PROCESS, 100, SEARCH),
                     bug(REBALANCES, "STANDBY_TASKS_WITHOUT_A_HOST")
                             .describedAs(
                                     "KIP-1071: a standby task is assigned only to previous owners")
@@ -117,13 +105,13 @@ final class PlantedGroupBugs {
                                             "groups.streams.StickyTaskAssignor",
                                             "assignStandby",
                                             "assignStandbyToLeastLoaded"))
-                            .foundBy(GroupHistory.GROUPS_SETTLE, 19, SEARCH),
+                            .foundBy(GroupHistory.GROUPS_SETTLE, 25, SEARCH),
                     bug(REBALANCES, "TASKS_OF_THE_GONE_KEPT")
                             .describedAs(
                                     "KAFKA-8069: the tasks of a removed thread are not reassigned")
                             .plantedBy(
                                     dropCall("groups.streams.StreamsMembers", "remove", "append"))
-                            .foundBy(GroupHistory.GROUPS_SETTLE, 41, SEARCH),
+                            .foundBy(GroupHistory.GROUPS_SETTLE, 49, SEARCH),
                     bug(MOVED_COORDINATORS, "STREAMS_SESSIONS_FORGOTTEN")
                             .describedAs(
                                     "KAFKA-12890: a new coordinator never expires dead threads")
@@ -132,7 +120,7 @@ final class PlantedGroupBugs {
                                             "groups.streams.StreamsGroups",
                                             "onLoaded",
                                             "startTimers"))
-                            .foundBy(GroupHistory.GROUPS_SETTLE, 1, LONG),
+                            .foundBy(GroupHistory.GROUPS_SETTLE, 8, LONG),
                     bug(REBALANCES, "NEW_TASKS_NOT_SEEN")
                             .describedAs(
                                     "KIP-1071: the tasks of added partitions are never assigned")
@@ -142,7 +130,22 @@ final class PlantedGroupBugs {
                                             "configure",
                                             "of",
                                             "dev.odradek.groups.heartbeat.TopicsHash"))
-                            .foundBy(GroupHistory.GROUPS_SETTLE, 41, SEARCH));
+                            .foundBy(GroupHistory.GROUPS_SETTLE, 48, SEARCH));
+
+    static final List<PlantedBug> UNDER_CHURN =
+            List.of(
+                    bug(REBALANCES, "REVOCATION_NOT_WAITED_FOR")
+                            .describedAs(
+                                    "KIP-848: a revocation counts before the member confirms it")
+                            .plantedBy(dropCall(RECONCILIATION, "advance", "mayOwnAny"))
+                            .foundBy(GroupHistory.ONE_OWNER, 3, LONG),
+                    bug(MOVED_COORDINATORS, "CLASSIC_SESSIONS_FORGOTTEN")
+                            .describedAs(
+                                    "KAFKA-12890: a new coordinator never expires dead classic members")
+                            .plantedBy(
+                                    dropCall(
+                                            "groups.classic.ClassicProtocol", "onLoaded", "extend"))
+                            .foundBy(GroupHistory.GROUPS_SETTLE, 35, SEARCH));
 
     private PlantedGroupBugs() {}
 }

@@ -27,11 +27,6 @@ final class PlantedShareBugs {
                                     "KAFKA-18494: a new leader skips delivered records that have no persisted state")
                             .plantedBy(dropStore(IN_FLIGHT, "load", "unknownFrom"))
                             .foundBy(ShareInvariant.NOTHING_SKIPPED, 4, LONG),
-                    bug(LOST_POSITIONS, "STATE_KEPT_FOR_REUSED_OFFSETS")
-                            .describedAs(
-                                    "After an unclean election, a group skips the new records at offsets that it had settled")
-                            .plantedBy(dropCall(STATE_HANDLERS, "read", "find"))
-                            .foundBy(ShareInvariant.NOTHING_SKIPPED, 1, SEARCH),
                     bug(SHARE_GROUPS, "HANDED_OUT_WHILE_IT_IS_WRITTEN")
                             .describedAs(
                                     "KAFKA-18084: released records are delivered before the release is persisted")
@@ -67,12 +62,12 @@ final class PlantedShareBugs {
                             .describedAs(
                                     "KAFKA-20742: a group skips the records that an added partition gets before the first fetch")
                             .plantedBy(dropCall(LIFECYCLE, "initialize", "isAdded"))
-                            .foundBy(ShareInvariant.NOTHING_SKIPPED, 1, LONG),
+                            .foundBy(ShareInvariant.NOTHING_SKIPPED, 2, LONG),
                     bug(LOST_POSITIONS, "DELETED_RECORDS_AWAITED")
                             .describedAs(
                                     "Kafka 4.3: a new leader keeps reading before the log start offset")
                             .plantedBy(dropCall(IN_FLIGHT, "onLogStart", "skipUnknownGaps"))
-                            .foundBy(ShareInvariant.NOTHING_SKIPPED, 9, LONG),
+                            .foundBy(ShareInvariant.NOTHING_SKIPPED, 24, LONG),
                     bug(LOST_POSITIONS, "LATE_WRITE_LOWERS_THE_START")
                             .describedAs("Kafka 4.3: a late write lowers the start offset")
                             .plantedBy(dropCall(STATE_HANDLERS, "write", "keepPosition"))
@@ -96,6 +91,14 @@ final class PlantedShareBugs {
                                             "handleHeartbeat",
                                             "audit"))
                             .foundBy(ShareGroupLifecycle.RECREATED_GROUPS_SERVED, 1, LONG));
+
+    static final List<PlantedBug> AFTER_UNCLEAN_ELECTIONS =
+            List.of(
+                    bug(LOST_POSITIONS, "STATE_KEPT_FOR_REUSED_OFFSETS")
+                            .describedAs(
+                                    "After an unclean election, a group skips the new records at offsets that it had settled")
+                            .plantedBy(dropCall(STATE_HANDLERS, "read", "find"))
+                            .foundBy(ShareInvariant.NOTHING_SKIPPED, 2578, SEARCH));
 
     private PlantedShareBugs() {}
 }

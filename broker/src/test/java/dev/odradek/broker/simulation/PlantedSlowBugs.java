@@ -35,7 +35,7 @@ final class PlantedSlowBugs {
                                             "broker.replica.BusyDirectories$Directory",
                                             "onLate",
                                             "isLate"))
-                            .foundBy(LatencyProbe.HEALTHY_REQUESTS_SERVED, 1, BUILD),
+                            .foundBy(LatencyProbe.HEALTHY_REQUESTS_SERVED, 3, BUILD),
                     bug(ENTRY, "BACKGROUND_WORKERS_SHARED")
                             .describedAs(
                                     "all directories share the workers that flush in the background")
@@ -45,7 +45,7 @@ final class PlantedSlowBugs {
                                             "<init>",
                                             "pool",
                                             REPLACEMENTS + "sharedBackgroundPool"))
-                            .foundBy(IsolationChecks.HEALTHY_LOGS_FLUSHED, 5, LONG),
+                            .foundBy(IsolationChecks.HEALTHY_LOGS_FLUSHED, 6, LONG),
                     bug(ENTRY, "METADATA_WAITS_FOR_A_DIRECTORY")
                             .describedAs(
                                     "the metadata thread waits without a limit until a log is created")
@@ -55,7 +55,7 @@ final class PlantedSlowBugs {
                                             "run",
                                             "runAndWait",
                                             REPLACEMENTS + "waitWithoutLimit"))
-                            .foundBy(IsolationChecks.METADATA_APPLIED, 6, LONG),
+                            .foundBy(IsolationChecks.METADATA_APPLIED, 14, LONG),
                     bug(ENTRY, "ANY_STALL_FENCES_THE_BROKER")
                             .describedAs(
                                     "a broker fences itself for a stalled directory that does not hold its metadata")
@@ -66,7 +66,7 @@ final class PlantedSlowBugs {
                                             "isDirectoryAssignmentSupported"),
                                     dropCall(
                                             "broker.replica.local.SelfFencing", "fence", "suspend"))
-                            .foundBy(IsolationChecks.NO_BROKER_FENCED, 9, LONG),
+                            .foundBy(IsolationChecks.NO_BROKER_FENCED, 17, LONG),
                     bug(ENTRY, "HEALTHY_REPLICAS_WITHDRAWN")
                             .describedAs(
                                     "a broker with a stalled directory gives up the replicas of all its directories")
@@ -84,16 +84,7 @@ final class PlantedSlowBugs {
                                             "broker.replica.local.DirectoryHandover",
                                             "check",
                                             "mayWithdraw"))
-                            .foundBy(IsolationChecks.STALLED_DIRECTORY_FAILS, 4, LONG),
-                    bug(ENTRY, "LAST_REPLICA_FAILED")
-                            .describedAs(
-                                    "a stalled directory fails although no other replica can take over")
-                            .plantedBy(
-                                    dropCall(
-                                            "broker.replica.local.DirectoryHandover",
-                                            "isReplaced",
-                                            "contains"))
-                            .foundBy(IsolationChecks.NO_NEEDLESS_FAILURE, 17, LONG),
+                            .foundBy(IsolationChecks.STALLED_DIRECTORY_FAILS, 8, LONG),
                     bug(ENTRY, "FRAME_HELD_UNTIL_THE_RESPONSE")
                             .describedAs(
                                     "a produce request keeps its memory while it waits for a slow follower")
@@ -102,7 +93,7 @@ final class PlantedSlowBugs {
                                             "broker.request.produce.DelayedProduce",
                                             "countDown",
                                             "finished"))
-                            .foundBy(IsolationChecks.REQUEST_MEMORY_RELEASED, 1, BUILD),
+                            .foundBy(IsolationChecks.REQUEST_MEMORY_RELEASED, 3, BUILD),
                     bug(ENTRY, "FRAME_LEAKS")
                             .describedAs("an append never releases its reference to the request")
                             .plantedBy(
@@ -111,6 +102,18 @@ final class PlantedSlowBugs {
                                             "complete",
                                             "releaseRecords"))
                             .foundBy(IsolationChecks.REQUEST_MEMORY_RELEASED, 1, BUILD));
+
+    static final List<PlantedBug> WITH_ONE_REPLICA =
+            List.of(
+                    bug(ENTRY, "LAST_REPLICA_FAILED")
+                            .describedAs(
+                                    "a stalled directory fails although no other replica can take over")
+                            .plantedBy(
+                                    dropCall(
+                                            "broker.replica.local.DirectoryHandover",
+                                            "isReplaced",
+                                            "contains"))
+                            .foundBy(IsolationChecks.NO_NEEDLESS_FAILURE, 41, LONG));
 
     private PlantedSlowBugs() {}
 }

@@ -45,16 +45,6 @@ final class PlantedTierBugs {
                                             "tieredUpTo",
                                             REPLACEMENTS + "allTiered"))
                             .foundBy(ObservedPartition.COMMITTED_READABLE, 1, LONG),
-                    bug(LOSS, "REMOTE_METADATA_NOT_FLUSHED")
-                            .describedAs(
-                                    "a power failure loses records of the catalog that brokers have acted on")
-                            .plantedBy(
-                                    replaceCall(
-                                            "broker.metadata.LiveConfig",
-                                            "overrides",
-                                            "put",
-                                            REPLACEMENTS + "putExceptFlush"))
-                            .foundBy(HealedTier.NO_ORPHANS, 110, SEARCH),
                     bug(LOSS, "BYTES_IN_BOTH_TIERS_COUNTED_TWICE")
                             .describedAs(
                                     "KAFKA-20732: retention.bytes counts records that are both local and remote twice")
@@ -71,15 +61,6 @@ final class PlantedTierBugs {
                             .plantedBy(
                                     dropCall("log.LogState", "dropRemoteUnlessTiered", "isTiered"))
                             .foundBy(ObservedPartition.LOG_START_JUSTIFIED, 3, BUILD),
-                    bug(LOSS, "ORPHANS_DELETED_AT_ONCE")
-                            .describedAs(
-                                    "a leader deletes the remote segments whose records its log has lost")
-                            .plantedBy(
-                                    dropCall(
-                                            "broker.tier.copy.Expirer",
-                                            "expiredOrphans",
-                                            "expiryMs"))
-                            .foundBy(HealedTier.DELETIONS_DECIDED, 2, LONG),
                     bug(LOSS, "UPLOAD_NOT_READ_BACK")
                             .describedAs("a copy counts although the store has kept other bytes")
                             .plantedBy(
@@ -166,7 +147,7 @@ final class PlantedTierBugs {
                             .describedAs(
                                     "a follower that starts from the remote tier ignores the producer snapshot")
                             .plantedBy(dropCall("log.LogTrimmer", "restartFrom", "resume"))
-                            .foundBy(ReplicaStateCheck.PRODUCERS_MATCH, 2, LONG),
+                            .foundBy(ReplicaStateCheck.PRODUCERS_MATCH, 8, LONG),
                     bug(STATE, "REBUILT_WITH_ONE_EPOCH")
                             .describedAs(
                                     "a follower that starts from the remote tier keeps only the latest leader epoch")
@@ -176,7 +157,7 @@ final class PlantedTierBugs {
                                             "restartFrom",
                                             "truncateFromStart",
                                             REPLACEMENTS + "latestEpochOnly"))
-                            .foundBy(ReplicaStateCheck.EPOCHS_MATCH, 7, LONG),
+                            .foundBy(ReplicaStateCheck.EPOCHS_MATCH, 8, LONG),
                     bug(STATE, "LOST_EPOCHS_NOT_RECOVERED")
                             .describedAs(
                                     "a replica without its epoch checkpoint hides its remote records")
@@ -191,7 +172,7 @@ final class PlantedTierBugs {
                                     "Redpanda #7819: remote records are exposed if the marker that aborts them is local")
                             .plantedBy(
                                     dropCall("broker.tier.read.StreamingReader", "aborted", "add"))
-                            .foundBy(TransactionHistory.ABORTED_UNREAD, 22, LONG),
+                            .foundBy(TransactionHistory.ABORTED_UNREAD, 40, LONG),
                     bug(READS, "SEARCH_SKIPS_THE_REMOTE_TIER")
                             .describedAs(
                                     "KAFKA-17552: a search by timestamp considers only local records")
@@ -220,7 +201,7 @@ final class PlantedTierBugs {
                                             "broker.tier.read.StreamTasks",
                                             "runDownload",
                                             "release"))
-                            .foundBy(TierWorkload.BUFFERS_RELEASED, 7, LONG),
+                            .foundBy(TierWorkload.BUFFERS_RELEASED, 12, LONG),
                     bug(READS, "CONSUMER_SKIPS_A_GAP")
                             .describedAs(
                                     "a fetch continues after records that the catalog does not list")
@@ -236,15 +217,6 @@ final class PlantedTierBugs {
                                             "hasGapBefore",
                                             "firstGap"))
                             .foundBy(TimeSearch.SEARCHES_CORRECT, 223, SEARCH),
-                    bug(STALLS, "LOCAL_RECORDS_WAIT_FOR_REMOTE_ONES")
-                            .describedAs(
-                                    "a fetch with local records waits for the download of another partition")
-                            .plantedBy(
-                                    dropCall(
-                                            "broker.fetch.FetchInProgress",
-                                            "canCompleteRemote",
-                                            "canComplete"))
-                            .foundBy(LatencyProbe.HEALTHY_REQUESTS_SERVED, 9, LONG),
                     bug(STALLS, "STOP_WAITS_FOR_THE_STORE")
                             .describedAs(
                                     "Redpanda #8331: a broker does not stop while a remote read hangs")
@@ -254,7 +226,7 @@ final class PlantedTierBugs {
                                             "close",
                                             "close",
                                             REPLACEMENTS + "closeWithoutLimit"))
-                            .foundBy(TierWorkload.STOPS_PROMPTLY, 2, LONG),
+                            .foundBy(TierWorkload.STOPS_PROMPTLY, 7, LONG),
                     bug(STALLS, "FAILED_COPY_ENDS_TIERING")
                             .describedAs("a leader stops copying after its first failed upload")
                             .plantedBy(dropCall("broker.tier.copy.Copier", "onEnd", "schedule"))
@@ -279,13 +251,50 @@ final class PlantedTierBugs {
                             .describedAs(
                                     "a failed copy is forgotten before its last request has taken effect")
                             .plantedBy(dropCall("broker.tier.copy.Deletions", "finish", "settleMs"))
-                            .foundBy(HealedTier.NO_ORPHANS, 7, LONG),
+                            .foundBy(HealedTier.NO_ORPHANS, 30, LONG),
                     bug(ORPHANS, "DELETED_TOPICS_NOT_SWEPT")
                             .describedAs(
                                     "segments remain if their topic is deleted while its replicas are down")
                             .plantedBy(
                                     dropCall("broker.tier.copy.Sweep", "examine", "afterCatchUp"))
-                            .foundBy(HealedTier.NO_ORPHANS, 34, LONG));
+                            .foundBy(HealedTier.NO_ORPHANS, 46, LONG));
+
+    static final List<PlantedBug> AFTER_UNCLEAN_ELECTIONS =
+            List.of(
+                    bug(LOSS, "ORPHANS_DELETED_AT_ONCE")
+                            .describedAs(
+                                    "a leader deletes the remote segments whose records its log has lost")
+                            .plantedBy(
+                                    dropCall(
+                                            "broker.tier.copy.Expirer",
+                                            "expiredOrphans",
+                                            "expiryMs"))
+                            .foundBy(HealedTier.DELETIONS_DECIDED, 109, LONG));
+
+    static final List<PlantedBug> AFTER_POWER_CUTS =
+            List.of(
+                    bug(LOSS, "REMOTE_METADATA_NOT_FLUSHED")
+                            .describedAs(
+                                    "a power failure loses records of the catalog that brokers have acted on")
+                            .plantedBy(
+                                    replaceCall(
+                                            "broker.metadata.LiveConfig",
+                                            "overrides",
+                                            "put",
+                                            REPLACEMENTS + "putExceptFlush"))
+                            .foundBy(ReplicationLedger.LEADER_COMPLETENESS, 325, SEARCH));
+
+    static final List<PlantedBug> IN_CALM_CLUSTERS =
+            List.of(
+                    bug(STALLS, "LOCAL_RECORDS_WAIT_FOR_REMOTE_ONES")
+                            .describedAs(
+                                    "a fetch with local records waits for the download of another partition")
+                            .plantedBy(
+                                    dropCall(
+                                            "broker.fetch.FetchInProgress",
+                                            "canCompleteRemote",
+                                            "canComplete"))
+                            .foundBy(LatencyProbe.HEALTHY_REQUESTS_SERVED, 120, LONG));
 
     private PlantedTierBugs() {}
 }

@@ -26,7 +26,7 @@ final class PlantedTransactionBugs {
                                             "onResults",
                                             "get",
                                             "java.util.Map"))
-                            .foundBy(TransactionHistory.FENCED_WRITE_NOTHING, 3, LONG),
+                            .foundBy(TransactionHistory.FENCED_WRITE_NOTHING, 9, LONG),
                     bug(117, "ABORT_INDEX_ENDS_EARLY")
                             .describedAs(
                                     "A follower's index entry takes its last stable offset from a transaction after the marker")
@@ -42,12 +42,6 @@ final class PlantedTransactionBugs {
                                             "min",
                                             "log.PlantedLog#storedOffset"))
                             .foundBy(AbortIndexCheck.INDEX_MATCHES_MARKERS, 17, LONG),
-                    bug(27, "UNSTABLE_OFFSETS_READ")
-                            .describedAs(
-                                    "KIP-447: OffsetFetch returns an offset that a pending transaction changes")
-                            .plantedBy(
-                                    dropCall("groups.offsets.OffsetFetch", "fetchRequested", "has"))
-                            .foundBy(TransactionHistory.OFFSETS_MATCH_OUTPUT, 25, SEARCH),
                     bug(27, "REPLACED_PRODUCER_ADDS_PARTITIONS")
                             .describedAs(
                                     "KIP-890: a partition is added for a producer that was replaced")
@@ -57,15 +51,6 @@ final class PlantedTransactionBugs {
                                             "add",
                                             "producerEpoch"))
                             .foundBy(TransactionHistory.FENCED_WRITE_NOTHING, 1, LONG),
-                    bug(27, "REPLACED_PRODUCER_ENDS_A_TRANSACTION")
-                            .describedAs(
-                                    "KIP-890: a producer that was replaced ends the transaction of the next one")
-                            .plantedBy(
-                                    dropCall(
-                                            "groups.transaction.EndTxn",
-                                            "endInSameEpoch",
-                                            "producerEpoch"))
-                            .foundBy(TransactionHistory.FENCED_WRITE_NOTHING, 65, SEARCH),
                     bug(28, "EPOCH_STARTS_OVER")
                             .describedAs(
                                     "KAFKA-18660: the producer epoch is reset when a transaction ends")
@@ -82,7 +67,7 @@ final class PlantedTransactionBugs {
                                             "groups.transaction.TransactionCompleter",
                                             "onMarkerResults",
                                             "schedule"))
-                            .foundBy(TransactionWorkload.TRANSACTIONS_END, 6, LONG),
+                            .foundBy(TransactionWorkload.TRANSACTIONS_END, 7, LONG),
                     bug(33, "MARKERS_COUNTED_THOUGH_REFUSED")
                             .describedAs(
                                     "KAFKA-10080: a transaction is completed without its markers")
@@ -92,27 +77,17 @@ final class PlantedTransactionBugs {
                                             "onMarkerResults",
                                             "isSettled",
                                             "groups.transaction.PlantedTransactions#hasResponse"))
-                            .foundBy(TransactionHistory.ABORTED_UNREAD, 9, LONG),
-                    bug(33, "MARKERS_BEFORE_THE_DECISION_IS_SAFE")
-                            .describedAs(
-                                    "KAFKA-10080: markers are written before the decision is replicated")
-                            .plantedBy(
-                                    replaceCall(
-                                            "groups.transaction.TransactionCompleter",
-                                            "prepare",
-                                            "whenCommitted",
-                                            "groups.transaction.PlantedTransactions#skipCommitWait"))
-                            .foundBy(TransactionHistory.WHOLE_OR_NOT_AT_ALL, 13, SEARCH),
+                            .foundBy(TransactionHistory.ABORTED_UNREAD, 26, LONG),
                     bug(33, "PREPARED_TRANSACTIONS_FORGOTTEN")
                             .describedAs(
                                     "KAFKA-16352: a new coordinator does not complete prepared transactions")
                             .plantedBy(dropCall(COORDINATOR, "onLoaded", "whenCommitted"))
-                            .foundBy(TransactionWorkload.TRANSACTIONS_END, 5, LONG),
+                            .foundBy(TransactionWorkload.TRANSACTIONS_END, 7, LONG),
                     bug(34, "TIMEOUTS_FORGOTTEN")
                             .describedAs(
                                     "KAFKA-8803: a new coordinator does not time out open transactions")
                             .plantedBy(dropCall(COORDINATOR, "onLoaded", "scheduleTimeout"))
-                            .foundBy(TransactionWorkload.TRANSACTIONS_END, 3, SEARCH),
+                            .foundBy(TransactionWorkload.TRANSACTIONS_END, 8, SEARCH),
                     bug(34, "NO_TIMEOUT")
                             .describedAs("KAFKA-8803: transactions never time out")
                             .plantedBy(
@@ -120,7 +95,7 @@ final class PlantedTransactionBugs {
                                             "groups.transaction.AddPartitionsToTxn",
                                             "add",
                                             "scheduleTimeout"))
-                            .foundBy(TransactionWorkload.TRANSACTIONS_END, 3, LONG),
+                            .foundBy(TransactionWorkload.TRANSACTIONS_END, 6, LONG),
                     bug(34, "ABORTED_TRANSACTIONS_NOT_TOLD")
                             .describedAs(
                                     "KAFKA-7866: fetch responses omit the aborted transactions")
@@ -150,6 +125,34 @@ final class PlantedTransactionBugs {
                                             "replayMarker",
                                             "replayMarker"))
                             .foundBy(Timeline.PROGRESS, 1, LONG));
+
+    static final List<PlantedBug> UNDER_CHURN =
+            List.of(
+                    bug(27, "UNSTABLE_OFFSETS_READ")
+                            .describedAs(
+                                    "KIP-447: OffsetFetch returns an offset that a pending transaction changes")
+                            .plantedBy(
+                                    dropCall("groups.offsets.OffsetFetch", "fetchRequested", "has"))
+                            .foundBy(TransactionHistory.OFFSETS_MATCH_OUTPUT, 2, LONG),
+                    bug(27, "REPLACED_PRODUCER_ENDS_A_TRANSACTION")
+                            .describedAs(
+                                    "KIP-890: a producer that was replaced ends the transaction of the next one")
+                            .plantedBy(
+                                    dropCall(
+                                            "groups.transaction.EndTxn",
+                                            "endInSameEpoch",
+                                            "producerEpoch"))
+                            .foundBy(TransactionHistory.FENCED_WRITE_NOTHING, 11, LONG),
+                    bug(33, "MARKERS_BEFORE_THE_DECISION_IS_SAFE")
+                            .describedAs(
+                                    "KAFKA-10080: markers are written before the decision is replicated")
+                            .plantedBy(
+                                    replaceCall(
+                                            "groups.transaction.TransactionCompleter",
+                                            "prepare",
+                                            "whenCommitted",
+                                            "groups.transaction.PlantedTransactions#skipCommitWait"))
+                            .foundBy(TransactionHistory.OFFSETS_MATCH_OUTPUT, 72, SEARCH));
 
     private PlantedTransactionBugs() {}
 }

@@ -33,7 +33,7 @@ public final class PlantedUpgradeBugs {
                                             "build",
                                             "highest",
                                             HERE + "clientsVersion"))
-                            .foundBy(ReleaseChecks.REQUESTS_WITHIN_VERSIONS, 1, LONG),
+                            .foundBy(ReleaseChecks.REQUESTS_WITHIN_VERSIONS, 7, LONG),
                     bug(OLDER_NODES, "REQUEST_NOT_CONVERTED")
                             .describedAs(
                                     "a request keeps a field that the version of an older node cannot carry")
@@ -43,7 +43,7 @@ public final class PlantedUpgradeBugs {
                                             "write",
                                             "to",
                                             HERE + "unconverted"))
-                            .foundBy(ReleaseChecks.NOTHING_UNENCODABLE, 4, LONG),
+                            .foundBy(ReleaseChecks.NOTHING_UNENCODABLE, 10, LONG),
                     bug(OLDER_NODES, "PARTITION_RECORD_ABOVE_THE_LEVEL")
                             .describedAs(
                                     "the controller writes partition records in the latest version")
@@ -54,7 +54,7 @@ public final class PlantedUpgradeBugs {
                                             "isElrSupported",
                                             HERE + "supported"),
                                     dropCall("controller.Controller", "appendBatch", "check"))
-                            .foundBy(ReleaseChecks.RECORDS_WITHIN_LEVELS, 1, LONG),
+                            .foundBy(ReleaseChecks.RECORDS_WITHIN_LEVELS, 7, LONG),
                     bug(OLDER_NODES, "OFFSET_RECORD_ABOVE_THE_LEVEL")
                             .describedAs(
                                     "a group coordinator writes offsets that Kafka 3.3 cannot load")
@@ -69,7 +69,7 @@ public final class PlantedUpgradeBugs {
                                             "isFinalizedIn",
                                             "metadataVersionOrMinimum",
                                             HERE + "latest"))
-                            .foundBy(ReleaseChecks.RECORDS_WITHIN_LEVELS, 25, LONG),
+                            .foundBy(ReleaseChecks.RECORDS_WITHIN_LEVELS, 32, LONG),
                     bug(OLDER_NODES, "UPGRADED_DESPITE_OLDER_NODES")
                             .describedAs(
                                     "the controller finalizes a level without checking the registrations")
