@@ -24,7 +24,6 @@ record Scenario(Set<Trait> traits, ClusterPlan layout, Preset preset) {
 
     private static final Map<String, String> METADATA_SNAPSHOTS =
             Map.ofEntries(
-                    Map.entry("internal.metadata.log.segment.bytes", "16384"),
                     Map.entry("metadata.log.segment.ms", "3000"),
                     Map.entry("metadata.max.retention.ms", "2000"),
                     Map.entry("metadata.log.max.record.bytes.between.snapshots", "1024"),

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.IntPredicate;
@@ -146,6 +147,16 @@ class PartitionChangeOracleTest {
                     && ((PartitionChangeRecord) record.get().message()).replicas()
                             instanceof List<Integer> kept
                     && !kept.containsAll(before.elr())) {
+                continue;
+            }
+            // Kafka completes this reassignment only with the partition's next change.
+            if (record.isPresent()
+                    && record.get().message() instanceof PartitionChangeRecord change
+                    && List.of(change.leader()).equals(orElse(change.replicas(), before.replicas()))
+                    && expected.orElseThrow().message()
+                            instanceof org.apache.kafka.common.metadata.PartitionChangeRecord kafkas
+                    && !Objects.equals(change.replicas(), kafkas.replicas())) {
+                assertThat(change.leader()).isEqualTo(kafkas.leader());
                 continue;
             }
             String description =
