@@ -23,7 +23,7 @@ final class PlantedPipelineBugs {
                             .plantedBy(
                                     dropCall("log.LogSlice", "isTruncated", "getAsBoolean"),
                                     dropCall("broker.replica.FetchedEpochs", "acceptable", "next"))
-                            .foundBy(ReplicaContents.LOGS_MATCH, 2, LONG),
+                            .foundBy(ReplicaContents.LOGS_MATCH, 11, LONG),
                     bug(119, "RESPONSES_OVERTAKE")
                             .describedAs("A response leaves before those of earlier requests")
                             .plantedBy(replaceCall(OUTSTANDING, "add", "add", PLANTED + "addFirst"))

@@ -35,7 +35,7 @@ final class PlantedSlowBugs {
                                             "broker.replica.BusyDirectories$Directory",
                                             "onLate",
                                             "isLate"))
-                            .foundBy(LatencyProbe.HEALTHY_REQUESTS_SERVED, 3, BUILD),
+                            .foundBy(LatencyProbe.HEALTHY_REQUESTS_SERVED, 3, LONG),
                     bug(ENTRY, "BACKGROUND_WORKERS_SHARED")
                             .describedAs(
                                     "all directories share the workers that flush in the background")

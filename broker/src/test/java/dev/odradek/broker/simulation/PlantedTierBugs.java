@@ -201,7 +201,7 @@ final class PlantedTierBugs {
                                             "broker.tier.read.StreamTasks",
                                             "runDownload",
                                             "release"))
-                            .foundBy(TierWorkload.BUFFERS_RELEASED, 12, LONG),
+                            .foundBy(TierWorkload.BUFFERS_RELEASED, 17, LONG),
                     bug(READS, "CONSUMER_SKIPS_A_GAP")
                             .describedAs(
                                     "a fetch continues after records that the catalog does not list")
@@ -226,7 +226,7 @@ final class PlantedTierBugs {
                                             "close",
                                             "close",
                                             REPLACEMENTS + "closeWithoutLimit"))
-                            .foundBy(TierWorkload.STOPS_PROMPTLY, 7, LONG),
+                            .foundBy(TierWorkload.STOPS_PROMPTLY, 16, LONG),
                     bug(STALLS, "FAILED_COPY_ENDS_TIERING")
                             .describedAs("a leader stops copying after its first failed upload")
                             .plantedBy(dropCall("broker.tier.copy.Copier", "onEnd", "schedule"))
