@@ -74,6 +74,11 @@ public enum Exemption {
             "a leader that was outside the ISR during the request, or has lost its checkpoint since",
             "As in Kafka, DeleteRecords waits only for live replicas"),
 
+    COMPACTED_BEFORE_COPY(
+            "CommittedEpochsAgree",
+            "an older epoch at a high watermark that lies in a gap of a compacted log",
+            "A follower learns an epoch from its first batch that the leader still has"),
+
     EMPTY_LOG_RESTARTS(
             "HighWatermarkMonotone",
             "an empty follower whose high watermark covers no record",
@@ -196,6 +201,11 @@ public enum Exemption {
             "A gap expires with the copy that follows it"),
 
     // The balancer
+
+    ELECTION_COMPLETES_MOVE(
+            "MovesKeepCopies",
+            "a move that completes when its only target is elected",
+            "The operator or the topic's settings have chosen the unclean election"),
 
     FETCH_ABOVE_HIGH_WATERMARK(
             "MovesArePaced",

@@ -61,6 +61,7 @@ public final class SimDisk {
     private BiConsumer<DiskCall, Path> onCall = (_, _) -> {};
     private boolean probeBroken;
     private boolean hasFailedOrStalled;
+    private boolean hadFailedOrStalledEarlier;
     private long waits;
     // Null for a disk without a machine, whose calls never block.
     private @Nullable SimDevices devices;
@@ -154,6 +155,7 @@ public final class SimDisk {
     private void endProcess(String how) {
         note(how, 0);
         mount.dead = true;
+        hadFailedOrStalledEarlier |= hasFailedOrStalled;
         hasFailedOrStalled = false;
         mount = new SimMount(this);
         crashAtCall = UNLIMITED;
@@ -306,6 +308,11 @@ public final class SimDisk {
     }
 
     // --- Inspection ------------------------------------------------------------------------------
+
+    /// Like [#hasHadTrouble], for any process so far.
+    public synchronized boolean hasEverHadTrouble(Path path) {
+        return hadFailedOrStalledEarlier || hasHadTrouble(path);
+    }
 
     /// Whether a call of the current process has failed or stalled, or the file system of `path`
     /// can be full or is broken.

@@ -3,10 +3,8 @@ package dev.odradek.broker.simulation;
 import dev.odradek.broker.partition.Partition;
 import java.nio.file.Path;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -20,7 +18,7 @@ final class DuplicateReplicas {
                     "(\\S+): duplicate log directory: the partition also exists in (\\S+);");
 
     private final ClusterNode node;
-    private final Set<Path> troubledDirectories = new HashSet<>();
+
     private List<Path> servedCopies = List.of();
 
     DuplicateReplicas(ClusterNode node) {
@@ -29,7 +27,7 @@ final class DuplicateReplicas {
 
     /// Notes the replicas of a process that has ended.
     void onExit(Collection<Partition> partitions) {
-        node.logDirs().stream().filter(node::hasHadDiskTrouble).forEach(troubledDirectories::add);
+
         if (!partitions.isEmpty()) {
             servedCopies = partitions.stream().map(each -> each.log().directory()).toList();
         }
@@ -45,7 +43,7 @@ final class DuplicateReplicas {
                         ? Stream.of(copies.group(1), copies.group(2))
                                 .map(Path::of)
                                 .filter(copy ->
-                                        troubledDirectories.contains(copy.getParent())
+                                        node.machine.disk().hasEverHadTrouble(copy)
                                                 && !servedCopies.contains(copy))
                                 .findFirst()
                         : Optional.empty();

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// The machines of a [SimCluster]. Some join late, and some never return.
 final class Fleet implements FaultSwarm.Nodes {
@@ -102,7 +103,16 @@ final class Fleet implements FaultSwarm.Nodes {
                         .anyMatch(each ->
                                 each.node().id == brokerId
                                         && (each.id().equals(directory)
-                                                || DirectoryId.LOST.equals(directory)));
+                                                || DirectoryId.LOST.equals(directory)
+                                                || isReplaced(brokerId, directory)));
+    }
+
+    /// A broker cannot read the ID of a broken directory, so it cannot tell that such a replica is
+    /// not there.
+    private boolean isReplaced(int brokerId, @Nullable Uuid directory) {
+        return directory != null
+                && DirectoryId.isMissing(
+                        directory, directories(brokerId).stream().map(Directory::id).toList());
     }
 
     /// Whether a majority of the voters runs without these machines. No runbook recovers a lost one

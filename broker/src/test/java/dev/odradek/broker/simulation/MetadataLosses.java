@@ -7,6 +7,7 @@ import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.record.BatchLayout;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,7 @@ final class MetadataLosses {
     private static final String LOG = "__cluster_metadata-0";
     // The operator takes longer than the last messages of the stopped voter.
     private static final long REACTION_MS = 2_000;
+    private static final long IDLE_MS = 15_000;
 
     private final SimCluster cluster;
     private final SplittableRandom random;
@@ -78,6 +80,7 @@ final class MetadataLosses {
         recoveredOffset = Long.MAX_VALUE;
         cluster.operator.schedule(
                 REACTION_MS, () -> recoveredOffset = cluster.durability.metadataOffset());
+        cluster.operator.schedule(IDLE_MS, () -> writeIfIdle(node));
         return disk -> {
             if (otherVoters(node).anyMatch(other -> offsetOf(other) <= recoveredOffset)) {
                 return false;
@@ -85,6 +88,16 @@ final class MetadataLosses {
             cluster.events.count(RecoveryEvent.VOTER_REPLACED);
             return replacement.run(disk);
         };
+    }
+
+    /// Without no-op records, only a change shows that the other voters can commit.
+    private void writeIfIdle(ClusterNode voter) {
+        if (voter.awaitsMaintenance() && voter.equals(recovering)) {
+            cluster.newAdmin(_ -> {})
+                    .alterCluster(
+                            Map.of("max.connections", Long.toString(cluster.clock.monotonicMs())));
+            cluster.operator.schedule(IDLE_MS, () -> writeIfIdle(voter));
+        }
     }
 
     /// Kills a serving node, and flips a bit in a batch that it has committed.

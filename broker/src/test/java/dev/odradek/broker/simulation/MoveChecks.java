@@ -228,6 +228,8 @@ final class MoveChecks {
                 after.hasLeader()
                         ? after.leaderRecoveryState() == LeaderRecoveryState.RECOVERED
                                 || after.leader() == before.leader()
+                                || Exemption.ELECTION_COMPLETES_MOVE.appliesIf(
+                                        Replicas.target(before).equals(List.of(after.leader())))
                         : !before.hasLeader(),
                 MOVES_KEEP_COPIES,
                 "leaves no leader, or elects one uncleanly");

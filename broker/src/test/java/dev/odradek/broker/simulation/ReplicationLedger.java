@@ -12,6 +12,7 @@ import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.SimProcess;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.codec.Uuid;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
@@ -261,6 +262,10 @@ final class ReplicationLedger {
                             ? known.lineage.epochAt(highWatermark - 1)
                             : NOT_COMMITTED;
             if (epoch != expected
+                    && !Exemption.COMPACTED_BEFORE_COPY.appliesIf(
+                            expected != NOT_COMMITTED
+                                    && epoch < expected
+                                    && isHighWatermarkInGap(node, log))
                     && !Exemption.PERMITTED_LOSS.appliesIf(known.isLost(highWatermark - 1, 0))) {
                 check(
                         false,
@@ -390,5 +395,16 @@ final class ReplicationLedger {
                     partition.leadership(),
                     detail);
         }
+    }
+
+    private static boolean isHighWatermarkInGap(ClusterNode node, PartitionLog log) {
+        List<Long> batchEnds = new ArrayList<>();
+        ReplicaFiles.scan(
+                node.machine.disk(),
+                log,
+                0,
+                log.highWatermark(),
+                batch -> batchEnds.add(batch.nextOffset()));
+        return log.config().compaction().enabled() && !batchEnds.contains(log.highWatermark());
     }
 }
