@@ -15,10 +15,13 @@ import dev.odradek.log.compact.CompactionConfig;
 import dev.odradek.log.node.TestNode;
 import dev.odradek.log.retain.RetentionConfig;
 import dev.odradek.wire.compress.Compression;
+import dev.odradek.wire.record.BatchScanner;
 import dev.odradek.wire.record.TimestampType;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -135,6 +138,37 @@ final class CleanerTest {
         cleanAfterDeleteRetention();
         assertThat(pairs(log)).containsExactly("late", "x=1");
         assertThat(dump(node.partitionPath())).noneMatch(line -> line.contains(" ABORT"));
+    }
+
+    /// If a copy of this log became the leader, it would otherwise let a returning leader of epoch
+    /// 0 keep uncommitted records at offset 1.
+    @Test
+    void keepsFirstHeaderOfEachEpochWhileAnotherReplicaIsOutOfSync() throws IOException {
+        log.appendAsFollower(
+                Batches.join(
+                        batch().epoch(0).pairs("a=0"),
+                        batch().epoch(3).offset(1).pairs("b=1"),
+                        batch().epoch(3).offset(2).pairs("b=2"),
+                        batch().epoch(3).offset(3).pairs("b=3")));
+        log.highWatermark(4);
+        log.roll();
+        log.maintenance().retainTombstones(true);
+
+        clean(node);
+
+        List<Long> baseOffsets = new ArrayList<>();
+        var scanner =
+                new BatchScanner()
+                        .over(
+                                Unpooled.wrappedBuffer(
+                                        Files.readAllBytes(
+                                                node.partitionPath()
+                                                        .resolve("00000000000000000000.log"))));
+        while (scanner.next()) {
+            baseOffsets.add(scanner.batch().baseOffset());
+        }
+        assertThat(baseOffsets).containsExactly(0L, 1L, 3L);
+        assertThat(pairs(log)).containsExactly("a=0", "b=3");
     }
 
     private void cleanAfterDeleteRetention() throws IOException {

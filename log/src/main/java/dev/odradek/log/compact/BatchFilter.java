@@ -26,7 +26,8 @@ import java.util.Map;
 /// aborted, or if it is a tombstone whose delete horizon has passed. The first compaction run that
 /// retains a tombstone, or a marker whose transaction has no records left, sets the delete horizon
 /// of the batch to the current time plus `delete.retention.ms` (KIP-534). While
-/// [CleanableLog#retainsTombstones] holds, horizons are neither set nor applied.
+/// [CleanableLog#retainsTombstones] holds, horizons are neither set nor applied, and the first
+/// batch of each leader epoch keeps its header.
 ///
 /// Source: Kafka 4.4.0 Cleaner.cleanInto, MemoryRecords.filterTo.
 final class BatchFilter implements AutoCloseable {
@@ -51,6 +52,8 @@ final class BatchFilter implements AutoCloseable {
     private int recordsKept;
     private boolean tombstonesKept;
     private boolean mayExpire;
+    private int epoch = -1;
+    private boolean startsEpoch;
 
     /// @param latestOffset the last offset (inclusive) that the offset map covers
     /// @param lastBatches the last batch of each producer, whose header must be retained
@@ -91,6 +94,8 @@ final class BatchFilter implements AutoCloseable {
         recordsKept = 0;
         tombstonesKept = false;
         mayExpire = !log.retainsTombstones();
+        startsEpoch = batch.partitionLeaderEpoch() != epoch;
+        epoch = batch.partitionLeaderEpoch();
         if (batch.isControl()) {
             filterMarker(batch, target);
         } else if (transactions.isAborted(batch)) {
@@ -239,8 +244,14 @@ final class BatchFilter implements AutoCloseable {
 
     /// Writes only the header of a batch with no retained records, if consumers need its offsets to
     /// reach the high watermark, or if its sequence number must be preserved.
+    ///
+    /// While a replica is out of sync, the first header of each leader epoch stays too. A follower
+    /// that copied the log without it would place the epoch's start too late, and as a leader would
+    /// let that replica keep uncommitted records.
     private void keepHeaderIfNeeded(RecordBatchView batch, ByteBuf target) {
-        if (batch.nextOffset() == highWatermark || isLastOfProducer(batch)) {
+        if (batch.nextOffset() == highWatermark
+                || isLastOfProducer(batch)
+                || (startsEpoch && !mayExpire)) {
             EmptiedBatch.write(batch, target);
         }
     }
