@@ -1,6 +1,5 @@
 package dev.odradek.broker.simulation;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.odradek.balance.PartitionId;
 import dev.odradek.broker.partition.Leadership.Leading;
 import dev.odradek.broker.partition.Partition;
@@ -94,7 +93,6 @@ final class Durability implements MissingRecords {
     /// Notes a DeleteRecords request before it is sent.
     ///
     /// @return the action to run if the request succeeds
-    @CanIgnoreReturnValue
     Runnable onDeleteRecords(TopicPartition partition, long offset) {
         of(partition).ifPresent(each -> each.deleted.onRequested(offset));
         PartitionRegistration before = registration(image, partition);
