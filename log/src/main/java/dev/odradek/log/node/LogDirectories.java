@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -239,6 +240,11 @@ public final class LogDirectories {
             // the truncated offsets do not count as flushed or replicated.
             directories.checkpoints.writeRecoveryPoints();
             directories.checkpoints.writeHighWatermarks();
+            // A flush writes a log's rebuilt epochs. Without the checkpoint, the next startup would
+            // take the first of them for the log start, and give up the remote records.
+            Stream.concat(directories.all().stream(), directories.futures().stream())
+                    .sorted(Comparator.comparing(PartitionLog::directory))
+                    .forEach(each -> each.maintenance().scheduleBackgroundFlush());
             opened = true;
             return directories;
         } finally {

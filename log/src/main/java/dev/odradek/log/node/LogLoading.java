@@ -267,7 +267,6 @@ final class LogLoading {
             }
             loaded.highWatermark(highWatermark);
             loaded.maintenance().markFromEarlierProcess();
-            loaded.maintenance().scheduleBackgroundFlush();
             PartitionLog other = target.putIfAbsent(partition, loaded);
             if (other != null) {
                 failures.add(

@@ -4,7 +4,9 @@ import static dev.odradek.log.Batches.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.odradek.base.disk.Disk;
 import dev.odradek.log.ActiveProducer;
+import dev.odradek.log.FlushConfig;
 import dev.odradek.log.LogFailureException;
 import dev.odradek.log.LogSlice;
 import dev.odradek.log.LogTiering.Restart;
@@ -38,6 +40,32 @@ final class TieredStartTest {
 
     private Map<?, Long> checkpoint() throws IOException {
         return OffsetCheckpoint.LOG_START.read(tiered.node.mount, tiered.node.logDirectory());
+    }
+
+    @Test
+    void failedStartupAfterLosingBothCheckpointsDoesNotAdvanceTheLogStart() throws IOException {
+        tiered.appendSegments(3);
+        tiered.tier(9);
+        tiered.node.disk.kill();
+        Disk disk = tiered.node.disk.mount();
+        disk.delete(MovingNode.A.resolve(OffsetCheckpoint.LOG_START.fileName()));
+        disk.delete(tiered.log().directory().resolve(EpochCheckpoint.FILE_NAME));
+        tiered.node.config =
+                tiered.node
+                        .config
+                        .with(TieringConfig.UNKNOWN)
+                        .with(new FlushConfig(1, Long.MAX_VALUE));
+        tiered.node.disk.fail(
+                DiskCall.WRITE,
+                path -> path.toString().contains(OffsetCheckpoint.LOG_START.fileName()),
+                1,
+                DiskError.NO_SPACE);
+
+        assertThatThrownBy(tiered.node::open).isInstanceOf(LogFailureException.class);
+        tiered.node.disk.kill();
+        tiered.start();
+
+        assertThat(tiered.offsets()).containsExactly(0L, 10L, 30L);
     }
 
     private void deleteWhileDown(Path file) throws IOException {
