@@ -145,6 +145,11 @@ public enum Exemption {
 
     // Tiered storage
 
+    REMOTE_EPOCHS_AMBIGUOUS(
+            "CommittedRecordsReadable",
+            "lost checkpoints after a permitted loss or after disabling tiering; such runs keep their checkpoints",
+            "The remaining segments may not determine the epochs, and the replica returns an error instead of guessing"),
+
     CLOCK_SET_BACK(
             "TieringCatchesUp",
             "Local retention of a replica whose oldest segment was written later than its broker's clock now shows",

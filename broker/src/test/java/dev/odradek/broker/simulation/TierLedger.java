@@ -95,6 +95,10 @@ final class TierLedger {
         mayBeDisabled = true;
     }
 
+    boolean mayBeDisabled() {
+        return mayBeDisabled;
+    }
+
     /// Records that a replica may start without the leader epochs of its remote records.
     void onCheckpointsLost() {
         mayLackEpochs = true;

@@ -184,9 +184,11 @@ final class TierWorkload implements Workload {
 
     @Override
     public void check() {
-        // After a loss, the remote segments may not determine the lost epochs.
-        if (ledger.partitions().stream().noneMatch(ObservedPartition::hasLost)
-                && plan.losesCheckpoints()) {
+        if (plan.losesCheckpoints()
+                && !Exemption.REMOTE_EPOCHS_AMBIGUOUS.appliesIf(
+                        ledger.mayBeDisabled()
+                                || ledger.partitions().stream()
+                                        .anyMatch(ObservedPartition::hasLost))) {
             loseCheckpoints();
         }
         readEverything();
