@@ -101,6 +101,6 @@ if [ "$1" = --bugs ]; then
     agent=("-javaagent:$module/target/planting.jar" -Djava.util.logging.config.file=/dev/null)
 fi
 # shellcheck disable=SC2086
-exec "$jdk/bin/java" "${jvm[@]}" --enable-native-access=ALL-UNNAMED \
+exec "$jdk/bin/java" ${jvm[@]+"${jvm[@]}"} --enable-native-access=ALL-UNNAMED \
     --add-opens=java.base/java.lang=ALL-UNNAMED \
     ${SIMULATE_OPTS:-} ${agent[@]+"${agent[@]}"} -cp "$classes:broker/target/lib/*" "$package.$main" "$@"
