@@ -63,6 +63,32 @@ final class DiskFailureTest {
     }
 
     @Test
+    void keepsDamagedRecordsUntilRecoveryHasRoomForTheirCopy() throws IOException {
+        SimDisk disk = disk();
+        var node = new TestNode(path, disk.mount());
+        PartitionLog log = node.start();
+        append(log, "a");
+        append(log, "b".repeat(5_000));
+        Path file = node.partitionPath().resolve("00000000000000000000.log");
+        node.restart();
+        disk.cutPower();
+        disk.flipBit(file, 8_000);
+        byte[] damaged = disk.peek(file);
+        disk.capacityBytes(disk.usedBytes() + 2_000);
+
+        assertThatThrownBy(new TestNode(path, disk.mount())::start)
+                .hasMessageContainingAll("orders-0", "No space left", "Grow the file system");
+
+        assertThat(disk.peek(file)).isEqualTo(damaged);
+        disk.kill();
+        disk.capacityBytes(Long.MAX_VALUE);
+        assertThat(TestNode.values(new TestNode(path, disk.mount()).start())).containsExactly("a");
+        assertThat(disk.peekNames(node.partitionPath()))
+                .filteredOn(name -> name.endsWith(".damaged"))
+                .hasSize(1);
+    }
+
+    @Test
     void fullDirectoryRejectsAppendsToAllItsLogs() {
         SimDisk disk = disk();
         try (var node = new TestNode(path, disk.mount())) {

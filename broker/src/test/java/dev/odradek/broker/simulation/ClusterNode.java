@@ -45,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 final class ClusterNode {
     static final String CLUSTER_ID = "AAAAAAAAAAAAAAAAAAAAAQ";
 
+    private static final System.Logger LOG = System.getLogger(ClusterNode.class.getName());
     private static final String DISK_ERROR = "Input/output error";
     private static final String NO_SPACE = "No space left on device";
     private static final String NO_CONTROLLER = "Could not register with the controller";
@@ -77,6 +78,7 @@ final class ClusterNode {
     private @Nullable Maintenance maintenance;
     private Predicate<Throwable> isExpectedFailure = _ -> false;
     private boolean isRetired;
+    private String exitReason = "";
 
     /// Work on the files of a stopped node.
     interface Maintenance {
@@ -251,6 +253,7 @@ final class ClusterNode {
                                     : new Plugins(new SimTierBackends(store.connect(id, process))),
                             failure -> onFatalError(process, failure));
             node = opened;
+            exitReason = "";
             var _ =
                     opened.start()
                             .whenComplete((_, failure) -> {
@@ -276,6 +279,8 @@ final class ClusterNode {
             cause = cause.getCause();
         }
         String reason = String.valueOf(cause.getMessage());
+        LOG.log(System.Logger.Level.INFO, this + " exits", failure);
+        exitReason = String.valueOf(failure.getMessage());
         if (Stream.of(NO_CONTROLLER, FAILURE_UNREPORTED, NO_SPACE, DISK_ERROR)
                         .noneMatch(reason::contains)
                 && !duplicates.remove(reason)
@@ -401,6 +406,11 @@ final class ClusterNode {
     /// Returns the metadata image of the latest process, even if it has ended.
     ClusterImage lastImage() {
         return node == null ? ClusterImage.EMPTY : node.image();
+    }
+
+    /// Whether the node has exited, and failed to start since, because this directory is full.
+    boolean lacksSpaceIn(Path directory) {
+        return exitReason.startsWith(directory.toString()) && exitReason.contains(NO_SPACE);
     }
 
     int diskReplacements() {

@@ -13,8 +13,15 @@ public final class LogDirectoryException extends RuntimeException {
     private final transient Path path;
 
     public LogDirectoryException(Path path, String problem, @Nullable Throwable cause) {
-        super(path + ": " + problem, cause);
+        super(path + ": " + problem + remedy(cause), cause);
         this.path = path;
+    }
+
+    private static String remedy(@Nullable Throwable cause) {
+        return cause instanceof IOException failure
+                        && DiskFailureKind.of(failure) == DiskFailureKind.FULL
+                ? ". Grow the file system or delete unrelated files, and restart the node"
+                : "";
     }
 
     /// Whether the cause is a disk failure, so that the node can continue with its other

@@ -395,7 +395,16 @@ public final class LogRecovery {
         try {
             damagedFiles.copyTail(cut.file(), cut.position());
         } catch (IOException e) {
-            if (isRequired || DiskFailureKind.of(e) != DiskFailureKind.FULL) {
+            if (DiskFailureKind.of(e) != DiskFailureKind.FULL) {
+                throw e;
+            }
+            if (isRequired) {
+                log.error(
+                        "Segment {} is corrupt at byte {} ({}). Recovery needs {} free bytes to keep a copy of the rest",
+                        cut.file(),
+                        cut.position(),
+                        cut.reason(),
+                        disk.sizeBytes(cut.file()) - cut.position());
                 throw e;
             }
             log.warn(
