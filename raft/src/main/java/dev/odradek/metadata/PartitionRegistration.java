@@ -60,6 +60,11 @@ public record PartitionRegistration(
         return leader != NO_LEADER;
     }
 
+    /// Returns `min.insync.replicas` as the controller applies it: at most the number of replicas.
+    public int effectiveMinIsr(int configured) {
+        return Math.min(configured, replicas.size());
+    }
+
     /// Returns the first replica, or [#NO_LEADER] if there are no replicas.
     public int preferredLeader() {
         return replicas.isEmpty() ? NO_LEADER : replicas.getFirst();

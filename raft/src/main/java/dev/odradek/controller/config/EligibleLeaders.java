@@ -63,7 +63,7 @@ final class EligibleLeaders {
                 all ? view.image().topics().byId().values() : topics,
                 all,
                 (topic, partition) ->
-                        partition.isr().size() < after.minIsr(topic, partition.replicas().size()));
+                        partition.isr().size() < partition.effectiveMinIsr(after.minIsr(topic)));
     }
 
     /// Returns the records that clear ELRs when the ELR feature is disabled, because leaders then

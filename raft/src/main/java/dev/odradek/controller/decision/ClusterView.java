@@ -123,12 +123,6 @@ public record ClusterView(
         return value == null ? 1 : Integer.parseInt(value);
     }
 
-    /// Returns `min.insync.replicas` as the leader of a partition with `factor` replicas applies
-    /// it.
-    public int minIsr(TopicImage topic, int factor) {
-        return Math.min(minIsr(topic), factor);
-    }
-
     public PartitionChange change(
             TopicImage topic, int partitionId, PartitionRegistration partition) {
         return change(
@@ -193,7 +187,7 @@ public record ClusterView(
                                 new PartitionChange.Rules(
                                         version(),
                                         image.features().isElrEnabled(),
-                                        Math.min(rules.minIsr(), partition.replicas().size()),
+                                        partition.effectiveMinIsr(rules.minIsr()),
                                         acceptableLeader,
                                         this::defaultDirectory))
                         .ratings(ratings)

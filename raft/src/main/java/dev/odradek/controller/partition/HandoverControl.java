@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.locks.Condition;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -147,7 +148,7 @@ public final class HandoverControl implements Handovers, HeartbeatHandler {
     void onIsrExpansion(
             ClusterView view, TopicImage topic, int index, PartitionRegistration partition) {
         if (cooperates(partition.leader())
-                || partition.isr().size() >= view.minIsr(topic, partition.replicas().size())) {
+                || partition.isr().size() >= partition.effectiveMinIsr(view.minIsr(topic))) {
             return;
         }
         settle(view, new PartitionId(topic.id(), index));

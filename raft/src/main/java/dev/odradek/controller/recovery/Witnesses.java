@@ -35,7 +35,7 @@ final class Witnesses {
                         if (complete.contains(brokerId) && partition.replicas().size() > 1) {
                             var id = new PartitionId(topicId, index);
                             // A smaller set has already lost a witness.
-                            if (complete.size() >= Math.min(minIsr, partition.replicas().size())) {
+                            if (complete.size() >= partition.effectiveMinIsr(minIsr)) {
                                 known.put(id, Set.copyOf(complete));
                             }
                             if (!hasElr && partition.isr().equals(List.of(brokerId))) {
