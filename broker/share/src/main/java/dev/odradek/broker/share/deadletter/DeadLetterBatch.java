@@ -40,53 +40,83 @@ record DeadLetterBatch(ByteBuf bytes, long offsetCount, int recordCount, boolean
     static DeadLetterBatch build(
             DeadLetterSource source, List<DeadLetterRange> ranges, Limits limits, long nowMs)
             throws IOException {
-        int bytesMax = Math.min(limits.bytesMax(), TARGET_BYTES);
         ByteBuf bytes = Unpooled.buffer();
-        boolean hasCopies = false;
-        long offsetCount = 0;
         try (var originals = new OriginalRecords(source);
                 var builder = new RecordBatchBuilder(bytes, Codec.NONE)) {
-            filling:
-            for (DeadLetterRange range : ranges) {
-                for (long offset = range.firstOffset(); offset <= range.lastOffset(); offset++) {
-                    if (builder.recordCount() == limits.recordsMax()) {
-                        break filling;
-                    }
-                    RecordCursor original;
-                    try {
-                        if (isGap(originals, range, offset, limits)) {
-                            offsetCount++;
-                            continue;
-                        }
-                        if (offsetCount > 0 && builder.recordCount() == 0) {
-                            break filling;
-                        }
-                        original = limits.copiesRecords() ? originals.find(offset) : null;
-                    } catch (NotDownloadedException e) {
-                        if (offsetCount == 0) {
-                            throw e;
-                        }
-                        break filling;
-                    }
-                    ByteBuf key = original == null ? null : original.key();
-                    ByteBuf value = original == null ? null : original.value();
-                    List<RecordHeader> headers = headers(source, range, offset);
-                    long sizeBytes =
-                            builder.estimatedSizeBytesWith(nowMs, sizeBytes(key), sizeBytes(value))
-                                    + sizeBytes(headers);
-                    if (builder.recordCount() > 0 && sizeBytes > bytesMax) {
-                        break filling;
-                    }
-                    builder.append(builder.nextOffset(), nowMs, key, value, headers);
-                    offsetCount++;
-                    hasCopies |= key != null || value != null;
+            var filler = new Filler(source, originals, builder, limits, nowMs);
+            try {
+                filler.addAll(ranges);
+            } catch (NotDownloadedException e) {
+                if (filler.offsetCount == 0) {
+                    throw e;
                 }
             }
             int recordCount = builder.recordCount();
             if (recordCount > 0) {
                 builder.finish();
             }
-            return new DeadLetterBatch(bytes, offsetCount, recordCount, hasCopies);
+            return new DeadLetterBatch(bytes, filler.offsetCount, recordCount, filler.hasCopies);
+        }
+    }
+
+    private static final class Filler {
+        private final DeadLetterSource source;
+        private final OriginalRecords originals;
+        private final RecordBatchBuilder builder;
+        private final Limits limits;
+        private final long nowMs;
+        long offsetCount;
+        boolean hasCopies;
+
+        Filler(
+                DeadLetterSource source,
+                OriginalRecords originals,
+                RecordBatchBuilder builder,
+                Limits limits,
+                long nowMs) {
+            this.source = source;
+            this.originals = originals;
+            this.builder = builder;
+            this.limits = limits;
+            this.nowMs = nowMs;
+        }
+
+        void addAll(List<DeadLetterRange> ranges) throws IOException {
+            for (DeadLetterRange range : ranges) {
+                for (long offset = range.firstOffset(); offset <= range.lastOffset(); offset++) {
+                    if (!add(range, offset)) {
+                        return;
+                    }
+                    offsetCount++;
+                }
+            }
+        }
+
+        /// @return false if the offset belongs in the next batch
+        private boolean add(DeadLetterRange range, long offset) throws IOException {
+            if (builder.recordCount() == limits.recordsMax()) {
+                return false;
+            }
+            if (isGap(originals, range, offset, limits)) {
+                return true;
+            }
+            if (offsetCount > 0 && builder.recordCount() == 0) {
+                return false;
+            }
+            RecordCursor original = limits.copiesRecords() ? originals.find(offset) : null;
+            ByteBuf key = original == null ? null : original.key();
+            ByteBuf value = original == null ? null : original.value();
+            List<RecordHeader> headers = headers(source, range, offset);
+            long sizeBytes =
+                    builder.estimatedSizeBytesWith(nowMs, sizeBytes(key), sizeBytes(value))
+                            + sizeBytes(headers);
+            if (builder.recordCount() > 0
+                    && sizeBytes > Math.min(limits.bytesMax(), TARGET_BYTES)) {
+                return false;
+            }
+            builder.append(builder.nextOffset(), nowMs, key, value, headers);
+            hasCopies |= key != null || value != null;
+            return true;
         }
     }
 
