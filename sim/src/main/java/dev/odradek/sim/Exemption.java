@@ -276,8 +276,8 @@ public enum Exemption {
 
     AWAITS_VERIFICATION(
             "RequestMemoryReleased",
-            "a transactional produce request during a slowdown",
-            "Its append waits for a coordinator, which may be slow. The frame must be released after recovery"),
+            "a transactional produce request while a replica of __transaction_state is slow",
+            "Its append waits for a coordinator. The frame must be released after recovery"),
     COLD_REPLICA_FETCH(
             "HealthyRequestsServed, HealthyReplicasStay",
             "records that leave the page cache of a slow directory before a follower has fetched them",

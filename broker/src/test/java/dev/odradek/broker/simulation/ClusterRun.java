@@ -73,7 +73,7 @@ final class ClusterRun {
         cluster.faults.begin();
         cluster.timeline.runFor(cluster.setup.faultsMs);
         workloads.forEach(Workload::end);
-        cluster.faults.heal();
+        cluster.heal();
     }
 
     private void recover() {

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// What must be chosen before a [SimCluster] is built. Each workload adds what it needs.
+/// The configuration of a [SimCluster]. Each workload adds what it needs.
 final class ClusterSetup {
     static final Path METADATA_DIR = Path.of("/metadata");
 

@@ -67,4 +67,8 @@ final class DeletedPrefix {
     long retainedFrom() {
         return mayExpire ? Math.max(highestLogStart, requested) : requested;
     }
+
+    long requested() {
+        return requested;
+    }
 }

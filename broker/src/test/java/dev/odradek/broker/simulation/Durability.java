@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which records a cluster may lose, by the rules of `docs/operating/durability.md`, and
@@ -29,6 +30,7 @@ final class Durability implements MissingRecords {
     private final Map<PartitionId, PartitionDurability> byId = new HashMap<>();
     private final Map<TopicPartition, PartitionDurability> byName = new TreeMap<>();
     private final List<LossListener> listeners = new ArrayList<>();
+    private final List<ObjLongConsumer<PartitionDurability>> discardListeners = new ArrayList<>();
     private ClusterImage image = ClusterImage.EMPTY;
     private @Nullable Consumer<String> notes;
 
@@ -90,11 +92,27 @@ final class Durability implements MissingRecords {
         return of(partition).map(PartitionDurability::isCompacted).orElse(false);
     }
 
+    /// Calls `listener` with the earlier and all later offsets of [#discardBefore].
+    void onDiscard(ObjLongConsumer<PartitionDurability> listener) {
+        byName.values().stream()
+                .filter(each -> each.deleted.requested() > 0)
+                .forEach(each -> listener.accept(each, each.deleted.requested()));
+        discardListeners.add(listener);
+    }
+
+    /// Records that retention or the operator may delete the records before an offset.
+    void discardBefore(PartitionDurability partition, long offset) {
+        if (offset > partition.deleted.requested()) {
+            partition.deleted.onRequested(offset);
+            discardListeners.forEach(listener -> listener.accept(partition, offset));
+        }
+    }
+
     /// Notes a DeleteRecords request before it is sent.
     ///
     /// @return the action to run if the request succeeds
     Runnable onDeleteRecords(TopicPartition partition, long offset) {
-        of(partition).ifPresent(each -> each.deleted.onRequested(offset));
+        of(partition).ifPresent(each -> discardBefore(each, offset));
         PartitionRegistration before = registration(image, partition);
         boolean isAgreed =
                 nodes.stream()

@@ -9,6 +9,7 @@ import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
+import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.message.ProduceRequest;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -154,12 +155,26 @@ final class IsolationChecks {
                     frame.heldMs() <= diskMs + LatencyProbe.RESPONSE_MS_MAX
                             || Exemption.AWAITS_VERIFICATION.appliesIf(
                                     frame.request() instanceof ProduceRequest request
-                                            && request.transactionalId() != null),
+                                            && request.transactionalId() != null
+                                            && hasSlowTransactionLog()),
                     REQUEST_MEMORY_RELEASED,
                     "%s has held the frame of a request for %d ms",
                     node,
                     frame.heldMs());
         }
+    }
+
+    private boolean hasSlowTransactionLog() {
+        return cluster.nodes().stream()
+                .anyMatch(node ->
+                        node.partitions().stream()
+                                .filter(each ->
+                                        each.topicPartition()
+                                                .topic()
+                                                .equals(InternalTopics.TRANSACTION_STATE))
+                                .anyMatch(each ->
+                                        node.id == slowdown.follower()
+                                                || slowdown.affects(node.id, each)));
     }
 
     /// Whether the request's only batch is for the slow directory.

@@ -22,7 +22,6 @@ final class LogDamage {
     private static final String CLEAN_SHUTDOWN = ".kafka_cleanshutdown";
 
     private final SimCluster cluster;
-    private final Topics topics;
     private final SplittableRandom random;
     private final List<DamagedSegment> segments = new ArrayList<>();
 
@@ -43,9 +42,8 @@ final class LogDamage {
         }
     }
 
-    LogDamage(SimCluster cluster, Topics topics) {
+    LogDamage(SimCluster cluster) {
         this.cluster = cluster;
-        this.topics = topics;
         this.random = cluster.newRandom();
     }
 
@@ -205,8 +203,7 @@ final class LogDamage {
             return;
         }
         long nextOffset = ReplicaFiles.baseOffset(files.get(1));
-        topics.discardBefore(target.partition.name, nextOffset);
-        target.partition.deleted.onRequested(nextOffset);
+        cluster.durability.discardBefore(target.partition, nextOffset);
         for (SegmentFiles.Kind kind : SegmentFiles.Kind.values()) {
             disk.delete(
                     SegmentFiles.path(

@@ -96,7 +96,6 @@ final class RecordDeletions implements Workload {
             client.refresh();
             return;
         }
-        topics.discardBefore(partition, offset);
         Runnable onDeleted = durability.onDeleteRecords(partition, offset);
         client.send(
                 leader.address(),

@@ -21,7 +21,7 @@ final class RecoveryWorkload implements Workload {
     private boolean hasLost;
 
     RecoveryWorkload(SimCluster cluster, Topics topics, Scenario scenario) {
-        var damage = new LogDamage(cluster, topics);
+        var damage = new LogDamage(cluster);
         this.cluster = cluster;
         this.topics = topics;
 

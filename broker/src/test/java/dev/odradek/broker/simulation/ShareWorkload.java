@@ -112,7 +112,8 @@ final class ShareWorkload implements Workload {
         var history =
                 new ShareGroupHistory(groupId, topics.history, cluster.state::leaderEpoch, bounds);
         histories.add(history);
-        topics.onDiscard(history::deletedBefore);
+        cluster.durability.onDiscard(
+                (partition, offset) -> history.deletedBefore(partition.name, offset));
         return history;
     }
 

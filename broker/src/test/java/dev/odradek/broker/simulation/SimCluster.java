@@ -41,6 +41,7 @@ final class SimCluster implements AutoCloseable {
     private final SplittableRandom random;
     private final List<SimMachine> clientMachines = new ArrayList<>();
     private Consumer<String> lines = _ -> {};
+    private boolean isHealed;
 
     SimCluster(ClusterSetup setup, SplittableRandom random) {
         this.setup = setup;
@@ -141,6 +142,23 @@ final class SimCluster implements AutoCloseable {
                         onPartition);
         admin.notes(this::note);
         return admin;
+    }
+
+    /// Runs a step after a delay, unless the cluster has been healed by then.
+    void scheduleUnlessHealed(long delayMs, Runnable step) {
+        operator.schedule(
+                delayMs,
+                () -> {
+                    if (!isHealed) {
+                        step.run();
+                    }
+                });
+    }
+
+    /// Ends all faults, restores the links and restarts the nodes.
+    void heal() {
+        isHealed = true;
+        faults.heal();
     }
 
     /// Blocks both directions between two nodes.

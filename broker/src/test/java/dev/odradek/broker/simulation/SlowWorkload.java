@@ -32,7 +32,6 @@ final class SlowWorkload implements Workload {
     private final SplittableRandom random;
     private final List<LatencyProbe> probes = new ArrayList<>();
     private int probeRecords = FIRST_PROBE_PRODUCER;
-    private boolean isStopped;
 
     static Factory plan(Scenario scenario, ClusterSetup setup, SplittableRandom random) {
         // Without a directory of its own, the metadata log is in the first log directory.
@@ -96,24 +95,18 @@ final class SlowWorkload implements Workload {
         cluster.timeline.runFor(random.nextLong(400));
         cluster.note(slowdown + " begins: " + health);
         applySlowdown();
-        cluster.operator.schedule(
+        cluster.scheduleUnlessHealed(
                 random.nextLong(2 * slowdown.durationMs()),
-                () -> {
-                    if (!isStopped) {
-                        topics.admin.createTopic(Topics.NAMES.get(1), 2);
-                    }
-                });
+                () -> topics.admin.createTopic(Topics.NAMES.get(1), 2));
         scheduleCheck(new IsolationChecks(cluster.state, health, slowdown), CHECK_MS);
     }
 
     private void scheduleCheck(IsolationChecks checks, long elapsedMs) {
-        cluster.operator.schedule(
+        cluster.scheduleUnlessHealed(
                 CHECK_MS,
                 () -> {
-                    if (!isStopped) {
-                        checks.check(elapsedMs);
-                        scheduleCheck(checks, elapsedMs + CHECK_MS);
-                    }
+                    checks.check(elapsedMs);
+                    scheduleCheck(checks, elapsedMs + CHECK_MS);
                 });
     }
 
@@ -172,7 +165,6 @@ final class SlowWorkload implements Workload {
 
     @Override
     public void end() {
-        isStopped = true;
         for (LatencyProbe probe : probes) {
             probe.end();
             cluster.events.count(ClientEvent.HEALTHY_REQUEST_TIMED, probe.served());

@@ -3,7 +3,6 @@ package dev.odradek.broker.simulation;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.metadata.PartitionRegistration;
-import dev.odradek.metadata.TopicImage;
 import dev.odradek.wire.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +30,6 @@ final class StaleFollowers implements Workload {
     private final SimCluster cluster;
     private final Topics topics;
     private final SplittableRandom random;
-    private boolean isStopped;
 
     static Factory plan(ClusterSetup setup) {
         // With the default, the follower's fetch outlasts the election.
@@ -47,13 +45,7 @@ final class StaleFollowers implements Workload {
 
     @Override
     public void begin() {
-        later(random.nextLong(GAP_MS_MAX), this::choose);
-    }
-
-    /// Leaves it to the healing of the cluster to restore the links.
-    @Override
-    public void end() {
-        isStopped = true;
+        cluster.scheduleUnlessHealed(random.nextLong(GAP_MS_MAX), this::choose);
     }
 
     private void choose() {
@@ -81,8 +73,7 @@ final class StaleFollowers implements Workload {
     }
 
     private @Nullable PartitionRegistration registration(TopicPartition partition) {
-        TopicImage topic = cluster.state.image().topics().topic(partition.topic());
-        return topic == null ? null : topic.partition(partition.partition());
+        return cluster.state.image().topics().partition(partition.topic(), partition.partition());
     }
 
     private final class Episode {
@@ -102,7 +93,7 @@ final class StaleFollowers implements Workload {
                             .formatted(leader, follower, partition));
             others().forEach(id -> cluster.cut(leader, id));
             topics.write(partition, 1);
-            later(random.nextLong(STEP_MS_MAX), this::isolateFollower);
+            cluster.scheduleUnlessHealed(random.nextLong(STEP_MS_MAX), this::isolateFollower);
         }
 
         private void isolateFollower() {
@@ -142,7 +133,7 @@ final class StaleFollowers implements Workload {
             }
             cluster.note("stale follower: %d reaches %d again".formatted(follower, leader));
             cluster.reconnect(follower, leader);
-            later(
+            cluster.scheduleUnlessHealed(
                     random.nextLong(3 * STEP_MS_MAX),
                     () -> {
                         others().forEach(id -> cluster.reconnect(follower, id));
@@ -161,17 +152,7 @@ final class StaleFollowers implements Workload {
         if (withinMs <= 0 || condition.getAsBoolean()) {
             step.run();
         } else {
-            later(POLL_MS, () -> when(condition, withinMs - POLL_MS, step));
+            cluster.scheduleUnlessHealed(POLL_MS, () -> when(condition, withinMs - POLL_MS, step));
         }
-    }
-
-    private void later(long delayMs, Runnable step) {
-        cluster.operator.schedule(
-                delayMs,
-                () -> {
-                    if (!isStopped) {
-                        step.run();
-                    }
-                });
     }
 }

@@ -49,7 +49,6 @@ final class TierAdmin {
     }
 
     private final SimCluster cluster;
-    private final Topics topics;
     private final ClusterAdmin admin;
     private final ClusterClient client;
     private final TierPlan plan;
@@ -68,7 +67,6 @@ final class TierAdmin {
             TierLedger ledger,
             HistoryReader reader) {
         this.cluster = cluster;
-        this.topics = topics;
         this.admin = topics.admin;
         this.client = cluster.newClient();
         this.plan = plan;
@@ -236,7 +234,6 @@ final class TierAdmin {
 
     private void deleteRecords(Replica replica, long offset) {
         TopicPartition partition = replica.local().topicPartition();
-        topics.discardBefore(partition, offset);
         cluster.durability.onDeleteRecords(partition, offset);
         cluster.events.count(TierEvent.RECORDS_DELETED);
         client.send(

@@ -9,7 +9,6 @@ import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimProcess;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.InternalTopics;
-import dev.odradek.wire.TopicPartition;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -27,7 +26,6 @@ final class TierLedger {
     private final ClusterState cluster;
     private final Durability durability;
     private final SimClock clock;
-    private final Topics topics;
     private final TierPlan plan;
     private final StoredSegments stored;
     private final EventCounts events;
@@ -71,15 +69,14 @@ final class TierLedger {
         boolean needsStateCheck;
     }
 
-    TierLedger(SimCluster cluster, Topics topics, TierPlan plan, StoredSegments stored) {
-        this.topics = topics;
+    TierLedger(SimCluster cluster, TierPlan plan, StoredSegments stored) {
         this.cluster = cluster.state;
         this.durability = cluster.durability;
         this.clock = cluster.clock;
         this.plan = plan;
         this.stored = stored;
         this.events = cluster.events;
-        topics.onDiscard(this::onDiscard);
+        durability.onDiscard(this::onDiscard);
         durability.onLoss((_, _) ->
                 durabilities.forEach(
                         (partition, known) -> partition.onLosses(known.losses.size())));
@@ -114,11 +111,12 @@ final class TierLedger {
         return partitions.values();
     }
 
-    private void onDiscard(TopicPartition name, long offset) {
-        partitions.values().stream()
-                .filter(each ->
-                        each.id.topicPartition().equals(name) && offset > each.retainedFrom())
-                .forEach(each -> each.onDeleteRecords(offset));
+    private void onDiscard(PartitionDurability discarding, long offset) {
+        durabilities.forEach((partition, known) -> {
+            if (known.equals(discarding) && offset > partition.retainedFrom()) {
+                partition.onDeleteRecords(offset);
+            }
+        });
     }
 
     /// Returns the replicas on running brokers.
@@ -260,10 +258,7 @@ final class TierLedger {
     private void publishStart(Replica replica) {
         ObservedPartition partition = replica.partition();
         // Retention and disabling can leave a follower with fewer records than its leader.
-        durability.of(replica.local()).deleted.onRequested(partition.retainedFrom());
-        if (!partition.id.topic().equals(TierAdmin.RECREATED_TOPIC)) {
-            topics.discardBefore(partition.id.topicPartition(), partition.retainedFrom());
-        }
+        durability.discardBefore(durability.of(replica.local()), partition.retainedFrom());
     }
 
     private void onNewLocalStart(Replica replica, Observation seen) {

@@ -71,7 +71,7 @@ final class TierWorkload implements Workload {
         this.topics = topics;
         this.plan = plan;
         this.random = cluster.newRandom();
-        this.ledger = new TierLedger(cluster, topics, plan, stored);
+        this.ledger = new TierLedger(cluster, plan, stored);
         this.storeFaults =
                 new StoreFaults(cluster.operator, cluster.setup.layout.nodes(), random.split());
         var store =
@@ -203,11 +203,7 @@ final class TierWorkload implements Workload {
         cluster.timeline.await(() -> !node.machine.isRunning(), "the broker stops");
         LostCheckpoints.deleteSome(node.machine.disk().mount(), node.logDirs(), random);
         ledger.onCheckpointsLost();
-        topics.partitions()
-                .forEach(partition ->
-                        cluster.durability
-                                .of(partition)
-                                .ifPresent(each -> each.deleted.onCheckpointLost(node.id)));
+
         cluster.durability.onLogStartsLost(node);
         cluster.ledger.onEpochFilesDeleted(node);
         cluster.events.count(TierEvent.CHECKPOINTS_LOST);

@@ -4,11 +4,8 @@ import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.ObjLongConsumer;
 import java.util.stream.Stream;
 
 /// The topics that all workloads of a run share, with their idempotent producers, their consumers
@@ -36,9 +33,7 @@ final class Topics implements Workload {
     private final List<Integer> partitionCounts;
     private final List<IdempotentProducer> producers = new ArrayList<>();
     private final List<TopicPartition> partitions = new ArrayList<>();
-    private final Map<TopicPartition, Long> retainedFrom = new TreeMap<>();
     private final List<Consumer<TopicPartition>> partitionListeners = new ArrayList<>();
-    private final List<ObjLongConsumer<TopicPartition>> discardListeners = new ArrayList<>();
     private final List<PartitionReader.Sink> committedSinks = new ArrayList<>();
     private long writeGapMs;
     private boolean writes = true;
@@ -93,24 +88,6 @@ final class Topics implements Workload {
     void onPartition(Consumer<TopicPartition> listener) {
         partitions.forEach(listener);
         partitionListeners.add(listener);
-    }
-
-    /// Calls `listener` whenever [#discardBefore] gives up more records.
-    void onDiscard(ObjLongConsumer<TopicPartition> listener) {
-        retainedFrom.forEach(listener::accept);
-        discardListeners.add(listener);
-    }
-
-    /// Records that retention or a request may delete the records before an offset.
-    void discardBefore(TopicPartition partition, long offset) {
-        if (offset > retainedFrom(partition)) {
-            retainedFrom.put(partition, offset);
-            discardListeners.forEach(listener -> listener.accept(partition, offset));
-        }
-    }
-
-    long retainedFrom(TopicPartition partition) {
-        return retainedFrom.getOrDefault(partition, 0L);
     }
 
     /// Passes what a `read_committed` consumer reads to `sink`.

@@ -17,7 +17,6 @@ final class UncleanElections implements Workload {
     private final SimCluster cluster;
     private final Topics topics;
     private final SplittableRandom random;
-    private boolean isStopped;
 
     static Factory plan(ClusterSetup setup) {
         setup.topicConfigs.put("unclean.leader.election.enable", "true");
@@ -38,13 +37,7 @@ final class UncleanElections implements Workload {
 
     @Override
     public void begin() {
-        later(random.nextLong(GAP_MS_MAX), this::killFollowers);
-    }
-
-    /// Leaves it to the healing of the cluster to restart the brokers.
-    @Override
-    public void end() {
-        isStopped = true;
+        cluster.scheduleUnlessHealed(random.nextLong(GAP_MS_MAX), this::killFollowers);
     }
 
     private void killFollowers() {
@@ -67,23 +60,13 @@ final class UncleanElections implements Workload {
         cluster.note("unclean election: KILL " + brokerIds);
         List<SimMachine> machines = brokerIds.stream().map(id -> cluster.node(id).machine).toList();
         machines.forEach(SimMachine::kill);
-        later(
+        cluster.scheduleUnlessHealed(
                 random.nextLong(DOWN_MS_MIN, DOWN_MS_MAX),
                 () -> {
                     machines.stream()
                             .filter(each -> !each.isRunning())
                             .forEach(cluster.fleet::start);
                     next.run();
-                });
-    }
-
-    private void later(long delayMs, Runnable step) {
-        cluster.operator.schedule(
-                delayMs,
-                () -> {
-                    if (!isStopped) {
-                        step.run();
-                    }
                 });
     }
 }

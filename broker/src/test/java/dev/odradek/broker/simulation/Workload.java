@@ -17,7 +17,7 @@ interface Workload {
     void begin();
 
     /// Stops making changes, and ends the workload's own faults.
-    void end();
+    default void end() {}
 
     /// Waits until the healed cluster no longer moves replicas.
     default void settle() {}
