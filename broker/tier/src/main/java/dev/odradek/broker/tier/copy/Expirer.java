@@ -4,6 +4,7 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.log.epoch.EpochEntry;
 import dev.odradek.log.remote.ExpiryPlan;
 import dev.odradek.log.remote.RemoteSegment;
+import dev.odradek.log.remote.RemoteSegments;
 import dev.odradek.log.remote.SegmentState;
 import dev.odradek.log.remote.TierCoverage;
 import dev.odradek.log.retain.RetentionConfig;
@@ -59,10 +60,7 @@ final class Expirer {
             logStart.raise(retainedFrom);
         }
         deleteObsolete(coverage, orphans);
-        // A copy that fills a gap has probably finished, and only the record of that is lost.
-        coverage.segments().unfinished().stream()
-                .filter(copy -> coverage.firstGap(copy.startOffset(), copy.endOffset() + 1) == null)
-                .forEach(this::watchIfAbandoned);
+        coverage.segments().unfinished().forEach(this::watchIfAbandoned);
     }
 
     private long retainedFrom(TierCoverage coverage, long lastTieredOffset) {
@@ -146,11 +144,15 @@ final class Expirer {
     private void watchIfAbandoned(RemoteSegment copy) {
         if (copy.state() != SegmentState.COPY_STARTED
                 || !term.work().isUnattended(copy)
+                || isReliedOn(copy)
                 || !watchedCopies.add(copy.id())) {
             return;
         }
         BooleanSupplier isAbandoned =
-                () -> term.isCurrent() && context.stateOf(copy) == SegmentState.COPY_STARTED;
+                () ->
+                        term.isCurrent()
+                                && context.stateOf(copy) == SegmentState.COPY_STARTED
+                                && !isReliedOn(copy);
         Runnable delete =
                 () -> {
                     watchedCopies.remove(copy.id());
@@ -172,5 +174,21 @@ final class Expirer {
                                 watchedCopies.remove(copy.id());
                             }
                         });
+    }
+
+    /// Whether an unfinished copy may be the only one of records that the log has deleted locally,
+    /// or is allowed to. It has then probably finished, and only the record of that is lost.
+    private boolean isReliedOn(RemoteSegment copy) {
+        RemoteSegments segments = context.catalog().segments(term.id());
+        if (segments == null) {
+            return true;
+        }
+        TierCoverage now = term.coverage(segments);
+        long keptFrom =
+                Math.max(now.localStartOffset(), term.log().tiering().lastTieredOffset() + 1);
+        var afterLocalRetention =
+                new TierCoverage(
+                        segments, now.epochs(), now.startOffset(), keptFrom, now.endOffset());
+        return afterLocalRetention.firstGap(copy.startOffset(), copy.endOffset() + 1) != null;
     }
 }

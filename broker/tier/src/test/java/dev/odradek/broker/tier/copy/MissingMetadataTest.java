@@ -5,6 +5,7 @@ import static dev.odradek.broker.tier.copy.CopyFixture.SEGMENT_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.fixture.CapturedLog;
+import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.RemoteSegments;
 import dev.odradek.log.remote.SegmentState;
 import dev.odradek.wire.ErrorCode;
@@ -155,5 +156,20 @@ class MissingMetadataTest {
         broker.tasks.runForMs(3 * CopyFixture.SETTLE_MS);
 
         assertThat(broker.store.ids()).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 3 * CopyFixture.SETTLE_MS})
+    void keepsAnUnfinishedCopyWhoseLocalSegmentIsDeletedLater(long delayMs) {
+        broker.tier(2);
+        RemoteSegment copy = broker.segments().get(2);
+        broker.catalog.replace(
+                ID, broker.catalog.all(ID).with(copy.withState(SegmentState.COPY_STARTED, 1, 0)));
+
+        broker.tasks.runForMs(delayMs);
+        broker.deleteLocalCopies();
+        broker.tasks.runForMs(3 * CopyFixture.SETTLE_MS);
+
+        assertThat(broker.store.ids()).contains(copy.id());
     }
 }
