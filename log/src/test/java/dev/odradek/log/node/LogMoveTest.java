@@ -30,11 +30,9 @@ import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Uuid;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -684,62 +682,9 @@ final class LogMoveTest {
         return failed;
     }
 
-    /// Runs appends, truncations, restarts and moves in random order.
     @Test
     void randomOperationsPreserveRecords() {
-        Seeds.forEach(
-                30,
-                seed -> {
-                    var random = new SplittableRandom(seed);
-                    var each = new MovingNode(seed);
-                    each.start();
-                    List<String> model = new ArrayList<>();
-                    int epoch = 0;
-                    for (int step = 0; step < 40; step++) {
-                        switch (random.nextInt(8)) {
-                            case 0, 1, 2 -> {
-                                int count = 1 + random.nextInt(6);
-                                for (int i = 0; i < count; i++) {
-                                    model.add("value " + model.size() + " of epoch " + epoch);
-                                }
-                                append(each.log(), count, epoch);
-                            }
-                            case 3 -> {
-                                int kept = random.nextInt(model.size() + 1);
-                                each.log().truncateTo(kept);
-                                model = new ArrayList<>(model.subList(0, kept));
-                                epoch++;
-                            }
-                            case 4 -> each.move(List.of(A, B, C).get(random.nextInt(3)));
-                            case 5, 6 -> each.tasks.runForMs(random.nextInt(200));
-                            default -> {
-                                if (random.nextBoolean()) {
-                                    each.directories.close(1);
-                                } else {
-                                    each.disk.kill();
-                                }
-                                each.start();
-                                epoch++;
-                            }
-                        }
-                        assertThat(TestNode.values(each.log()))
-                                .as("step %d", step)
-                                .isEqualTo(model);
-                    }
-                    each.tasks.runUntil(() -> each.directories.moves().count() == 0, 60_000);
-                    assertThat(TestNode.values(each.log())).isEqualTo(model);
-                });
-    }
-
-    private static void append(PartitionLog log, int count, int epoch) {
-        for (int i = 0; i < count; i++) {
-            log.appendAsLeader(
-                    batch().at(SimClock.WALL_START_MS + log.logEndOffset())
-                            .of("value " + log.logEndOffset() + " of epoch " + epoch),
-                    epoch,
-                    AppendOrigin.CLIENT);
-            log.highWatermark(log.logEndOffset());
-        }
+        Seeds.forEach(30, seed -> new MoveSchedule(seed).run());
     }
 
     @Test

@@ -58,6 +58,9 @@ final class MovingNode {
     /// Runs just before a swap, while appends are blocked.
     Runnable beforeSwap = () -> {};
 
+    /// Whether a swap is running, during which a broker blocks writes.
+    boolean isSwapping;
+
     MovingNode(long seed) {
         random = new SplittableRandom(seed);
         disk = new SimDisk(random.split(), clock, MetadataOrder.JOURNALLED);
@@ -107,7 +110,12 @@ final class MovingNode {
                                     TopicPartition partition,
                                     Supplier<@Nullable PartitionLog> swap) {
                                 beforeSwap.run();
-                                return swap.get() != null;
+                                isSwapping = true;
+                                try {
+                                    return swap.get() != null;
+                                } finally {
+                                    isSwapping = false;
+                                }
                             }
                         });
     }

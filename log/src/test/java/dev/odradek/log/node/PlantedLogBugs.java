@@ -267,5 +267,16 @@ final class PlantedLogBugs {
                             .foundBy(FLUSHED_RECORDS_KEPT, 7, BUILD)
                             .missedByUnitTests());
 
+    /// For [MoveSchedule].
+    static final List<PlantedBug> IN_MOVES =
+            List.of(
+                    bug(60, "MOVE_MISSES_A_TRUNCATION")
+                            .describedAs(
+                                    "KAFKA-18723: a future log appends the records that replaced those it was reading")
+                            .plantedBy(
+                                    dropCall("log.node.LogMove", "copyFrom", "isSourceTruncated"),
+                                    dropCall("log.LogSlice", "readInto", "isTruncated"))
+                            .foundBy(LogInvariant.CONTENT_MATCHES, 9, BUILD));
+
     private PlantedLogBugs() {}
 }

@@ -25,6 +25,8 @@ class PlantedLogBugsTest extends PlantedBugSuite {
                         SEEDS_MAX,
                         PlantedTieredLogBugs.ALL),
                 new Simulation(
+                        seed -> new MoveSchedule(seed).run(), SEEDS_MAX, PlantedLogBugs.IN_MOVES),
+                new Simulation(
                         seed -> new WriteBackSchedule(seed).run(),
                         SEEDS_MAX,
                         PlantedLogBugs.IN_WRITE_BACK));
