@@ -215,6 +215,15 @@ final class PlantedQuorumBugs {
                                             "maybeTruncateToLatestSnapshot"))
                             .foundBy(QuorumChecks.NO_TRUNCATION_BELOW_HIGH_WATERMARK, 59, LONG)
                             .missedByUnitTests(),
+                    bug(11, "DOWNLOADED_SNAPSHOT_TAKEN_FOR_CURRENT")
+                            .describedAs(
+                                    "a starting broker acts on a snapshot, without the records after it")
+                            .plantedBy(
+                                    dropStore(
+                                            "raft.core.FollowerFetcher",
+                                            "onFetchResponse",
+                                            "endAfterSnapshot"))
+                            .foundBy(CatchUpCheck.CAUGHT_UP_IS_CURRENT, 2, LONG),
                     bug(11, "EPOCHS_OUTLIVE_A_FULL_TRUNCATION")
                             .describedAs(
                                     "KAFKA-12153: a log that restarts after a snapshot keeps its old epochs")
@@ -227,6 +236,25 @@ final class PlantedQuorumBugs {
                             .plantedBy(dropCall("log.LogTrimmer", "truncateTo", "truncateTo"))
                             .foundBy(QuorumChecks.LEADER_COMPLETENESS, 132, SEARCH)
                             .missedByUnitTests());
+
+    /// For the seeds with [LateReads].
+    static final List<PlantedBug> IN_LATE_READS =
+            List.of(
+                    bug(60, "BATCHES_OF_A_LATER_EPOCH_APPENDED")
+                            .describedAs(
+                                    "KAFKA-18723: the next leader's batches hide a follower's divergence")
+                            .plantedBy(
+                                    replaceCall(
+                                            "raft.driver.InboundResponses",
+                                            "isCorrupt",
+                                            "epoch",
+                                            "raft.driver.PlantedDriver#anyEpoch"),
+                                    replaceCall(
+                                            "raft.driver.QuorumLoop",
+                                            "perform",
+                                            "appendFetched",
+                                            "raft.driver.PlantedDriver#appendAnyEpoch"))
+                            .foundBy(Ledger.COMMITTED_PREFIX, 397, LONG));
 
     private PlantedQuorumBugs() {}
 }

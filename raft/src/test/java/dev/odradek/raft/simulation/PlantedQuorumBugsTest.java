@@ -12,6 +12,11 @@ class PlantedQuorumBugsTest extends PlantedBugSuite {
     protected List<Simulation> simulations() {
         return List.of(
                 new Simulation(
-                        seed -> new QuorumWorld(seed).run(), SEEDS_MAX, PlantedQuorumBugs.ALL));
+                        seed -> new QuorumWorld(seed).run(), SEEDS_MAX, PlantedQuorumBugs.ALL),
+                new Simulation(
+                        seed -> new QuorumWorld(seed).run(),
+                        QuorumWorld::hasLateReads,
+                        SEEDS_MAX,
+                        PlantedQuorumBugs.IN_LATE_READS));
     }
 }

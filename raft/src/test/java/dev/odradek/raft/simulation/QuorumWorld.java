@@ -37,6 +37,7 @@ final class QuorumWorld {
     private static final long FAULTS_MS = 60_000;
     private static final long PROGRESS_MS_MAX = 30_000;
     private static final int SETTINGS = 60;
+    private static final int RESIGNATIONS = 30;
     // Pending records are written as one batch, which must fit in the smallest segment.
     private static final int MAX_UNWRITTEN_RECORDS = 20;
 
@@ -45,12 +46,15 @@ final class QuorumWorld {
     final SimNetwork network;
     final Ledger ledger = new Ledger();
     final QuorumChecks checks = new QuorumChecks(ledger);
+    final CatchUpCheck catchUps = new CatchUpCheck();
+    final LateReads lateReads;
     final List<Replica> replicas = new ArrayList<>();
     final VoterSet voters;
     final int segmentBytes;
     final long retentionBytes;
     private final TaskQueue clients;
     private final FaultSwarm faults;
+    private final boolean hasLateReads;
 
     QuorumWorld(long seed) {
         var root = new SplittableRandom(seed);
@@ -95,6 +99,13 @@ final class QuorumWorld {
                                         FaultKind.REPLACED_DISK)),
                         this::start,
                         root.split());
+        this.lateReads = new LateReads(root.split());
+        this.hasLateReads = hasLateReads(seed);
+    }
+
+    /// Whether the leaders of this seed have [LateReads], and resign at random times.
+    static boolean hasLateReads(long seed) {
+        return seed % 8 == 5;
     }
 
     /// Reports all further faults and frames to `lines`.
@@ -141,8 +152,13 @@ final class QuorumWorld {
         scheduleAppend(workload.nextLong(5, 500));
         scheduleSnapshot(workload.nextLong(500, 20_000));
         faults.begin();
+        if (hasLateReads) {
+            lateReads.begin();
+            scheduleResignations();
+        }
         tasks.runUntil(this::checkInvariants, FAULTS_MS);
         faults.heal();
+        lateReads.heal();
         long goal = ledger.end() + 1;
         boolean progress =
                 tasks.runUntil(
@@ -169,6 +185,7 @@ final class QuorumWorld {
         for (Replica replica : replicas) {
             if (replica.isRunning()) {
                 checks.check(replica);
+                catchUps.check(replica);
             }
         }
         return false;
@@ -202,6 +219,13 @@ final class QuorumWorld {
             quorum.append(leader.state.leadsInEpoch(), records);
         } catch (NotLeaderException e) {
             // The state machine has not been notified of the leader change yet.
+        }
+    }
+
+    private void scheduleResignations() {
+        for (int i = 0; i < RESIGNATIONS; i++) {
+            clients.schedule(
+                    workload.nextLong(FAULTS_MS), () -> replicas.forEach(Replica::resignIfLeader));
         }
     }
 

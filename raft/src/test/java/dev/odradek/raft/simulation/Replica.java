@@ -4,6 +4,7 @@ import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.HandleCache;
 import dev.odradek.base.net.PeerConnection;
 import dev.odradek.base.net.PeerEvents;
+import dev.odradek.base.net.PeerEvents.DisconnectCause;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.log.LogEnvironment;
 import dev.odradek.log.LogScheduler;
@@ -22,6 +23,7 @@ import dev.odradek.sim.SimAcceptor;
 import dev.odradek.sim.SimMachine;
 import dev.odradek.sim.SimProcess;
 import dev.odradek.sim.ViolationException;
+import dev.odradek.wire.Api;
 import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.RequestFrames;
 import dev.odradek.wire.ResponseFrames;
@@ -89,6 +91,7 @@ final class Replica {
         quorum = null;
         store = null;
         highWatermark = -1;
+        world.catchUps.onStart(this);
         SimProcess process = machine.start();
         process.queue("main", 1).execute(() -> boot(process));
     }
@@ -165,6 +168,12 @@ final class Replica {
         return machine.isRunning() && quorum != null;
     }
 
+    void resignIfLeader() {
+        if (isRunning() && state.leads()) {
+            Objects.requireNonNull(quorum).resign(state.leadsInEpoch());
+        }
+    }
+
     boolean knowsLeader() {
         return quorum != null && quorum.leader().isKnown();
     }
@@ -212,17 +221,25 @@ final class Replica {
                     version,
                     response -> {
                         checkVote(request, response);
-                        ByteBuf responseFrame =
-                                QuorumApis.join(
-                                        ResponseFrames.write(
-                                                Unpooled.buffer(),
-                                                api,
-                                                version,
-                                                new ResponseHeader()
-                                                        .correlationId(header.correlationId()),
-                                                response));
-                        loop.execute(() -> connection.send(responseFrame));
+                        world.lateReads.send(
+                                response,
+                                Objects.requireNonNull(store),
+                                loop,
+                                () -> respond(connection, api, header, response));
                     });
+        }
+
+        private void respond(
+                PeerConnection connection, Api<?, ?> api, RequestHeader header, Message response) {
+            ByteBuf frame =
+                    QuorumApis.join(
+                            ResponseFrames.write(
+                                    Unpooled.buffer(),
+                                    api,
+                                    header.requestApiVersion(),
+                                    new ResponseHeader().correlationId(header.correlationId()),
+                                    response));
+            loop.execute(() -> connection.send(frame));
         }
     }
 
