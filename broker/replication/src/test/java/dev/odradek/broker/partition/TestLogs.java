@@ -16,6 +16,10 @@ import dev.odradek.log.node.LogDirectorySettings;
 import dev.odradek.log.producer.ProducerSettings;
 import dev.odradek.metadata.LeaderRecoveryState;
 import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.sim.MetadataOrder;
+import dev.odradek.sim.SimClock;
+import dev.odradek.sim.SimDisk;
+import dev.odradek.sim.SimTasks;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.compress.Codec;
@@ -103,6 +107,15 @@ public final class TestLogs implements AutoCloseable {
         logs =
                 LogDirectories.open(
                         clock, tasks, handles, new Random(1), settings, _ -> LogConfig.defaults());
+    }
+
+    /// Returns logs on a simulated disk, without threads or background work.
+    public static TestLogs inMemory() {
+        var clock = new SimClock();
+        var disk = new SimDisk(new Random(1), clock, MetadataOrder.JOURNALLED);
+        var logs = new TestLogs(Path.of("/data"), disk.mount(), new SimTasks(clock, new Random(1)));
+        logs.isMonotonicTimeFrozen = true;
+        return logs;
     }
 
     /// Returns the clock of the logs. Its wall-clock time is fixed at [#wallMs].

@@ -40,6 +40,7 @@ final class ReplicaNode {
 
     final int id;
     final SimDisk disk;
+    final LogDirectories logs;
     final TaskQueue loop;
     final TaskQueue metadata;
     final Partitions partitions = new Partitions();
@@ -69,7 +70,7 @@ final class ReplicaNode {
         metadata = tasks.queue("metadata-" + id, 10_000);
         disk.forbidWaits(loop::isOwner);
         WorkerPool workers = tasks.pool("worker-" + id, 2);
-        LogDirectories logs = openLogs(DATA);
+        logs = openLogs(DATA);
         replication =
                 new Replication(
                         new FetcherSettings(id, 1, 500, 1, 10_000_000, 1_000_000, 1_000, 30_000),

@@ -54,7 +54,11 @@ final class LookupFixture implements AutoCloseable {
     final PartitionLog log;
 
     LookupFixture(Path path) {
-        logs = new TestLogs(path);
+        this(new TestLogs(path));
+    }
+
+    LookupFixture(TestLogs logs) {
+        this.logs = logs;
         partition = logs.tiered(0, lookups);
         log = partition.log();
     }
