@@ -74,11 +74,6 @@ final class ShareGroupHistory {
         outcomes(partition).deletedBefore(offset);
     }
 
-    /// Records that a partition has lost the records from `offset` on.
-    void truncatedTo(TopicPartition partition, long offset) {
-        of(partition).truncatedTo(offset);
-    }
-
     /// Records that a member was assigned partitions of a topic.
     void onAssigned(String topic) {
         firstAdded.computeIfAbsent(topic, bounds::partitionCount);

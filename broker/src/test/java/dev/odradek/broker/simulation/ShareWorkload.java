@@ -84,7 +84,8 @@ final class ShareWorkload implements Workload {
             abandonDeadLetters();
         } else if (Exemption.SHARE_OFFSETS_REUSED.appliesIf(
                 Topics.NAMES.contains(topic) || topic.equals(DeadLetterWork.TOPIC))) {
-            histories.forEach(each -> each.truncatedTo(partition, fromOffset));
+            Lineage lineage = cluster.durability.of(partition).orElseThrow().lineage;
+            histories.forEach(each -> each.of(partition).truncatedTo(fromOffset, lineage::epochAt));
             abandonDeadLetters();
         }
     }
