@@ -54,9 +54,10 @@ import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -163,7 +164,7 @@ public final class GroupScenario {
             MigrationPolicy migrationPolicy,
             List<CoordinatorRecord> initialLog,
             ScenarioTopics topics) {
-        this(maxSize, migrationPolicy, initialLog, topics, null, ShareAssignor.SIMPLE, 0);
+        this(maxSize, migrationPolicy, initialLog, topics, null, ShareAssignor.SIMPLE, 0, Set.of());
     }
 
     /// Creates a coordinator with a topology description plug-in.
@@ -175,7 +176,8 @@ public final class GroupScenario {
                 new ScenarioTopics(),
                 descriptions,
                 ShareAssignor.SIMPLE,
-                0);
+                0,
+                Set.of());
     }
 
     /// Creates a coordinator with a custom assignor for share groups.
@@ -187,7 +189,8 @@ public final class GroupScenario {
                 new ScenarioTopics(),
                 null,
                 shareAssignor,
-                0);
+                0,
+                Set.of());
     }
 
     private GroupScenario(
@@ -197,7 +200,8 @@ public final class GroupScenario {
             ScenarioTopics topics,
             @Nullable TopologyDescriptionStore descriptions,
             ShareAssignor shareAssignor,
-            long elapsedMs) {
+            long elapsedMs,
+            Set<Integer> compactedOffsets) {
         this.descriptions = descriptions;
         this.shareAssignor = shareAssignor;
         this.topics = topics;
@@ -234,7 +238,9 @@ public final class GroupScenario {
                         new ShardCore.Limits(1_000_000, 5_000));
         log.addAll(initialLog);
         for (int i = 0; i < log.size(); i++) {
-            shard.replay(i, -1, log.get(i));
+            if (!compactedOffsets.contains(i)) {
+                shard.replay(i, -1, log.get(i));
+            }
         }
         shard.loaded(nowMs(), log.size(), log.size());
         flush();
@@ -573,6 +579,11 @@ public final class GroupScenario {
 
     /// Like [#failover()], but the new coordinator has the given settings.
     public GroupScenario failover(int maxSize, MigrationPolicy migrationPolicy) {
+        return failover(maxSize, migrationPolicy, Set.of());
+    }
+
+    private GroupScenario failover(
+            int maxSize, MigrationPolicy migrationPolicy, Set<Integer> compactedOffsets) {
         var next =
                 new GroupScenario(
                         maxSize,
@@ -581,7 +592,8 @@ public final class GroupScenario {
                         topics,
                         descriptions,
                         shareAssignor,
-                        timers.nowMs());
+                        timers.nowMs(),
+                        compactedOffsets);
         next.memberCount = memberCount;
         return next;
     }
@@ -617,13 +629,15 @@ public final class GroupScenario {
     }
 
     /// Like [#failover()], but the log is compacted when the new coordinator has loaded
-    /// `loadedCount` records.
+    /// `loadedCount` records. Its [#log] still lists all records.
     public GroupScenario failoverDuringCompaction(int loadedCount) {
-        var latest = new LinkedHashMap<Message, CoordinatorRecord>();
-        log.subList(loadedCount, log.size())
-                .forEach(record -> latest.putLast(record.key(), record));
-        var loaded = new ArrayList<>(log.subList(0, loadedCount));
-        loaded.addAll(latest.values());
-        return new GroupScenario(Integer.MAX_VALUE, MigrationPolicy.BIDIRECTIONAL, loaded, topics);
+        var laterKeys = new HashSet<Message>();
+        var removed = new HashSet<Integer>();
+        for (int offset = log.size() - 1; offset >= loadedCount; offset--) {
+            if (!laterKeys.add(log.get(offset).key())) {
+                removed.add(offset);
+            }
+        }
+        return failover(Integer.MAX_VALUE, MigrationPolicy.BIDIRECTIONAL, removed);
     }
 }

@@ -103,9 +103,15 @@ public final class ScenarioTopics implements RegexResolver {
     }
 
     public void delete(String name) {
+        lose(name);
+        deletions.merge(name, 1, Integer::sum);
+    }
+
+    /// Removes a topic as a quorum that loses metadata does. [#put] restores it with the same ID.
+    public void lose(String name) {
         var topics = new TreeMap<>(view.topics());
         topics.remove(name);
-        deletions.merge(name, 1, Integer::sum);
+
         view =
                 new View(
                         view.version() + 1,

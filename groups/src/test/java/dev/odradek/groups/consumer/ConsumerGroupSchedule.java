@@ -24,8 +24,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Runs consumer protocol members that join, consume, commit, pause, crash and leave in random
-/// order. Meanwhile topics gain partitions, and the log is slow, fails, or moves to another node.
-/// Each member acts on the last response it received, however stale.
+/// order. Meanwhile topics gain partitions or are lost and restored, and the log is slow, fails, or
+/// moves to another node. Each member acts on the last response it received, however stale.
 final class ConsumerGroupSchedule {
     /// The invariants that must hold under any schedule.
     enum GroupInvariant implements NamedInvariant {
@@ -47,6 +47,7 @@ final class ConsumerGroupSchedule {
     private static final int REBALANCE_MS = 20_000;
     private static final int SESSION_MS = GroupScenario.CONSUMER_TIMES.sessionTimeoutMs();
     private static final int HEARTBEAT_MS = GroupScenario.CONSUMER_TIMES.heartbeatIntervalMs();
+    private static final int UNLOADED_RECORDS_MAX = 80;
     private static final int SETTLE_MS = 2 * SESSION_MS;
 
     private static final class Member {
@@ -103,14 +104,23 @@ final class ConsumerGroupSchedule {
     }
 
     private final Random random;
+
+    /// Whether the coordinator moves often, and the cleaner overtakes each load.
+    private final boolean isCompacted;
+
     private GroupScenario scenario = new GroupScenario();
     private final List<Member> members = new ArrayList<>();
     private final List<CapturedResponse<?>> responses = new ArrayList<>();
     private final Map<TopicPartitionId, Long> committed = new HashMap<>();
+    private final ReplayedGroup replayed = new ReplayedGroup();
     private int memberIdCount;
+
+    /// The partition counts of the topics that the quorum has lost.
+    private final Map<String, Integer> lostTopics = new HashMap<>();
 
     ConsumerGroupSchedule(long seed) {
         random = new Random(seed);
+        isCompacted = seed % 2 == 0;
         for (int i = 0; i < 5; i++) {
             members.add(new Member(i, i % 3 == 0 ? "static-" + i : null));
         }
@@ -151,24 +161,42 @@ final class ConsumerGroupSchedule {
                             random.nextInt(4) == 0 ? ErrorCode.NOT_ENOUGH_REPLICAS : null);
             case 11 -> scenario.failAppends(null);
             case 12 -> {
-                if (random.nextInt(5) == 0) {
+                if (isCompacted || random.nextInt(5) == 0) {
                     failover();
                 }
             }
-            case 13 -> {
-                if (random.nextInt(5) == 0) {
-                    String topic = random.nextBoolean() ? "a" : "b";
-                    var view = scenario.topics().view();
-                    int partitions = view.partitionCount(view.idOf(topic));
-                    if (partitions < 10) {
-                        scenario.topics().put(topic, partitions + 1);
-                    }
-                }
-            }
+            case 13 -> changeTopics();
             case 14, 15, 16, 17, 18, 19, 20 -> applyAssignment(member);
             case 21, 22, 23, 24, 25 -> commit(member);
             default -> sendHeartbeat(member);
         }
+    }
+
+    private void changeTopics() {
+        if (!lostTopics.isEmpty()) {
+            restoreTopics();
+            return;
+        }
+        String topic = random.nextBoolean() ? "a" : "b";
+        int partitions = scenario.topics().view().partitionCount(ScenarioTopics.id(topic));
+        switch (random.nextInt(10)) {
+            case 0, 1 -> scenario.topics().put(topic, Math.min(partitions + 1, 10));
+            case 2 -> {
+                scenario.topics().lose(topic);
+                lostTopics.put(topic, partitions);
+            }
+            default -> {}
+        }
+    }
+
+    private void restoreTopics() {
+        lostTopics.forEach(scenario.topics()::put);
+        lostTopics.clear();
+    }
+
+    /// Whether the metadata lacks the topic, so that clients neither consume nor commit it.
+    private boolean isLost(TopicPartitionId partition) {
+        return scenario.topics().view().nameOf(partition.topicId()) == null;
     }
 
     private void sendHeartbeat(Member member) {
@@ -256,7 +284,7 @@ final class ConsumerGroupSchedule {
             return;
         }
         for (TopicPartitionId partition : assigned) {
-            if (!member.owned.containsKey(partition)) {
+            if (!member.owned.containsKey(partition) && !isLost(partition)) {
                 long offset = fetch(member, partition);
                 if (offset >= 0) {
                     member.owned.put(partition, offset);
@@ -303,7 +331,11 @@ final class ConsumerGroupSchedule {
         }
         var partitions = List.copyOf(member.owned.keySet());
         TopicPartitionId partition = partitions.get(random.nextInt(partitions.size()));
-        long offset = member.owned.merge(partition, 1L, Long::sum);
+        if (isLost(partition)) {
+            return;
+        }
+        // The rates differ, so that one stale commit can fall below the successor's first.
+        long offset = member.owned.merge(partition, 1L << (2 * member.number), Long::sum);
         String name = scenario.topics().view().nameOf(partition.topicId());
         var topic =
                 new OffsetCommitRequest.OffsetCommitRequestTopic()
@@ -343,7 +375,14 @@ final class ConsumerGroupSchedule {
 
     private void failover() {
         scenario.shard().unload(scenario.nowMs());
-        scenario = scenario.failover();
+        scenario =
+                isCompacted
+                        ? scenario.failoverDuringCompaction(
+                                Math.max(
+                                        0,
+                                        scenario.log().size()
+                                                - random.nextInt(UNLOADED_RECORDS_MAX)))
+                        : scenario.failover();
         for (Member member : members) {
             member.needsFullHeartbeat |= member.heartbeat != null;
             member.heartbeat = null;
@@ -365,7 +404,7 @@ final class ConsumerGroupSchedule {
                 }
             }
         }
-        var replayed = new ReplayedGroup();
+
         var assigned = new HashMap<TopicPartitionId, String>();
         for (Object each : replayed.state(scenario.log()).values()) {
             if (each instanceof ConsumerMember member) {
@@ -399,6 +438,7 @@ final class ConsumerGroupSchedule {
             return;
         }
         var missing = new HashSet<>(committed.keySet());
+        missing.removeIf(this::isLost);
         for (var topic : pending.get().groups().getFirst().topics()) {
             for (var partition : topic.partitions()) {
                 var id =
@@ -421,6 +461,7 @@ final class ConsumerGroupSchedule {
     }
 
     private void settle() {
+        restoreTopics();
         scenario.failAppends(null);
         scenario.setAutoCommit(true);
         for (int ms = 0; ms < SETTLE_MS; ms += HEARTBEAT_MS / 5) {

@@ -5,14 +5,18 @@ import static dev.odradek.sim.planted.CodeEdit.dropStore;
 import static dev.odradek.sim.planted.CodeEdit.replaceCall;
 import static dev.odradek.sim.planted.PlantedBug.Tier.BUILD;
 import static dev.odradek.sim.planted.PlantedBug.Tier.LONG;
+import static dev.odradek.sim.planted.PlantedBug.Tier.SEARCH;
 import static dev.odradek.sim.planted.PlantedBug.bug;
 
 import dev.odradek.groups.consumer.ConsumerGroupSchedule.GroupInvariant;
 import dev.odradek.groups.directory.ClaimedMember;
 import dev.odradek.groups.directory.Group;
 import dev.odradek.groups.heartbeat.HeartbeatMember;
+import dev.odradek.groups.shard.UndoMap;
+import dev.odradek.sim.planted.CodeEdit;
 import dev.odradek.sim.planted.PlantedBug;
 import dev.odradek.wire.ErrorCode;
+import java.util.HashSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -52,12 +56,25 @@ final class PlantedConsumerGroupBugs {
                                             "checkCommit",
                                             "checkCommit",
                                             "groups.consumer.PlantedConsumerGroupBugs#acceptCommit"))
-                            .foundBy(GroupInvariant.OFFSETS_GO_ON, 9, BUILD),
+                            .foundBy(GroupInvariant.OFFSETS_GO_ON, 117, BUILD),
                     bug(38, "REQUESTS_DROPPED_ON_UNLOAD")
                             .describedAs(
                                     "a coordinator that resigns leaves requests without a response")
                             .plantedBy(dropCall("groups.shard.ShardCore", "unload", "fail"))
                             .foundBy(GroupInvariant.ANSWERED_ONCE, 1, BUILD),
+                    bug(84, "OWNER_ERASED_BY_A_COMPACTED_LOAD")
+                            .describedAs(
+                                    "KAFKA-19862: a load misses a release, and the old owner erases the new one")
+                            .plantedBy(trackOwnersByEpochIn("put"), trackOwnersByEpochIn("remove"))
+                            .foundBy(GroupInvariant.REVOKED_BEFORE_ASSIGNED, 2046, SEARCH),
+                    bug(116, "OFFSETS_OF_A_LOST_TOPIC_DELETED")
+                            .describedAs("a topic that the metadata lacks counts as deleted")
+                            .plantedBy(
+                                    dropCall(
+                                            "groups.offsets.GroupOffsets",
+                                            "deleteOrphans",
+                                            "retentionMs"))
+                            .foundBy(GroupInvariant.OFFSETS_GO_ON, 2, BUILD),
                     bug(38, "AT_REST_FOR_EVER")
                             .describedAs("an idle member is never woken for a new assignment")
                             .plantedBy(
@@ -107,5 +124,35 @@ final class PlantedConsumerGroupBugs {
     static ErrorCode acceptCommit(
             Group group, ClaimedMember caller, @Nullable HeartbeatMember member) {
         return ErrorCode.NONE;
+    }
+
+    private static CodeEdit trackOwnersByEpochIn(String method) {
+        return replaceCall(
+                "groups.consumer.ConsumerGroup",
+                method,
+                "countOwned",
+                "groups.consumer.PlantedConsumerGroupBugs#trackOwnerEpoch");
+    }
+
+    /// Stores the highest epoch among a partition's owners instead of their number.
+    static void trackOwnerEpoch(ConsumerGroup group, @Nullable ConsumerMember member, int delta)
+            throws ReflectiveOperationException {
+        if (member == null) {
+            return;
+        }
+        var field = ConsumerGroup.class.getDeclaredField("owners");
+        field.setAccessible(true);
+        @SuppressWarnings("unchecked") // the declared type of the field
+        var owners = (UndoMap<TopicPartitionId, Integer>) field.get(group);
+        var partitions = new HashSet<>(member.current().assigned().keySet());
+        partitions.addAll(member.current().revoking().keySet());
+        for (TopicPartitionId partition : partitions) {
+            Integer epoch = owners.get(partition);
+            if (delta > 0 && (epoch == null || epoch < member.epoch())) {
+                owners.put(partition, member.epoch());
+            } else if (delta < 0 && epoch != null && epoch == member.epoch()) {
+                owners.remove(partition);
+            }
+        }
     }
 }

@@ -3,11 +3,13 @@ package dev.odradek.groups.streams;
 import static dev.odradek.sim.planted.CodeEdit.dropCall;
 import static dev.odradek.sim.planted.CodeEdit.replaceCall;
 import static dev.odradek.sim.planted.PlantedBug.Tier.BUILD;
+import static dev.odradek.sim.planted.PlantedBug.Tier.SEARCH;
 import static dev.odradek.sim.planted.PlantedBug.bug;
 
 import dev.odradek.groups.streams.DescriptionSchedule.DescriptionInvariant;
 import dev.odradek.groups.streams.StreamsGroupSchedule.GroupInvariant;
 import dev.odradek.sim.planted.PlantedBug;
+import java.util.ArrayList;
 import java.util.List;
 
 /// Planted bugs in the coordinator of streams groups.
@@ -20,6 +22,16 @@ final class PlantedStreamsGroupBugs {
                             .plantedBy(
                                     dropCall("groups.streams.StreamsGroup", "staticMember", "get"))
                             .foundBy(GroupInvariant.ONE_MEMBER_PER_INSTANCE, 1, BUILD),
+                    bug(84, "TASK_OWNER_ERASED_BY_A_COMPACTED_LOAD")
+                            .describedAs(
+                                    "KAFKA-19862: a load misses a release, and one thread erases another's task")
+                            .plantedBy(
+                                    replaceCall(
+                                            "groups.streams.TaskOwners",
+                                            "add",
+                                            "add",
+                                            "groups.streams.PlantedStreamsGroupBugs#addIfAbsent"))
+                            .foundBy(GroupInvariant.ONCE_IN_A_PROCESS, 832, SEARCH),
                     bug(38, "STATIC_RESTART_REBALANCES")
                             .describedAs(
                                     "KIP-345: a static member with a new address causes a rebalance")
@@ -112,5 +124,10 @@ final class PlantedStreamsGroupBugs {
 
     static DescriptionEpochs markStored(DescriptionEpochs epochs, int epoch) {
         return epochs.withStored(epoch);
+    }
+
+    @SuppressWarnings("NonApiType") // the receiver of the replaced call
+    static boolean addIfAbsent(ArrayList<Object> processIds, Object processId) {
+        return !processIds.contains(processId) && processIds.add(processId);
     }
 }

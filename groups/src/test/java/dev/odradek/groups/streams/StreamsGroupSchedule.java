@@ -50,6 +50,7 @@ final class StreamsGroupSchedule {
     private static final int SESSION_MS = 45_000;
     private static final int HEARTBEAT_MS = 5_000;
     private static final int REBALANCE_MS = 20_000;
+    private static final int UNLOADED_RECORDS_MAX = 80;
     private static final int SETTLE_MS = 3 * SESSION_MS;
 
     private static final class Member {
@@ -103,6 +104,10 @@ final class StreamsGroupSchedule {
     }
 
     private final Random random;
+
+    /// Whether the coordinator moves often, and the cleaner overtakes each load.
+    private final boolean isCompacted;
+
     private final List<Member> members = new ArrayList<>();
     private final List<CapturedResponse<?>> responses = new ArrayList<>();
     private GroupScenario scenario = new GroupScenario();
@@ -115,6 +120,7 @@ final class StreamsGroupSchedule {
 
     StreamsGroupSchedule(long seed) {
         random = new Random(seed);
+        isCompacted = seed % 2 == 0;
         for (int i = 0; i < 6; i++) {
             members.add(new Member(i));
         }
@@ -162,7 +168,7 @@ final class StreamsGroupSchedule {
                             random.nextInt(4) == 0 ? ErrorCode.NOT_ENOUGH_REPLICAS : null);
             case 11 -> scenario.failAppends(null);
             case 12 -> {
-                if (random.nextInt(5) == 0) {
+                if (isCompacted || random.nextInt(5) == 0) {
                     failover();
                 }
             }
@@ -273,7 +279,14 @@ final class StreamsGroupSchedule {
 
     private void failover() {
         scenario.shard().unload(scenario.nowMs());
-        scenario = scenario.failover();
+        scenario =
+                isCompacted
+                        ? scenario.failoverDuringCompaction(
+                                Math.max(
+                                        0,
+                                        scenario.log().size()
+                                                - random.nextInt(UNLOADED_RECORDS_MAX)))
+                        : scenario.failover();
         configure();
         for (Member member : members) {
             if (member.heartbeat != null) {
