@@ -61,7 +61,7 @@ final class PlantedQuorumBugs {
                                             "of",
                                             "endOfEpoch",
                                             "raft.core.PlantedCore#everythingOfAnyEpoch"))
-                            .foundBy(Ledger.COMMITTED_PREFIX, 1, BUILD),
+                            .foundBy(Ledger.COMMITTED_PREFIX, 3, BUILD),
                     bug(2, "LEADERS_EPOCH_NOT_COMPARED")
                             .describedAs(
                                     "KIP-279: a truncation trusts the leader's end offset of an unknown epoch")
@@ -152,7 +152,7 @@ final class PlantedQuorumBugs {
                                             "raft.store.SnapshotDownload",
                                             "finish",
                                             "syncDirectory"))
-                            .foundBy(QuorumWorld.FILES_INTACT, 1, LONG)
+                            .foundBy(QuorumWorld.FILES_INTACT, 2, LONG)
                             .missedByUnitTests(),
                     bug(25, "LEADER_BEFORE_ALL_IS_APPLIED")
                             .describedAs(
