@@ -190,6 +190,10 @@ public enum Exemption {
             "Segments that __remote_log_metadata does not list after a permitted loss",
             "Their objects must stay in the bucket, and readers wait until the operator gives the records up"),
 
+    TOPIC_DELETION_IN_SNAPSHOT(
+            "NoOrphanedObjects",
+            "The segments of a deleted topic, in a run with metadata snapshots",
+            "A snapshot does not record the deletion, so brokers keep them as orphans, as tiered-storage.md states"),
     LARGEST_TIMESTAMP_OUTSIDE_LOG(
             "TimeSearchesCorrect",
             "A search for the largest timestamp that returns no offset of the log",

@@ -67,16 +67,24 @@ final class HealedTier {
         for (RemoteSegment segment : catalog.segments()) {
             Replica leader = leaders.get(segment.partition());
             ViolationException.check(
-                    segment.state() == SegmentState.COPY_FINISHED
-                            && leader != null
-                            && leader.log().config().tiering().enabled()
-                            && segment.endOffset() >= leader.log().logStartOffset(),
+                    (segment.state() == SegmentState.COPY_FINISHED
+                                    && leader != null
+                                    && leader.log().config().tiering().enabled()
+                                    && segment.endOffset() >= leader.log().logStartOffset())
+                            || Exemption.TOPIC_DELETION_IN_SNAPSHOT.appliesIf(
+                                    mayHaveMissedDeletion(segment)),
                     NO_ORPHANS,
                     "the catalog still has %s as %s; the leader is %s",
                     segment,
                     segment.state(),
                     leader);
         }
+    }
+
+    private boolean mayHaveMissedDeletion(RemoteSegment segment) {
+        return plan.hasMetadataSnapshots()
+                && segment.state() != SegmentState.DELETE_STARTED
+                && cluster.image().topics().topic(segment.partition().topicId()) == null;
     }
 
     private void checkListed(CatalogReplay catalog) {

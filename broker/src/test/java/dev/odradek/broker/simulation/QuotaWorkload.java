@@ -28,6 +28,8 @@ final class QuotaWorkload implements Workload {
     private static final int BURST_MAX = 12;
     private static final int FETCH_BYTES_MAX = 4_000;
     private static final int FETCH_WAIT_MS_MAX = 500;
+    private static final QuotaEntity DEFAULT =
+            new QuotaEntity(List.of(new QuotaEntity.Part(QuotaEntity.CLIENT_ID, null)));
     private static final QuotaEntity PROBED =
             new QuotaEntity(
                     List.of(
@@ -226,6 +228,10 @@ final class QuotaWorkload implements Workload {
     @Override
     public void end() {
         isStopped = true;
+        removeDefaults();
+    }
+
+    private void removeDefaults() {
         for (DrawnQuota quota : DrawnQuota.values()) {
             alter(null, quota, null);
         }
@@ -251,6 +257,11 @@ final class QuotaWorkload implements Workload {
 
     @Override
     public void checkRecovered() {
+        // A delayed request may have set a default again.
+        if (cluster.state.image().clientQuotas().containsKey(DEFAULT)) {
+            removeDefaults();
+            throw new ViolationException(Timeline.PROGRESS, "the default quotas are not removed");
+        }
         ViolationException.check(
                 hasServedLastBurst,
                 Timeline.PROGRESS,

@@ -15,6 +15,7 @@ import java.util.SplittableRandom;
 record TierPlan(
         boolean hasOnlyStoreFaults,
         boolean hasLateTopic,
+        boolean hasMetadataSnapshots,
         int segmentBytes,
         long localRetentionMs,
         long localRetentionBytes,
@@ -33,6 +34,7 @@ record TierPlan(
                 scenario.isDisturbedOnlyBy(Trait.TIERING),
                 !scenario.hasAny(Trait.BALANCER, Trait.UPGRADE, Trait.GROUPS, Trait.SHARE_GROUPS)
                         && random.nextInt(4) == 0,
+                scenario.has(Trait.METADATA_SNAPSHOTS),
                 random.nextInt(300, 900),
                 isLocalBySize ? UNLIMITED : random.nextLong(200, 1_500),
                 isLocalBySize ? random.nextLong(1, 1_000) : UNLIMITED,
