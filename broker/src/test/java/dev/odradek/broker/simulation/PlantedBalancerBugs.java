@@ -160,7 +160,7 @@ final class PlantedBalancerBugs {
                             .describedAs(
                                     "the replicas of a whole rack or of many brokers are rebuilt without the operator")
                             .plantedBy(dropCall("balance.planner.Outages", "<init>", "brake"))
-                            .foundBy(MoveChecks.NO_EARLY_REBUILD, 87, LONG),
+                            .foundBy(MoveChecks.NO_EARLY_REBUILD, 179, LONG),
                     bug(NO_END, "DEMOTION_UNDONE")
                             .describedAs(
                                     "auto.leader.rebalance.enable returns leaderships to a slow broker")

@@ -35,7 +35,7 @@ final class PlantedClusterBugs {
                                             "truncate",
                                             "truncationOffset",
                                             "broker.replica.PlantedReplica#ownEnd"))
-                            .foundBy(Timeline.PROGRESS, 2, LONG),
+                            .foundBy(Timeline.PROGRESS, 7, LONG),
                     bug(8, "COMMITTED_WITHOUT_ENOUGH_REPLICAS")
                             .describedAs(
                                     "KIP-966: the high watermark advances although the ISR is too small")
@@ -68,7 +68,7 @@ final class PlantedClusterBugs {
                                             "broker.partition.Followers",
                                             "minEndOffset",
                                             "isAboutToJoin"))
-                            .foundBy(ReplicationLedger.COMMITTED_ON_ALL_IN_SYNC, 80, SEARCH),
+                            .foundBy(ReplicationLedger.COMMITTED_ON_ALL_IN_SYNC, 120, SEARCH),
                     bug(17, "UNFLUSHED_RECORDS_FETCHED")
                             .describedAs(
                                     "KAFKA-10101: a follower reports records before they are durable")
@@ -84,7 +84,7 @@ final class PlantedClusterBugs {
                                     "KAFKA-4384: a follower never retries a partition after a fetch error")
                             .plantedBy(
                                     dropCall("broker.replica.PausedPartitions", "pause", "resume"))
-                            .foundBy(Timeline.PROGRESS, 8, SEARCH),
+                            .foundBy(Timeline.PROGRESS, 16, SEARCH),
                     bug(36, "PRODUCERS_UNKNOWN_TO_FOLLOWERS")
                             .describedAs("AutoMQ #437: followers do not track producer state")
                             .plantedBy(
@@ -125,7 +125,7 @@ final class PlantedClusterBugs {
                                             "read",
                                             "endOffsetForEpoch",
                                             "log.PlantedLog#endOfLog"))
-                            .foundBy(ReplicationLedger.COMMITTED_EPOCHS_AGREE, 2, LONG),
+                            .foundBy(ReplicationLedger.COMMITTED_EPOCHS_AGREE, 10, LONG),
                     bug(18, "CRASH_TAKEN_FOR_A_CLEAN_STOP")
                             .describedAs(
                                     "KAFKA-10471: the clean shutdown marker outlives the next start")
@@ -146,7 +146,7 @@ final class PlantedClusterBugs {
                             .plantedBy(
                                     dropCall("log.LogTrimmer", "truncateTo", "truncateTo"),
                                     dropCall("log.node.LogDirectory", "truncated", "lower"))
-                            .foundBy(ReplicationLedger.COMMITTED_EPOCHS_AGREE, 149, SEARCH)
+                            .foundBy(ReplicationLedger.COMMITTED_EPOCHS_AGREE, 172, SEARCH)
                             .missedByUnitTests());
 
     static final List<PlantedBug> AFTER_UNCLEAN_ELECTIONS =

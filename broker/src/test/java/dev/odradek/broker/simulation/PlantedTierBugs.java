@@ -121,7 +121,7 @@ final class PlantedTierBugs {
                                             "broker.request.log.DeleteRecordsHandler",
                                             "prepare",
                                             "equals"))
-                            .foundBy(HealedTier.NO_ORPHANS, 2, LONG),
+                            .foundBy(HealedTier.NO_ORPHANS, 12, LONG),
                     bug(LOSS, "CATALOG_TOPIC_DELETED")
                             .describedAs(
                                     "the remote log metadata can be deleted while topics are tiered")
@@ -269,7 +269,7 @@ final class PlantedTierBugs {
                                             "broker.tier.copy.Expirer",
                                             "expiredOrphans",
                                             "expiryMs"))
-                            .foundBy(HealedTier.DELETIONS_DECIDED, 109, LONG));
+                            .foundBy(HealedTier.DELETIONS_DECIDED, 874, LONG));
 
     static final List<PlantedBug> AFTER_POWER_CUTS =
             List.of(

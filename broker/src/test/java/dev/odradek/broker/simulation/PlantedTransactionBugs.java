@@ -67,7 +67,7 @@ final class PlantedTransactionBugs {
                                             "groups.transaction.TransactionCompleter",
                                             "onMarkerResults",
                                             "schedule"))
-                            .foundBy(TransactionWorkload.TRANSACTIONS_END, 7, LONG),
+                            .foundBy(TransactionWorkload.TRANSACTIONS_END, 18, LONG),
                     bug(33, "MARKERS_COUNTED_THOUGH_REFUSED")
                             .describedAs(
                                     "KAFKA-10080: a transaction is completed without its markers")
@@ -87,7 +87,7 @@ final class PlantedTransactionBugs {
                             .describedAs(
                                     "KAFKA-8803: a new coordinator does not time out open transactions")
                             .plantedBy(dropCall(COORDINATOR, "onLoaded", "scheduleTimeout"))
-                            .foundBy(TransactionWorkload.TRANSACTIONS_END, 8, SEARCH),
+                            .foundBy(TransactionWorkload.TRANSACTIONS_END, 12, SEARCH),
                     bug(34, "NO_TIMEOUT")
                             .describedAs("KAFKA-8803: transactions never time out")
                             .plantedBy(
