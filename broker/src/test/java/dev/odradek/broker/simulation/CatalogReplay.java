@@ -7,6 +7,7 @@ import dev.odradek.broker.simulation.TierLedger.Replica;
 import dev.odradek.broker.tier.topic.CatalogRecord;
 import dev.odradek.broker.tier.topic.CatalogRecords;
 import dev.odradek.log.PartitionLog;
+import dev.odradek.log.epoch.EpochEntry;
 import dev.odradek.log.remote.PartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.log.remote.RemoteSegments;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.LongStream;
 
 /// Replays the leaders' copies of `__remote_log_metadata`, without the brokers' readers.
 final class CatalogReplay {
@@ -28,7 +30,7 @@ final class CatalogReplay {
     private final List<Deletion> deletions = new ArrayList<>();
     private final RecordCursor cursor = new RecordCursor(RECORD_BYTES_MAX);
 
-    /// The start of the deletion of a finished copy.
+    /// The start of the deletion of a finished copy that no other has replaced.
     record Deletion(RemoteSegment segment, long atMs) {}
 
     CatalogReplay(ClusterState cluster) {
@@ -58,11 +60,33 @@ final class CatalogReplay {
             if (record instanceof CatalogRecord.SegmentUpdated update
                     && update.state() == SegmentState.DELETE_STARTED
                     && before.get(update.id()) instanceof RemoteSegment segment
-                    && segment.state() == SegmentState.COPY_FINISHED) {
+                    && segment.state() == SegmentState.COPY_FINISHED
+                    && !isReplaced(segment, before)) {
                 deletions.add(new Deletion(segment, update.eventTimestampMs()));
             }
             partitions.put(record.partition(), record.applyTo(before));
         }
+    }
+
+    /// A late completion can overtake the deletion of a copy that a later leader has replaced.
+    private static boolean isReplaced(RemoteSegment copy, RemoteSegments all) {
+        return LongStream.rangeClosed(copy.startOffset(), copy.endOffset())
+                .allMatch(offset ->
+                        all.all().stream()
+                                .anyMatch(other ->
+                                        !other.id().equals(copy.id())
+                                                && other.state() == SegmentState.COPY_FINISHED
+                                                && epochAt(other, offset)
+                                                        == epochAt(copy, offset)));
+    }
+
+    /// Returns -1 for an offset outside the segment.
+    private static int epochAt(RemoteSegment segment, long offset) {
+        return segment.epochs().stream()
+                .filter(each -> each.startOffset() <= offset && offset <= segment.endOffset())
+                .mapToInt(EpochEntry::epoch)
+                .max()
+                .orElse(-1);
     }
 
     private RemoteSegments segmentsOf(PartitionId partition) {

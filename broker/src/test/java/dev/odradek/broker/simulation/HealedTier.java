@@ -67,8 +67,9 @@ final class HealedTier {
         for (RemoteSegment segment : catalog.segments()) {
             Replica leader = leaders.get(segment.partition());
             ViolationException.check(
-                    (segment.state() == SegmentState.COPY_FINISHED
-                                    && leader != null
+                    (leader != null
+                                    && (segment.state() == SegmentState.COPY_FINISHED
+                                            || awaitsReplacement(segment, leader))
                                     && leader.log().config().tiering().enabled()
                                     && segment.endOffset() >= leader.log().logStartOffset())
                             || Exemption.TOPIC_DELETION_IN_SNAPSHOT.appliesIf(
@@ -79,6 +80,11 @@ final class HealedTier {
                     segment.state(),
                     leader);
         }
+    }
+
+    private static boolean awaitsReplacement(RemoteSegment copy, Replica leader) {
+        return copy.state() == SegmentState.COPY_STARTED
+                && copy.endOffset() > leader.log().tiering().lastTieredOffset();
     }
 
     private boolean mayHaveMissedDeletion(RemoteSegment segment) {

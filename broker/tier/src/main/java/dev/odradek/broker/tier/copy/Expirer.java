@@ -139,12 +139,12 @@ final class Expirer {
                 });
     }
 
-    /// The writer of an unfinished copy may still record it as finished, and replicas would then
-    /// rely on it. So it is deleted only after the settling time; see [SegmentCopy].
+    /// Deletes an unfinished copy once another has replaced it, and its writer has had the settling
+    /// time; see [SegmentCopy].
     private void watchIfAbandoned(RemoteSegment copy) {
         if (copy.state() != SegmentState.COPY_STARTED
                 || !term.work().isUnattended(copy)
-                || isReliedOn(copy)
+                || mayBeNeeded(copy)
                 || !watchedCopies.add(copy.id())) {
             return;
         }
@@ -152,7 +152,7 @@ final class Expirer {
                 () ->
                         term.isCurrent()
                                 && context.stateOf(copy) == SegmentState.COPY_STARTED
-                                && !isReliedOn(copy);
+                                && !mayBeNeeded(copy);
         Runnable delete =
                 () -> {
                     watchedCopies.remove(copy.id());
@@ -176,19 +176,23 @@ final class Expirer {
                         });
     }
 
-    /// Whether an unfinished copy may be the only one of records that the log has deleted locally,
-    /// or is allowed to. It has then probably finished, and only the record of that is lost.
-    private boolean isReliedOn(RemoteSegment copy) {
+    /// Whether the log has offsets of an unfinished copy that no finished copy has. The record of
+    /// its completion may be lost, or may still arrive just before that of its deletion. Replicas
+    /// that have read it delete their local segments.
+    private boolean mayBeNeeded(RemoteSegment copy) {
         RemoteSegments segments = context.catalog().segments(term.id());
         if (segments == null) {
             return true;
         }
         TierCoverage now = term.coverage(segments);
-        long keptFrom =
-                Math.max(now.localStartOffset(), term.log().tiering().lastTieredOffset() + 1);
+
         var afterLocalRetention =
                 new TierCoverage(
-                        segments, now.epochs(), now.startOffset(), keptFrom, now.endOffset());
+                        segments,
+                        now.epochs(),
+                        now.startOffset(),
+                        now.endOffset(),
+                        now.endOffset());
         return afterLocalRetention.firstGap(copy.startOffset(), copy.endOffset() + 1) != null;
     }
 }

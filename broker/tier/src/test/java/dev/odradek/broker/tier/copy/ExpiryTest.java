@@ -306,6 +306,21 @@ class ExpiryTest {
     }
 
     @Test
+    void keepsAnUnfinishedCopyUntilAnotherHasReplacedIt() {
+        broker.append(0);
+        RemoteSegment late = broker.addForeign(0, 9, 0, COPY_STARTED);
+        broker.tasks.runForMs(3 * SETTLE_MS);
+        assertThat(broker.segments()).containsExactly(late);
+
+        broker.log().roll();
+        broker.addSegments(1);
+        broker.tasks.runForMs(3 * SETTLE_MS);
+
+        broker.assertRemote("0-9", "10-19");
+        assertThat(broker.store.ids()).doesNotContain(late.id());
+    }
+
+    @Test
     void keepsACopyThatItsWriterFinishesAfterTheTakeover() {
         broker.append(0);
         RemoteSegment late = broker.addForeign(0, 9, 0, COPY_STARTED);

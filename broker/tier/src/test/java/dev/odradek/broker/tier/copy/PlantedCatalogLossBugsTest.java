@@ -20,17 +20,8 @@ class PlantedCatalogLossBugsTest extends PlantedBugSuite {
                             .describedAs(
                                     "a copy whose completion the catalog has lost counts as abandoned")
                             .plantedBy(
-                                    dropCall("broker.tier.copy.Expirer", "isReliedOn", "firstGap"))
-                            .foundBy(CatalogLossSchedule.ONLY_COPY_KEPT, 2, BUILD),
-                    bug(50, "COPY_DELETED_BEFORE_ITS_LOCAL_SEGMENT")
-                            .describedAs(
-                                    "a copy counts as abandoned although local retention relies on it")
-                            .plantedBy(
-                                    dropCall(
-                                            "broker.tier.copy.Expirer",
-                                            "isReliedOn",
-                                            "lastTieredOffset"))
-                            .foundBy(CatalogLossSchedule.ONLY_COPY_KEPT, 8, BUILD));
+                                    dropCall("broker.tier.copy.Expirer", "mayBeNeeded", "firstGap"))
+                            .foundBy(CatalogLossSchedule.ONLY_COPY_KEPT, 2, BUILD));
 
     private static final List<PlantedBug> IN_SEARCHES =
             List.of(
