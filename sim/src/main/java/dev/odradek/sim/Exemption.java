@@ -118,6 +118,10 @@ public enum Exemption {
             "a share-partition after a permitted loss of its records or dead letters",
             "An offset no longer identifies one record. No record may be skipped all the same"),
 
+    LOST_RECORD_RETURNED(
+            "NoRecordSkipped",
+            "A record that one unclean election has lost and another has brought back",
+            "Its loss was permitted, and the group may have settled it, or the record that had its offset meanwhile"),
     DEAD_LETTERS_WERE_DISABLED(
             "DeadLetterAtLeastOnce",
             "A record that was never ARCHIVING, in a run that has disabled dead-letter topics",

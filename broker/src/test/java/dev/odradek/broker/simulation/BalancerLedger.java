@@ -16,6 +16,7 @@ import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.metadata.ConfigRecord;
 import dev.odradek.wire.metadata.PartitionChangeRecord;
 import dev.odradek.wire.metadata.PartitionRecord;
+import dev.odradek.wire.metadata.TopicRecord;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -131,6 +132,7 @@ final class BalancerLedger {
         demotions.onChange(change);
         switch (change.record()) {
             case PartitionChangeRecord record -> onPartitionChange(record, change);
+            case TopicRecord record -> moves.onTopicCreated(record.name());
             case PartitionRecord record -> {
                 BrokerStates states = states(image, change.latestMs());
                 moves.onNewPartition(record.replicas(), states);

@@ -98,6 +98,12 @@ final class Lineage {
         return terms.isEmpty() ? -1 : terms.lastEntry().getValue().epochs.epochForOffset(offset);
     }
 
+    /// Whether the newest leader has a record at this offset that a leader since its write lacked.
+    boolean hasReturned(long offset) {
+        return terms.tailMap(epochAt(offset), false).values().stream()
+                .anyMatch(term -> term.sharedWith(terms.lastEntry().getValue()) <= offset);
+    }
+
     /// Whether a leader's record at this offset was missing on its successor.
     ///
     /// @param changes selects the pairs of leader and successor

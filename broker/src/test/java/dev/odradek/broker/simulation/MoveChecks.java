@@ -84,6 +84,11 @@ final class MoveChecks {
         return lastMoveMs;
     }
 
+    void onTopicCreated(String name) {
+        running.keySet().removeIf(each -> each.topic().equals(name));
+        moved.removeIf(each -> each.topic().equals(name));
+    }
+
     void onSettingsChange() {
         moved.clear();
     }

@@ -60,6 +60,7 @@ final class ReplicationLedger {
         private long logStart;
         private long logEnd;
         private long highWatermark;
+        private long committed;
         // The highest high watermark so far, and whether the log was empty when it last had it.
         private long peak;
         private boolean wasEmptyAtPeak;
@@ -195,6 +196,7 @@ final class ReplicationLedger {
                 seen.copies = copies;
                 inspect(node, partition, seen, highWatermark);
                 seen.highWatermark = highWatermark;
+                seen.committed = seen.known.lineage.committed();
                 seen.leadership = leadership;
             }
             if (highWatermark >= seen.peak) {
@@ -321,7 +323,8 @@ final class ReplicationLedger {
                     if (isReplicaOf(copy, partition) && !isLater(copy, leading)) {
                         // An earlier process may have flushed these records after its checkpoint.
                         boolean wasCommittedEarlier =
-                                partition.log().highWatermark() == seen.highWatermark
+                                (partition.log().highWatermark() == seen.highWatermark
+                                                || committed <= seen.committed)
                                         && copy.log()
                                                 .maintenance()
                                                 .hasUnflushedFromEarlierProcess();

@@ -302,8 +302,6 @@ final class ShareFetcher {
                     cursor.open(scanner.batch());
                     while (cursor.next()) {
                         values.add(cursor.offset());
-                        history.of(partition)
-                                .writtenIn(cursor.offset(), scanner.batch().partitionLeaderEpoch());
                         if (scanner.batch().isControl()) {
                             history.outcomes(partition).markerAt(cursor.offset());
                         } else {

@@ -85,7 +85,8 @@ final class ShareWorkload implements Workload {
         } else if (Exemption.SHARE_OFFSETS_REUSED.appliesIf(
                 Topics.NAMES.contains(topic) || topic.equals(DeadLetterWork.TOPIC))) {
             Lineage lineage = cluster.durability.of(partition).orElseThrow().lineage;
-            histories.forEach(each -> each.of(partition).truncatedTo(fromOffset, lineage::epochAt));
+            histories.forEach(
+                    each -> each.of(partition).truncatedTo(fromOffset, lineage::hasReturned));
             abandonDeadLetters();
         }
     }

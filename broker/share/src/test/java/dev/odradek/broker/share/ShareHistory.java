@@ -5,12 +5,10 @@ import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
-import java.util.function.LongToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Records the deliveries and acknowledgements that the members of a share group observed on one
@@ -26,9 +24,7 @@ public final class ShareHistory {
     private final Map<Long, RecordHistory> records = new HashMap<>();
     private final List<PossibleConflict> conflicts = new ArrayList<>();
     private final List<Long> lostAtMs = new ArrayList<>();
-    private final Map<Long, Integer> batchEpochs = new HashMap<>();
-    private final Set<RecordId> settledAndLost = new HashSet<>();
-    private LongToIntFunction epochInLog = _ -> -1;
+    private LongPredicate hasReturned = _ -> false;
     private long firstUnsettled;
     private long end;
     private boolean hasStarted;
@@ -78,8 +74,6 @@ public final class ShareHistory {
             return epochMin == epochMax && other.epochMin == epochMin && other.epochMax == epochMax;
         }
     }
-
-    private record RecordId(long offset, int epoch) {}
 
     private static final class RecordHistory {
         private @Nullable Exchange holder;
@@ -138,24 +132,13 @@ public final class ShareHistory {
     /// Records that the log has lost the records from `offset` on. Their successors must be
     /// delivered.
     ///
-    /// @param epochAt returns the leader epoch of the current record at an offset. Another unclean
-    ///   election can bring a lost record back, which stays settled.
-    public void truncatedTo(long offset, LongToIntFunction epochAt) {
-        epochInLog = epochAt;
-        batchEpochs.forEach((each, epoch) -> {
-            if (each >= offset && records.containsKey(each) && isDone(each)) {
-                settledAndLost.add(new RecordId(each, epoch));
-            }
-        });
+    /// @param returned matches the offsets whose lost record another election has brought back
+    public void truncatedTo(long offset, LongPredicate returned) {
+        hasReturned = returned;
         isTruncated = true;
         records.keySet().removeIf(each -> each >= offset);
         firstUnsettled = Math.min(firstUnsettled, Math.max(offset, firstExpected));
         end = Math.min(end, offset);
-    }
-
-    /// Records the leader epoch of the batch in which a member has found an offset.
-    public void writtenIn(long offset, int epoch) {
-        batchEpochs.put(offset, epoch);
     }
 
     /// Records that a member received the records from `first` to `last`.
@@ -266,8 +249,7 @@ public final class ShareHistory {
     private boolean isDone(long offset) {
         RecordHistory record = records.get(offset);
         if ((record != null && record.maybeSettled)
-                || settledAndLost.contains(
-                        new RecordId(offset, epochInLog.applyAsInt(offset)))) {
+                || Exemption.LOST_RECORD_RETURNED.appliesIf(hasReturned.test(offset))) {
             return true;
         }
 
