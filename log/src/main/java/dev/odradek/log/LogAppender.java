@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /// Appends to a log and rolls its segments. Every call must hold the log's lock.
 ///
-/// [LogFlush] syncs files and directories on a worker thread. The one exception is
-/// [LogFlush#secureFirstSegment].
+/// [LogFlush] syncs files and directories on a worker thread. The exceptions are
+/// [LogFlush#secureFirstSegment] and [LogFlush#secureCompactedSegment].
 final class LogAppender {
     private static final Logger log = LoggerFactory.getLogger(LogAppender.class);
 
@@ -162,6 +162,7 @@ final class LogAppender {
         end.segment().file().ensureCreated();
         end.segment().writeForClose();
         flush.secureFirstSegment();
+        flush.secureCompactedSegment();
         Segment segment = newSegment(baseOffset);
         end.segment().seal();
         state.segments = state.segments.with(segment);

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// continue meanwhile. One flush runs at a time and covers all requests made before it started.
 ///
 /// For the active segment only the records are synced: recovery rebuilds its indexes, because the
-/// segment that contains the checkpointed offset is never trusted. A roll syncs no file, so
+/// segment that contains the checkpointed offset is never trusted. A roll syncs no index, so
 /// [#checkpointOffset] stays inside a segment until a flush has also synced its indexes.
 final class LogFlush {
     private static final long NO_NAME = -1;
@@ -429,6 +429,22 @@ final class LogFlush {
                                 && truncationsAtDurableName == state.truncations);
         if (!isDurable) {
             LoopGuard.allowingForce(() -> disk.syncDirectory(state.directory));
+        }
+    }
+
+    /// Syncs the records of a compacted log's active segment before the next one is created. A
+    /// power failure could otherwise leave a gap between them, which recovery would take for
+    /// compaction.
+    ///
+    /// The caller holds the log's lock.
+    void secureCompactedSegment() throws IOException {
+        if (state.config.compaction().enabled() && recoveryPoint < state.end.offset()) {
+            try {
+                LoopGuard.allowingForce(state.end.segment()::forceRecords);
+            } catch (IOException e) {
+                failed |= !isRecoverable(e);
+                throw e;
+            }
         }
     }
 

@@ -10,10 +10,10 @@ import java.util.List;
 public enum Exemption {
     // Logs
 
-    ROLL_BEFORE_FIRST_FLUSH(
+    ROLL_NEEDS_SYNC(
             "LoopsNeverWait",
-            "A detached append syncs the directory of a log that rolls before its first flush",
-            "The second segment must not exist without the first, and the loop continues on another thread"),
+            "A detached append that rolls a compacted log, or any log before its first flush",
+            "The new segment must not exist without the previous one, and the loop continues on another thread"),
 
     STATE_OF_DELETED_RECORDS(
             "PRODUCERS_MATCH",
@@ -24,11 +24,6 @@ public enum Exemption {
             "PRODUCERS_MATCH",
             "A producer whose last remaining batch was cleaned away before a truncation",
             "No batch is left to rebuild its state from"),
-
-    UNFLUSHED_GAP_IN_COMPACTED_LOG(
-            "RECOVERED_RECORDS_MATCH",
-            "An unflushed batch of a compacted log is missing after a power loss, but later ones are not",
-            "Recovery cannot tell the gap from compaction, and neither can Kafka"),
 
     // Consumer lag
 

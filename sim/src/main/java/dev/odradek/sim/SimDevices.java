@@ -38,7 +38,7 @@ final class SimDevices {
                 task.ownsLoop()
                         || (task.isDetached
                                 && call.isFlush()
-                                && !Exemption.ROLL_BEFORE_FIRST_FLUSH.appliesIf(
+                                && !Exemption.ROLL_NEEDS_SYNC.appliesIf(
                                         LoopGuard.isForceAllowed()));
         if (isForbidden && !task.lane.process.hasEnded()) {
             tasks.runner()

@@ -52,7 +52,7 @@ public final class LoopGuard {
     }
 
     /// Lets a detached call wait for the device, as it may for any write. Only for an operation
-    /// that does not recur with the load, and that the call cannot continue without.
+    /// that occurs at most once per segment, and that the call cannot continue without.
     public static void allowingForce(Force force) throws IOException {
         ScopedValue.where(FORCE_ALLOWED, true)
                 .call(() -> {

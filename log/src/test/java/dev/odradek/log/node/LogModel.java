@@ -2,16 +2,12 @@ package dev.odradek.log.node;
 
 import dev.odradek.log.LogOffsets;
 import dev.odradek.log.epoch.EpochEntry;
-import dev.odradek.sim.Exemption;
 import dev.odradek.sim.ViolationException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A model of what a log must contain, and what it may contain after a crash: the appended batches,
@@ -351,16 +347,8 @@ final class LogModel {
         }
         matched.batches.removeIf(batch -> batch.nextOffset() > foundEnd);
         matched.history.removeIf(batch -> batch.nextOffset() > foundEnd);
-        List<ModelBatch> left = expected(matched, found, offsets, powerCut);
-        Set<Long> leftOffsets = new HashSet<>();
-        left.forEach(batch -> leftOffsets.add(batch.baseOffset()));
-        Version all = matched;
-        Predicate<ModelBatch> isMissing =
-                batch ->
-                        batch.nextOffset() > foundStart
-                                && isLost(batch, all, powerCut)
-                                && !leftOffsets.contains(batch.baseOffset());
-        matched.history.removeIf(isMissing);
+        List<ModelBatch> left = expected(matched, found, offsets);
+
         matched.batches.removeIf(batch -> batch.nextOffset() > foundStart);
         matched.batches.addAll(left);
         current = new Version(matched.batches, matched.history, durableBelow, foundEnd, foundStart);
@@ -404,13 +392,12 @@ final class LogModel {
         String problem = checkOffsets(offsets, current, powerCut);
         return problem != null
                 ? problem
-                : cleaning.findProblem(expected(current, found, offsets, powerCut), found);
+                : cleaning.findProblem(expected(current, found, offsets), found);
     }
 
     /// Returns the batches of a version that must be present. Excludes those that a power loss may
     /// have destroyed, and those that were below the log start offset when the log was cleaned.
-    private List<ModelBatch> expected(
-            Version version, List<ModelBatch> found, LogOffsets offsets, boolean powerCut) {
+    private List<ModelBatch> expected(Version version, List<ModelBatch> found, LogOffsets offsets) {
         List<ModelBatch> batches =
                 within(version.batches, offsets.logStartOffset(), offsets.logEndOffset());
         if (!compacts) {
@@ -422,19 +409,14 @@ final class LogModel {
         for (ModelBatch batch : batches) {
             ModelBatch left = byOffset.get(batch.baseOffset());
             boolean wasDeleted = batch.nextOffset() <= startReached();
-            boolean mayBeMissing = wasDeleted || isLost(batch, version, powerCut);
+
             if (wasDeleted && left != null && left.isRemainderOf(batch)) {
                 expected.add(left);
-            } else if (left != null || !mayBeMissing) {
+            } else if (left != null || !wasDeleted) {
                 expected.add(batch);
             }
         }
         return expected;
-    }
-
-    private boolean isLost(ModelBatch batch, Version version, boolean powerCut) {
-        return Exemption.UNFLUSHED_GAP_IN_COMPACTED_LOG.appliesIf(
-                compacts && powerCut && batch.nextOffset() > version.durableOffset);
     }
 
     /// The offset below which no record of this version may be lost.
@@ -482,7 +464,7 @@ final class LogModel {
         if (foundEnd > version.end()) {
             return "ends at " + foundEnd + ", expected at most " + version.end();
         }
-        List<ModelBatch> expected = expected(version, found, offsets, powerCut);
+        List<ModelBatch> expected = expected(version, found, offsets);
         if (!found.equals(expected)) {
             return "contains " + found + ", expected " + expected;
         }

@@ -33,6 +33,12 @@ final class PlantedLogBugs {
                             .plantedBy(dropCall("log.LogFlush", "forceFiles", "syncDirectory"))
                             .foundBy(FLUSHED_RECORDS_KEPT, 117, LONG)
                             .missedByUnitTests(),
+                    bug(17, "COMPACTED_SEGMENT_NOT_SYNCED")
+                            .describedAs(
+                                    "like KAFKA-3968: a power loss leaves a gap that passes for compaction")
+                            .plantedBy(
+                                    dropCall("log.LogAppender", "rollTo", "secureCompactedSegment"))
+                            .foundBy(RECOVERED_RECORDS_MATCH, 6, BUILD),
                     bug(17, "PARTITION_NAME_NOT_SYNCED")
                             .describedAs(
                                     "KAFKA-3968: a flush does not sync the name of a new log's directory")
