@@ -474,6 +474,7 @@ final class ReplicaFetcher
             // applied.
             paused.pause(partition);
         } else if (partition.beginsWithinBatch(data, outcome)) {
+            charge(partition, records.readableBytes(), data.highWatermark());
             ByteBuf copy = Unpooled.copiedBuffer(records);
             paused.truncateOnWorker(partition, () -> partition.appendFromWithinBatch(data, copy));
         } else if (outcome instanceof AppendOutcome.Rejected rejected) {
@@ -487,14 +488,13 @@ final class ReplicaFetcher
             paused.pause(partition);
         } else {
             partition.onAppendSucceeded();
-            throttle.count(partition.partition().topicPartition(), records.readableBytes());
-            count(partition.partition(), records.readableBytes());
+            charge(partition, records.readableBytes(), data.highWatermark());
             if (reportPosition(partition)) {
                 awaitFlush(partition);
             }
             boolean isLeftBehind = partition.onLeaderHighWatermark(data.highWatermark());
             if (pacer != null) {
-                pace(pacer, partition, records.readableBytes(), data.highWatermark());
+                handOverIfCaughtUp(pacer, partition);
             } else if (isLeftBehind && partition.resumePacing() != null) {
                 exclude(partition);
                 partition.resumePacing().accept(partition);
@@ -504,9 +504,16 @@ final class ReplicaFetcher
         }
     }
 
-    private void pace(
-            FetchPacer pacer, FollowedPartition partition, int sizeBytes, long highWatermark) {
-        pacer.onAppended(partition, sizeBytes, highWatermark);
+    /// Counts fetched records for the throttle, the metrics and the pace.
+    private void charge(FollowedPartition partition, int sizeBytes, long highWatermark) {
+        throttle.count(partition.partition().topicPartition(), sizeBytes);
+        count(partition.partition(), sizeBytes);
+        if (pacer != null) {
+            pacer.onAppended(partition, sizeBytes, highWatermark);
+        }
+    }
+
+    private void handOverIfCaughtUp(FetchPacer pacer, FollowedPartition partition) {
         if (!partition.isBehind()) {
             exclude(partition);
             pacer.onCaughtUp(partition);

@@ -197,6 +197,13 @@ class ReplicationTest {
 
         assertThat(cluster.replica(3, 0).log().firstSegmentBaseOffset()).isEqualTo(1);
         assertThat(cluster.replica(3, 0).log().logStartOffset()).isEqualTo(3);
+        assertThat(
+                        cluster.replica(3, 0)
+                                .meters()
+                                .broker()
+                                .traffic(Traffic.REPLICATION_BYTES_IN)
+                                .count())
+                .isEqualTo(cluster.replica(3, 0).log().sizeBytes());
     }
 
     @Test
