@@ -180,10 +180,13 @@ final class MoveRules {
         return registration.hasLeader() && matches.test(cluster.broker(registration.leader()));
     }
 
-    /// Whether the partition's size is only an estimate, which its leader is about to replace.
+    /// Whether the partition's size is only an estimate or that of a replica outside the ISR, and
+    /// its leader is about to replace it.
     private boolean isSizeAwaited(int partition) {
-        return partitions.sizeBytes[partition] == PartitionTable.UNKNOWN_SIZE
-                && isLedBy(partition, leader -> leader.isAwaited);
+        return isLedBy(partition, leader -> leader.isAwaited)
+                && (partitions.sizeBytes[partition] == PartitionTable.UNKNOWN_SIZE
+                        || partitions.registration(partition).isr().stream()
+                                .allMatch(id -> cluster.broker(id).isAwaited));
     }
 
     private boolean hosts(int partition, ProjectedBroker broker) {

@@ -123,6 +123,17 @@ class RebuildGoalTest {
     }
 
     @Test
+    void doesNotTakeTheSizeFromALaggingReplicaWhileTheLeaderStarts() {
+        cluster.addBrokers(4).addPartition("t", 1, 2, 3).size(GIB).isr = List.of(1, 2);
+        cluster.broker(1).reportsLoad = false;
+        cluster.broker(1).isAwaited = true;
+        kill(2);
+
+        assertThat(obstacle(cluster.plan(), Goal.REBUILD).explanation())
+                .contains("has not reported its size");
+    }
+
+    @Test
     void isNotLimitedByTheSlotsOfTheDeadBroker() {
         cluster.addBrokers(12).addTopic("t", 120, 3, GIB);
         kill(1);
