@@ -259,7 +259,8 @@ final class ClusterNode {
                             .whenComplete((_, failure) -> {
                                 if (failure == null) {
                                     serving = true;
-                                } else {
+                                } else if (!process.equals(closing)) {
+                                    // As in Main, a shutdown may interrupt the startup.
                                     onFatalError(process, failure);
                                 }
                             });

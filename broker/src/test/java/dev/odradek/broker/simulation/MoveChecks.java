@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Checks each change of a partition's replicas that the operator has not requested.
@@ -176,13 +177,19 @@ final class MoveChecks {
             return BalancerEvent.REBUILD_MOVE;
         } else if (leaving.stream().anyMatch(states::isDrained)) {
             return BalancerEvent.DRAIN_MOVE;
-        } else if (states.racks(Replicas.target(move.after()).stream()).size()
-                > states.racks(Replicas.target(move.before()).stream()).size()) {
+        } else if (addsRack(move, _ -> true)
+                || addsRack(move, id -> !states.isLost(move.before(), id))) {
             return BalancerEvent.RACKS_MOVE;
         }
         return leaving.stream().anyMatch(id -> wasFull(move, id))
                 ? BalancerEvent.DISKS_MOVE
                 : BalancerEvent.REPLICAS_MOVE;
+    }
+
+    private static boolean addsRack(Move move, Predicate<Integer> counts) {
+        BrokerStates states = move.states();
+        return states.racks(Replicas.target(move.after()).stream().filter(counts)).size()
+                > states.racks(Replicas.target(move.before()).stream().filter(counts)).size();
     }
 
     private boolean wasFull(Move move, int brokerId) {

@@ -109,10 +109,6 @@ final class RollingUpgrade implements Workload {
         step();
     }
 
-    /// The upgrade goes on in the healed cluster.
-    @Override
-    public void end() {}
-
     @Override
     public void checkRecovered() {
         ViolationException.check(isDone, Timeline.PROGRESS, "the upgrade is unfinished: %s", this);
@@ -121,6 +117,7 @@ final class RollingUpgrade implements Workload {
     private void step() {
         checks.checkUnsentRequests();
         pauseMs -= STEP_MS;
+
         if (pauseMs <= 0) {
             if (!toReplace.isEmpty()) {
                 replace(toReplace.element());
@@ -144,13 +141,22 @@ final class RollingUpgrade implements Workload {
             return;
         }
         // A broker that has never registered cannot hold back an upgrade.
-        if (!cluster.image().brokers().keySet().containsAll(setup.layout.brokerIds())) {
+        if (!cluster.image()
+                .brokers()
+                .keySet()
+                .containsAll(
+                        setup.layout.brokerIds().stream()
+                                .filter(id -> !fleet.isLost(id))
+                                .toList())) {
             return;
         }
         if (node.release().equals(ReleaseProfile.REFERENCE)) {
-            notes.accept("upgrade: " + node + " was replaced");
-            toReplace.remove();
-            pauseBeforeReplacement();
+            // Until it serves, the controller may have the registration of the older release.
+            if (node.isServing()) {
+                notes.accept("upgrade: " + node + " was replaced");
+                toReplace.remove();
+                pauseBeforeReplacement();
+            }
             return;
         }
         node.install(ReleaseProfile.REFERENCE, checks);
