@@ -25,6 +25,9 @@ final class DiskChecks {
     /// directory, and lowers it only by as much as their total has shrunk.
     private static final long FULLNESS_AGE_MS_MAX = 200_000;
 
+    /// The planner remembers the size of a moved partition for a minute, even if it shrinks.
+    private static final long SIZES_AGE_MS_MAX = 60_000 + FIGURES_AGE_MS_MAX;
+
     private final Fleet fleet;
     private final DiskSamples samples;
     private final List<Arrival> arrivals = new ArrayList<>();
@@ -132,11 +135,12 @@ final class DiskChecks {
         long ageMs = directories.size() == 1 ? FIGURES_AGE_MS_MAX : FULLNESS_AGE_MS_MAX;
         List<Sample> recent = recent(timeMs);
         long sinceMs = recent.getLast().timeMs();
+        List<Sample> sizes = samples.recent(timeMs, SIZES_AGE_MS_MAX);
         return samples.recent(timeMs, ageMs).stream()
                 .anyMatch(sample -> {
                     // The planner reserves the rest of a copy that its figures show as unfinished.
                     Sample figures = sample.timeMs() >= sinceMs ? sample : recent.getFirst();
-                    long arrivingBytes = arrivingBytes(brokerId, states.image(), figures, recent);
+                    long arrivingBytes = arrivingBytes(brokerId, states.image(), figures, sizes);
                     return directories.stream()
                             .anyMatch(each ->
                                     sample.roomBytesMin(each, states.settings()) < arrivingBytes);

@@ -133,6 +133,12 @@ final class TierAdmin {
         }
         var catalog = new CatalogReplay(cluster.state);
         for (Replica replica : ledger.replicas()) {
+            // The catalog may also have lost the deletion of records that were given up.
+            long discarded =
+                    Math.min(replica.partition().retainedFrom(), replica.log().highWatermark());
+            if (replica.local().isLeader() && replica.log().logStartOffset() < discarded) {
+                deleteRecords(replica, discarded);
+            }
             if (replica.local().isLeader()
                     && catalog.coverageOf(replica).firstGap() instanceof TierCoverage.Gap gap) {
                 cluster.note("admin: giving up " + gap + " of " + replica);
