@@ -539,6 +539,26 @@ tests:
               runbook_url: docs/operating/balancing.md#when-the-balancer-is-blocked
       - {eval_time: 22m, alertname: OdradekBalancerBlocked, exp_alerts: []}
 
+  - name: moves are stuck under two successive controllers
+    interval: 1m
+    input_series:
+      - *a1
+      - *a3
+      - series: odradek_controller_balancer_stuckmoves{job="kafka", instance="a1"}
+        values: 0 0 4 4 0x8
+      - series: odradek_controller_balancer_stuckmoves{job="controllers", instance="a3"}
+        values: 0x4 4 4 0x5
+    alert_rule_test:
+      - {eval_time: 1m, alertname: OdradekMovesStuck, exp_alerts: []}
+      - eval_time: 2m
+        alertname: OdradekMovesStuck
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster_id: a}
+            exp_annotations:
+              summary: Reassignments or replica moves make no progress.
+              runbook_url: docs/operating/balancing.md#when-a-move-is-stuck
+      - {eval_time: 9m, alertname: OdradekMovesStuck, exp_alerts: []}
+
   # The nodes stop at minutes 5, 10 and 15, each for four minutes. Partitions are under-replicated without a break, and the
   # last node is in sync at minute 20. The controller changes at minute 15.
   - name: a rolling restart fires no alert

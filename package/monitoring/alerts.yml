@@ -267,6 +267,19 @@ groups:
           summary: The balancer cannot heal, drain or balance the cluster without an operator.
           runbook_url: docs/operating/balancing.md#when-the-balancer-is-blocked
 
+      # The controller has already waited for progress, so the alert fires at once.
+      - alert: OdradekMovesStuck
+        expr: |
+          max by (cluster_id) (
+            max_over_time(odradek_controller_balancer_stuckmoves[2m])
+            * on (job, instance) group_left (cluster_id) odradek_node_info
+          ) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: Reassignments or replica moves make no progress.
+          runbook_url: docs/operating/balancing.md#when-a-move-is-stuck
+
   - name: odradek-clients
     rules:
       # The node's labels are dropped, so that the alert continues when the group's coordinator moves.

@@ -15,11 +15,13 @@ public record PlanInput(
         SortedMap<Integer, BrokerLoad> loads,
         BrokerConditions conditions,
         List<RunningDirectoryMove> directoryMoves,
+        StuckMoves stuck,
         BalancerSettings settings,
         PlannerMemory memory,
         long nowMs) {
 
-    public PlanInput withMemory(PlannerMemory newMemory) {
-        return new PlanInput(image, loads, conditions, directoryMoves, settings, newMemory, nowMs);
+    public PlanInput with(PlannerMemory newMemory, StuckMoves newStuck) {
+        return new PlanInput(
+                image, loads, conditions, directoryMoves, newStuck, settings, newMemory, nowMs);
     }
 }

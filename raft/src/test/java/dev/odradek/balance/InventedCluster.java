@@ -422,7 +422,14 @@ public final class InventedCluster {
                         defaults.bytesPerSecond(),
                         defaults.frozenMs());
         return new PlanInput(
-                image(), loads, conditions, List.copyOf(directoryMoves), settings, memory, nowMs);
+                image(),
+                loads,
+                conditions,
+                List.copyOf(directoryMoves),
+                StuckMoves.NONE,
+                settings,
+                memory,
+                nowMs);
     }
 
     /// Returns exact figures of all unfenced brokers that report any.

@@ -10,6 +10,7 @@ import dev.odradek.balance.Plan;
 import dev.odradek.balance.PlanInput;
 import dev.odradek.balance.PlannerMemory;
 import dev.odradek.balance.ReplicaLoad;
+import dev.odradek.balance.StuckMoves;
 import dev.odradek.balance.planner.Planner;
 import dev.odradek.balance.report.ReplicaReport;
 import dev.odradek.balance.report.ReplicaRole;
@@ -116,6 +117,7 @@ public class PlannerBenchmark {
                         loads(image, nowMs),
                         conditions,
                         List.of(),
+                        StuckMoves.NONE,
                         settings,
                         PlannerMemory.EMPTY,
                         nowMs);

@@ -11,6 +11,7 @@ import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.TopicPartition;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,8 @@ final class MoveChecks {
 
     static final int MOVES_PER_BROKER_MAX = 4;
 
+    private static final long STUCK_AFTER_MS = 35_000;
+
     private final RequestedMoves operator;
     private final DiskChecks disks;
     private final EventCounts events;
@@ -38,6 +41,10 @@ final class MoveChecks {
     private final Map<TopicPartition, Epoch> running = new TreeMap<>();
     // The partitions that the present controller has moved since the settings last changed.
     private final Set<TopicPartition> moved = new HashSet<>();
+
+    // The start of each partition's latest reassignment, also an operator's.
+    private final Map<TopicPartition, Long> startedMs = new HashMap<>();
+
     private @Nullable Epoch epoch;
     private long lastMoveMs;
     private Consumer<String> notes = _ -> {};
@@ -117,6 +124,9 @@ final class MoveChecks {
             epoch = change.epoch();
             moved.clear();
         }
+        if (!before.isReassigning()) {
+            startedMs.put(partition, change.earliestMs());
+        }
         var move = new Move(partition, before, after, states, change);
         if (Replicas.target(before).equals(Replicas.target(after))) {
             Epoch started = after.isReassigning() ? null : running.remove(partition);
@@ -173,7 +183,8 @@ final class MoveChecks {
             return Replicas.target(move.before()).stream().anyMatch(states::isDrained)
                     ? BalancerEvent.DRAIN_MOVE
                     : BalancerEvent.LEADERS_MOVE;
-        } else if (leaving.stream().anyMatch(id -> states.isLost(move.before(), id))) {
+        } else if (leaving.stream().anyMatch(id -> states.isLost(move.before(), id))
+                || unblocksRebuild(move)) {
             return BalancerEvent.REBUILD_MOVE;
         } else if (leaving.stream().anyMatch(states::isDrained)) {
             return BalancerEvent.DRAIN_MOVE;
@@ -190,6 +201,21 @@ final class MoveChecks {
         BrokerStates states = move.states();
         return states.racks(Replicas.target(move.after()).stream().filter(counts)).size()
                 > states.racks(Replicas.target(move.before()).stream().filter(counts)).size();
+    }
+
+    /// Whether a move changes a long-running reassignment of a partition that has lost a replica.
+    private boolean unblocksRebuild(Move move) {
+        BrokerStates states = move.states();
+        return move.before().isReassigning()
+                && move.before().replicas().stream()
+                        .anyMatch(id ->
+                                states.isLost(move.before(), id)
+                                        || (states.isFenced(id) && states.isDrained(id)))
+                && mayBeStuck(move.partition(), states);
+    }
+
+    private boolean mayBeStuck(TopicPartition partition, BrokerStates states) {
+        return states.nowMs() - startedMs.getOrDefault(partition, 0L) >= STUCK_AFTER_MS;
     }
 
     private boolean wasFull(Move move, int brokerId) {
@@ -213,10 +239,11 @@ final class MoveChecks {
             events.count(BalancerEvent.MOVE_REDIRECTED);
             move.check(
                     Replicas.target(move.before()).stream()
-                            .anyMatch(id ->
-                                    states.isLost(move.before(), id)
-                                            || states.isDrained(id)
-                                            || wasFull(move, id)),
+                                    .anyMatch(id ->
+                                            states.isLost(move.before(), id)
+                                                    || states.isDrained(id)
+                                                    || wasFull(move, id))
+                            || unblocksRebuild(move),
                     OPERATOR_WINS,
                     "changes a reassignment whose target is usable");
         }
@@ -310,10 +337,11 @@ final class MoveChecks {
         running.keySet().retainAll(partitions.keySet());
         BrokerStates states = move.states();
         boolean rebuilds =
-                move.leaving().stream()
-                        .anyMatch(id ->
-                                states.isLost(move.before(), id)
-                                        || (states.isFenced(id) && states.isDrained(id)));
+                unblocksRebuild(move)
+                        || move.leaving().stream()
+                                .anyMatch(id ->
+                                        states.isLost(move.before(), id)
+                                                || (states.isFenced(id) && states.isDrained(id)));
         int spareSlots =
                 rebuilds && move.partition().topic().equals(InternalTopics.REMOTE_LOG_METADATA)
                         ? 1
@@ -321,6 +349,7 @@ final class MoveChecks {
         for (int id : move.joining()) {
             long count =
                     running.keySet().stream()
+                            .filter(each -> !(rebuilds && mayBeStuck(each, states)))
                             .map(each -> requireNonNull(partitions.get(each)))
                             .filter(each ->
                                     each.addingReplicas().contains(id)

@@ -37,7 +37,7 @@ enum Hindrance {
             "the partition is already being moved. The balancer continues when that move completes or is canceled."),
     STALLED(
             false,
-            "a broker that the move needs is busy with reassignments that wait for a fenced broker. Start the fenced broker, add it to odradek.balancer.drain, or cancel those reassignments."),
+            "a broker that the move needs is busy with reassignments that are stuck or wait for a fenced broker. Repair or start their target, add it to odradek.balancer.drain, or cancel those reassignments."),
     HELD(
             false,
             "an operator recently canceled a reassignment of the partition. The balancer tries again in a few minutes.");

@@ -110,7 +110,9 @@ final class MoveRules {
                 return Hindrance.MOVING;
             }
         }
-        if (changingDirectory.get(partition)) {
+        if (changingDirectory.get(partition)
+                && !(goal == Goal.REBUILD
+                        && cluster.input.stuck().stalls().containsKey(partitions.id(partition)))) {
             return Hindrance.MOVING;
         }
         if (!isEvacuation(goal) && isExcluded(partition)) {

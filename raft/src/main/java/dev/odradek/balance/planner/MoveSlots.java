@@ -2,7 +2,9 @@ package dev.odradek.balance.planner;
 
 import dev.odradek.balance.Goal;
 import dev.odradek.balance.Move;
+import dev.odradek.balance.PartitionId;
 import dev.odradek.balance.RunningDirectoryMove;
+import dev.odradek.balance.StuckMoves;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.PartitionRegistration;
 import java.util.ArrayList;
@@ -18,14 +20,15 @@ import java.util.Set;
 /// and a new replica order none. Copies between two Apache Kafka brokers cannot be paced, so only
 /// one of them runs in the whole cluster.
 ///
-/// A reassignment is stalled if it only waits for fenced brokers, which can last for `dead.ms`. It
-/// copies nothing meanwhile, so a rebuild may use its slots. One more slot is kept for a
+/// A move is stalled if it is [stuck][StuckMoves] or only waits for fenced brokers. It copies
+/// nothing meanwhile, so a rebuild may use its slots. One more slot is kept for a
 /// [prerequisite][Move#isPrerequisite()], because the moves that wait for it may hold all others.
 public final class MoveSlots {
     public static final int PER_BROKER = 4;
 
     private final ClusterImage image;
     private final Set<Integer> paced;
+    private final StuckMoves stuck;
     private final Map<Integer, Integer> used = new HashMap<>();
 
     /// The part of `used` that stalled reassignments hold.
@@ -33,23 +36,30 @@ public final class MoveSlots {
 
     private int unpaced;
 
+    /// The part of `unpaced` that is stuck.
+    private int stuckUnpaced;
+
     /// Starts with all slots free.
     ///
     /// @param paced see [BrokerConditions#paced()]
-    public MoveSlots(ClusterImage image, Set<Integer> paced) {
+    public MoveSlots(ClusterImage image, Set<Integer> paced, StuckMoves stuck) {
         this.image = image;
         this.paced = paced;
+        this.stuck = stuck;
     }
 
     /// Counts the reassignment of `partition`, if one is running.
-    public void occupy(PartitionRegistration partition) {
+    public void occupy(PartitionId id, PartitionRegistration partition) {
         ends(partition).forEach(this::take);
-        countIfStalled(partition, 1);
+        countIfStalled(id, partition, 1);
         unpaced += isUnpaced(partition) ? 1 : 0;
     }
 
     public void occupy(RunningDirectoryMove move) {
         take(move.brokerId());
+        if (stuck.isStuck(move.partition(), move.brokerId())) {
+            stalled.merge(move.brokerId(), 1, Integer::sum);
+        }
     }
 
     /// Takes the slots for `move` if all of them are free.
@@ -77,7 +87,7 @@ public final class MoveSlots {
                         isUnpaced(partition, added, removed) && !isUnpaced(partition));
         if (isTaken) {
             // A stalled reassignment resumes when it is redirected.
-            countIfStalled(partition, -1);
+            countIfStalled(move.partition(), partition, -1);
         }
         return isTaken;
     }
@@ -101,7 +111,8 @@ public final class MoveSlots {
 
     private boolean tryTake(Move move, List<Integer> ends, boolean isUnpaced) {
         int spare = move.isPrerequisite() ? 1 : 0;
-        if ((isUnpaced && unpaced > spare)
+        int ignored = move.goal() == Goal.REBUILD ? stuckUnpaced : 0;
+        if ((isUnpaced && unpaced - ignored > spare)
                 || ends.stream().anyMatch(id -> count(move.goal(), id) >= PER_BROKER + spare)) {
             return false;
         }
@@ -114,10 +125,14 @@ public final class MoveSlots {
         used.merge(brokerId, 1, Integer::sum);
     }
 
-    private void countIfStalled(PartitionRegistration running, int delta) {
+    private void countIfStalled(PartitionId partition, PartitionRegistration running, int delta) {
         List<Integer> adding = running.addingReplicas();
-        if (adding.stream().anyMatch(this::isGone)
-                && adding.stream().allMatch(id -> isGone(id) || running.isr().contains(id))) {
+        boolean isStuck = running.replicas().stream().anyMatch(id -> stuck.isStuck(partition, id));
+        boolean awaitsFenced =
+                adding.stream().anyMatch(this::isGone)
+                        && adding.stream().allMatch(id -> isGone(id) || running.isr().contains(id));
+        stuckUnpaced += isStuck && isUnpaced(running) ? delta : 0;
+        if (isStuck || awaitsFenced) {
             ends(running).forEach(id -> stalled.merge(id, delta, Integer::sum));
         }
     }

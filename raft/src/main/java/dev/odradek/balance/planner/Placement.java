@@ -5,6 +5,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Chooses the broker for a replica that has to move, and the leader of its partition afterwards.
 final class Placement {
+    /// Outweighs everything else, since a copy in a shared rack is better than none.
+    private static final double SUSPECT_COST = 1e9;
+
     /// The cost of each other replica in the target's rack. It outweighs any difference in load.
     private static final double SHARED_RACK_COST = 1e6;
 
@@ -63,6 +66,7 @@ final class Placement {
             wanted--;
             double cost =
                     loadCost(partition, target)
+                            + (target.isSuspect ? SUSPECT_COST : 0)
                             + inRack * SHARED_RACK_COST
                             + (isUrgent && !schedule.hasFreeSlot(goal, target) ? WAITING_COST : 0);
             if (cost >= bestCost) {

@@ -2,6 +2,7 @@ package dev.odradek.balance.planner;
 
 import dev.odradek.balance.BrokerLoad;
 import dev.odradek.balance.PlanInput;
+import dev.odradek.balance.StuckMoves;
 import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.wire.codec.Uuid;
 import java.util.List;
@@ -35,6 +36,10 @@ final class ProjectedBroker {
     final boolean isStarting;
     final boolean isPaced;
     final boolean isCordoned;
+
+    /// See [StuckMoves#suspects()].
+    final boolean isSuspect;
+
     final BrokerDisks disks;
 
     final Share bytes;
@@ -73,6 +78,7 @@ final class ProjectedBroker {
         isCordoned = registration != null && !registration.hasUncordonedDirectory();
         isDraining = input.settings().drain().contains(id);
         isSlow = input.conditions().slow().contains(id);
+        isSuspect = input.stuck().suspects().contains(id);
         isAwaited = input.conditions().awaited().contains(id);
         isStarting = input.conditions().starting().contains(id);
         isPaced = input.conditions().paced().contains(id);

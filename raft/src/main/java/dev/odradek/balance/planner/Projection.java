@@ -151,6 +151,11 @@ final class Projection {
         return partitions.registration(partition).isr().contains(broker.id);
     }
 
+    /// Whether the broker's copy of the partition is stuck, and a rebuild may give it up.
+    boolean isReplaceable(int partition, ProjectedBroker broker) {
+        return input.stuck().isReplaceable(partitions.id(partition), broker.id);
+    }
+
     /// Whether the image places the broker's replica in a failed or lost directory.
     boolean isInOfflineDirectory(int partition, ProjectedBroker broker) {
         Uuid directory =

@@ -3,6 +3,7 @@ package dev.odradek.balance.planner;
 import dev.odradek.balance.Goal;
 import dev.odradek.balance.Move;
 import dev.odradek.metadata.DirectoryId;
+import org.jspecify.annotations.Nullable;
 
 /// Replaces the replicas of dead brokers and failed log directories, in partitions with the fewest
 /// in-sync replicas first. Only the remote log metadata comes before them.
@@ -22,10 +23,7 @@ final class RebuildGoal {
     }
 
     void plan() {
-        Redirection.plan(
-                draft,
-                Goal.REBUILD,
-                (partition, broker) -> isLost(partition, broker) ? reason(broker) : null);
+        Redirection.plan(draft, Goal.REBUILD, this::objection);
         int[] damaged =
                 cluster.impaired.stream()
                         .filter(partition -> !draft.rules.isPlanned(partition))
@@ -44,6 +42,33 @@ final class RebuildGoal {
                 draft.schedule.reassign(Goal.REBUILD, partition, copies, reason(lost.getFirst()));
             }
         }
+    }
+
+    private @Nullable String objection(int partition, ProjectedBroker target) {
+        if (isLost(partition, target)) {
+            return reason(target);
+        }
+        return cluster.isReplaceable(partition, target) && holdsUpRebuild(partition)
+                ? "Broker " + target.id + " copies nothing, and the partition has lost a replica."
+                : null;
+    }
+
+    /// Whether the running reassignment keeps a lost replica, or replaces one that a better target
+    /// could take.
+    private boolean holdsUpRebuild(int partition) {
+        return cluster.hasReplica(partition, broker -> isLost(partition, broker))
+                || partitions.registration(partition).removingReplicas().stream()
+                        .map(cluster::broker)
+                        .anyMatch(source ->
+                                isLost(partition, source) && hasBetterTarget(partition, source));
+    }
+
+    private boolean hasBetterTarget(int partition, ProjectedBroker source) {
+        return cluster.brokers.stream()
+                .anyMatch(target ->
+                        !target.isSuspect
+                                && draft.rules.check(Goal.REBUILD, partition, source, target)
+                                        == null);
     }
 
     private double urgency(int partition) {

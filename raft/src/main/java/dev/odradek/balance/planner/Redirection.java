@@ -60,7 +60,8 @@ final class Redirection {
         }
         var choice = draft.placement.choose(goal, partition, source, true);
         ProjectedBroker target = choice.target();
-        if (target != null) {
+        // Two suspects would pass a stuck copy back and forth.
+        if (target != null && !(target.isSuspect && cluster.isReplaceable(partition, unfit))) {
             var copies = List.of(cluster.replace(partition, source, target));
             draft.schedule.reassign(
                     goal,

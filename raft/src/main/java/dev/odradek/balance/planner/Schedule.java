@@ -32,8 +32,13 @@ final class Schedule {
         this.rules = rules;
         this.obstacles = obstacles;
         partitions = cluster.partitions;
-        slots = new MoveSlots(cluster.input.image(), cluster.input.conditions().paced());
-        cluster.impaired.stream().mapToObj(partitions::registration).forEach(slots::occupy);
+        slots =
+                new MoveSlots(
+                        cluster.input.image(),
+                        cluster.input.conditions().paced(),
+                        cluster.input.stuck());
+        cluster.impaired.stream()
+                .forEach(each -> slots.occupy(partitions.id(each), partitions.registration(each)));
         cluster.input.directoryMoves().forEach(slots::occupy);
     }
 

@@ -38,12 +38,20 @@ final class ReplicaChanges {
                     order <= 0 ? reported.get(reportedRow++) : ReplicaReport.removed(partition);
             ReplicaReport after =
                     order >= 0 ? measured.get(measuredRow++) : ReplicaReport.removed(partition);
-            if (before.role() != after.role() || differs(before.load(), after.load())) {
+            if (before.role() != after.role()
+                    || hasCopied(before, after)
+                    || differs(before.load(), after.load())) {
                 changes.add(new Change(after, weight(before.load(), after.load())));
             }
         }
         changes.sort(Comparator.comparingDouble(Change::weight).reversed());
         return changes.stream().map(Change::replica).toList();
+    }
+
+    /// The controller takes a copy whose reported size stays the same for stuck.
+    private static boolean hasCopied(ReplicaReport before, ReplicaReport after) {
+        return after.role() == ReplicaRole.CATCHING_UP
+                && before.load().sizeBytes() != after.load().sizeBytes();
     }
 
     private static boolean differs(ReplicaLoad before, ReplicaLoad after) {

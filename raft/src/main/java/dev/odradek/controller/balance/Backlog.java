@@ -3,6 +3,7 @@ package dev.odradek.controller.balance;
 import dev.odradek.balance.Move;
 import dev.odradek.balance.PartitionId;
 import dev.odradek.balance.PlanInput;
+import dev.odradek.balance.StuckMoves;
 import dev.odradek.balance.planner.MoveSlots;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.controller.balance.directory.DirectoryMoveOrders;
@@ -54,6 +55,7 @@ final class Backlog {
 
     private Iterator<Move> ready = Collections.emptyIterator();
     private Iterator<Move> later = Collections.emptyIterator();
+    private StuckMoves stuck = StuckMoves.NONE;
     private boolean countsSlots;
     private boolean isDiscarded;
 
@@ -92,6 +94,7 @@ final class Backlog {
             return;
         }
         ready = survey.plan().ready().iterator();
+        stuck = survey.stuck();
         spareBytes.putAll(survey.spareBytes());
         unforeseenBytes.forEach(this::spend);
         if (countsSlots) {
@@ -159,13 +162,13 @@ final class Backlog {
     }
 
     private MoveSlots slots(ClusterImage image, DirectoryMoveOrders directoryMoves) {
-        var slots = new MoveSlots(image, input.conditions().paced());
+        var slots = new MoveSlots(image, input.conditions().paced(), stuck);
         directoryMoves.running(image).forEach(slots::occupy);
         for (var ids = reassigning.iterator(); ids.hasNext(); ) {
             PartitionId id = ids.next();
             var partition = image.topics().partition(id.topicId(), id.index());
             if (partition != null && partition.isReassigning()) {
-                slots.occupy(partition);
+                slots.occupy(id, partition);
             } else {
                 ids.remove();
             }

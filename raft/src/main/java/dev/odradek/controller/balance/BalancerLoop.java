@@ -46,6 +46,7 @@ final class BalancerLoop {
     private final Runnable onStatusChange;
     private final MoveStarter starter;
     private final ObstacleLog obstacleLog = new ObstacleLog();
+    private final MoveProgress progress = new MoveProgress();
 
     /// The events that `memory` does not include yet. The worker applies them, because one may
     /// concern thousands of partitions.
@@ -239,7 +240,7 @@ final class BalancerLoop {
                 for (var update : updates) {
                     updated = update.apply(updated);
                 }
-                result = Survey.of(input.withMemory(updated), ownMoves, clock);
+                result = Survey.of(input.with(updated, progress.update(input)), ownMoves, clock);
             } catch (RuntimeException | LinkageError | VirtualMachineError e) {
                 BalancerLog.BUGS.report("planning the balancer's moves", e);
             }
@@ -268,7 +269,7 @@ final class BalancerLoop {
             backlog = moves;
             mayStartMoves = true;
             ledger.countPlan();
-            obstacles = new ArrayList<>(result.plan().obstacles());
+            obstacles = new ArrayList<>(result.obstacles());
             obstacles.addAll(observations.directoryMoves().obstacles(nowMs));
             obstacleLog.log(obstacles, nowMs);
         }

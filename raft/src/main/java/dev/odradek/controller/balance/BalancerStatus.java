@@ -6,6 +6,7 @@ import dev.odradek.balance.Goal;
 import dev.odradek.balance.Move;
 import dev.odradek.balance.Obstacle;
 import dev.odradek.balance.PartitionId;
+import dev.odradek.balance.StuckMoves;
 import dev.odradek.controller.balance.fence.EarlyFenceCounts;
 import dev.odradek.controller.balance.slow.SlownessStatus;
 import dev.odradek.wire.codec.Uuid;
@@ -87,6 +88,11 @@ public record BalancerStatus(
                 planDurationMs);
     }
 
+    /// Returns the number of running moves that make no progress.
+    public long stuckMoves() {
+        return running.stream().filter(move -> move.stall() != null).count();
+    }
+
     /// A move in progress.
     ///
     /// @param goal null if the operator or an earlier controller started the move
@@ -94,6 +100,7 @@ public record BalancerStatus(
     /// @param totalBytes the bytes to copy, or -1 if the size is unknown
     /// @param copiedBytes at most `totalBytes`, or 0 if that is unknown
     /// @param startedMs -1 if `goal` is null
+    /// @param stall null unless the move is stuck
     public record Running(
             String topic,
             PartitionId partition,
@@ -102,7 +109,8 @@ public record BalancerStatus(
             String reason,
             long totalBytes,
             long copiedBytes,
-            long startedMs) {}
+            long startedMs,
+            StuckMoves.@Nullable Stall stall) {}
 
     /// The condition and the figures of a broker.
     ///

@@ -7,6 +7,7 @@ import dev.odradek.balance.PartitionId;
 import dev.odradek.balance.PlanInput;
 import dev.odradek.balance.ReplicaLoad;
 import dev.odradek.balance.RunningDirectoryMove;
+import dev.odradek.balance.StuckMoves;
 import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
@@ -90,10 +91,11 @@ final class Census {
             String topic, PartitionId id, Move.Change change, long totalBytes, long copiedBytes) {
         long copied = Math.max(0, copiedBytes);
         MoveLedger.Entry own = ownMoves.get(id);
+        StuckMoves.Stall stall = input.stuck().stalls().get(id);
         running.add(
                 own == null
                         ? new BalancerStatus.Running(
-                                topic, id, change, null, "", totalBytes, copied, -1)
+                                topic, id, change, null, "", totalBytes, copied, -1, stall)
                         : new BalancerStatus.Running(
                                 topic,
                                 id,
@@ -102,7 +104,8 @@ final class Census {
                                 own.move().reason(),
                                 totalBytes,
                                 copied,
-                                own.startedMs()));
+                                own.startedMs(),
+                                stall));
     }
 
     private void countIncoming(PartitionId id, PartitionRegistration partition) {

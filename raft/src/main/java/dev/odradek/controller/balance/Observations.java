@@ -3,6 +3,7 @@ package dev.odradek.controller.balance;
 import dev.odradek.balance.BrokerConditions;
 import dev.odradek.balance.PlanInput;
 import dev.odradek.balance.PlannerMemory;
+import dev.odradek.balance.StuckMoves;
 import dev.odradek.controller.balance.directory.DirectoryMoveOrders;
 import dev.odradek.controller.balance.slow.SlowBrokers;
 import dev.odradek.controller.decision.ClusterView;
@@ -11,7 +12,7 @@ import dev.odradek.controller.decision.ClusterView;
 /// controller's queue.
 record Observations(
         FencedTimes fenced, LoadTable loads, SlowBrokers slow, DirectoryMoveOrders directoryMoves) {
-    /// Returns an immutable snapshot for the planner.
+    /// Returns an immutable snapshot for the planner. The worker adds the stuck moves.
     PlanInput input(ClusterView view, PlannerMemory memory, long nowMs) {
         var image = view.image();
         return new PlanInput(
@@ -24,6 +25,7 @@ record Observations(
                         loads.awaited(image, nowMs),
                         loads.starting(image, nowMs)),
                 directoryMoves.running(image),
+                StuckMoves.NONE,
                 view.balancer(),
                 memory,
                 nowMs);

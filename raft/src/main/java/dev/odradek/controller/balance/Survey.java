@@ -1,9 +1,11 @@
 package dev.odradek.controller.balance;
 
 import dev.odradek.balance.Move;
+import dev.odradek.balance.Obstacle;
 import dev.odradek.balance.PartitionId;
 import dev.odradek.balance.Plan;
 import dev.odradek.balance.PlanInput;
+import dev.odradek.balance.StuckMoves;
 import dev.odradek.balance.planner.Planner;
 import dev.odradek.base.time.Clock;
 import java.util.List;
@@ -14,12 +16,15 @@ import java.util.stream.Stream;
 /// worker, and is immutable.
 ///
 /// @param planned the plan's ready and later moves
+/// @param obstacles those of the stuck moves and of the plan
 /// @param spareBytes the bytes that each broker can receive beyond the running and the ready moves,
 ///   in whichever directory; a broker of unknown capacity has no entry
 record Survey(
         Plan plan,
         List<Move> planned,
         List<BalancerStatus.Running> running,
+        StuckMoves stuck,
+        List<Obstacle> obstacles,
         List<BalancerStatus.Broker> brokers,
         Map<Integer, Long> spareBytes,
         long plannedMs,
@@ -35,6 +40,11 @@ record Survey(
                 plan,
                 List.copyOf(Stream.concat(plan.ready().stream(), plan.later().stream()).toList()),
                 List.copyOf(census.running()),
+                input.stuck(),
+                Stream.concat(
+                                StallObstacles.of(input.stuck(), census.running()).stream(),
+                                plan.obstacles().stream())
+                        .toList(),
                 List.copyOf(census.brokers()),
                 census.spareBytes(plan.ready()),
                 input.nowMs(),

@@ -42,6 +42,9 @@ final class BalancedCluster {
     /// The size of the files on each broker's disk that are not replicas.
     final Map<Integer, Long> foreignBytes = new HashMap<>();
 
+    /// The size of the replicas outside the ISR, by partition index.
+    final Map<Integer, Long> copiedBytes = new HashMap<>();
+
     long replicaBytes = 1_000;
     boolean reportsFigures = true;
     private long reports;
@@ -113,6 +116,13 @@ final class BalancedCluster {
                                                     ? ReplicaRole.LEADER
                                                     : ReplicaRole.FOLLOWER,
                                             new ReplicaLoad(replicaBytes, 0, 0)));
+                        } else if (partition.replicas().contains(id)
+                                && copiedBytes.get(index) instanceof Long size) {
+                            replicas.add(
+                                    new ReplicaReport(
+                                            new PartitionId(topic.id(), index),
+                                            ReplicaRole.CATCHING_UP,
+                                            new ReplicaLoad(size, 0, 0)));
                         }
                     });
         }

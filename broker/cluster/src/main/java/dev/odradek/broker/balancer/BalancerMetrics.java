@@ -27,6 +27,7 @@ public final class BalancerMetrics {
         gauge("Mode", now -> now.settings().mode().ordinal());
         gauge("PlannedMoves", now -> now.planned().size());
         gauge("RunningMoves", now -> now.running().size());
+        gauge("StuckMoves", BalancerStatus::stuckMoves);
         gauge("RemainingBytes", BalancerMetrics::remainingBytes);
         gauge("Obstacles", now -> now.obstacles().size() + now.problems().size());
         gauge("ObstaclesNeedingOperator", BalancerMetrics::obstaclesNeedingOperator);

@@ -59,6 +59,7 @@ final class StatusJson {
 
     private void totals(JsonText json) {
         json.field("runningMoves", status.running().size())
+                .field("stuckMoves", status.stuckMoves())
                 .field("plannedMoves", status.planned().size())
                 .field("remainingBytes", BalancerMetrics.remainingBytes(status))
                 .field("finishedMoves", status.counters().finished())
@@ -132,6 +133,7 @@ final class StatusJson {
         json.field("bytes", known(move.totalBytes()))
                 .field("copiedBytes", move.copiedBytes())
                 .field("runningForMs", age(move.startedMs()))
+                .field("stuckForMs", move.stall() == null ? null : age(move.stall().sinceMs()))
                 .field("goal", word(move.goal()))
                 .field("reason", move.goal() == null ? null : move.reason());
     }
