@@ -36,6 +36,8 @@ public final class RecordDecoders {
         if (internal != null) {
             return internal;
         }
-        return registry == null ? Decoding.NONE : new RegistryDecoding(registry, clock, timeoutMs);
+        return registry == null
+                ? Decoding.NONE
+                : new RegistryDecoding(registry, clock, timeoutMs, topic);
     }
 }

@@ -7,6 +7,7 @@ import dev.odradek.broker.console.registry.Lookup;
 import dev.odradek.broker.console.registry.Lookup.Found;
 import dev.odradek.broker.console.registry.Lookup.Missing;
 import dev.odradek.broker.console.registry.Lookup.Unavailable;
+import dev.odradek.broker.console.registry.SchemaKey;
 import dev.odradek.broker.console.registry.SchemaRegistry;
 import java.nio.ByteBuffer;
 import java.util.concurrent.ExecutionException;
@@ -28,16 +29,20 @@ final class RegistryDecoding implements Decoding {
     private final SchemaRegistry registry;
     private final Clock clock;
     private final int timeoutMs;
+    private final String keySubject;
+    private final String valueSubject;
     private long waitedNanos;
     private int misses;
 
     /// The reason why this request starts no more lookups.
     private @Nullable Unavailable stopped;
 
-    RegistryDecoding(SchemaRegistry registry, Clock clock, int timeoutMs) {
+    RegistryDecoding(SchemaRegistry registry, Clock clock, int timeoutMs, String topic) {
         this.registry = registry;
         this.clock = clock;
         this.timeoutMs = timeoutMs;
+        this.keySubject = topic + "-key";
+        this.valueSubject = topic + "-value";
     }
 
     @Override
@@ -47,15 +52,15 @@ final class RegistryDecoding implements Decoding {
 
     @Override
     public @Nullable Decoded key(byte[] key) {
-        return decode(key);
+        return decode(key, keySubject);
     }
 
     @Override
     public @Nullable Decoded value(byte @Nullable [] key, byte[] value) {
-        return decode(value);
+        return decode(value, valueSubject);
     }
 
-    private @Nullable Decoded decode(byte[] data) {
+    private @Nullable Decoded decode(byte[] data, String subject) {
         if (data.length < HEADER_BYTES || data[0] != 0) {
             return null;
         }
@@ -64,7 +69,7 @@ final class RegistryDecoding implements Decoding {
         if (id <= 0) {
             return null;
         }
-        return switch (find(id)) {
+        return switch (find(new SchemaKey(id, subject))) {
             case Found schema -> decode(data, id, schema);
             case Missing(String reason) -> new Decoded(Decoded.UNKNOWN_FORMAT, id, null, reason);
             case Unavailable(String reason) ->
@@ -83,15 +88,15 @@ final class RegistryDecoding implements Decoding {
         return Decoded.of(schema.format(), id, data, out -> reader.read(data, HEADER_BYTES, out));
     }
 
-    private Lookup find(int id) {
-        Lookup known = registry.cached(id);
+    private Lookup find(SchemaKey key) {
+        Lookup known = registry.cached(key);
         if (known != null) {
             return known;
         }
         if (stopped != null) {
             return stopped;
         }
-        Lookup outcome = await(id);
+        Lookup outcome = await(key);
         if (outcome instanceof Unavailable failure) {
             stopped = failure;
         } else if (outcome instanceof Missing && ++misses == MISSES_MAX) {
@@ -104,11 +109,11 @@ final class RegistryDecoding implements Decoding {
         return outcome;
     }
 
-    private Lookup await(int id) {
+    private Lookup await(SchemaKey key) {
         long startNanos = clock.nanoTime();
         try {
             long leftNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMs) - waitedNanos;
-            return registry.lookUp(id).get(leftNanos, TimeUnit.NANOSECONDS);
+            return registry.lookUp(key).get(leftNanos, TimeUnit.NANOSECONDS);
         } catch (TimeoutException _) {
             return new Unavailable(
                     "The schema registry did not respond within " + timeoutMs + " ms");

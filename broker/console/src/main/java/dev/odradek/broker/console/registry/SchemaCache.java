@@ -15,7 +15,7 @@ final class SchemaCache {
     private final Clock clock;
     private final long lifetimeMs;
     private final int weightMax;
-    private final LinkedHashMap<Integer, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
+    private final LinkedHashMap<SchemaKey, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
     private int weight;
 
     SchemaCache(Clock clock, long lifetimeMs, int weightMax) {
@@ -24,14 +24,14 @@ final class SchemaCache {
         this.weightMax = weightMax;
     }
 
-    synchronized @Nullable Lookup get(int id) {
-        Entry entry = entries.get(id);
+    synchronized @Nullable Lookup get(SchemaKey key) {
+        Entry entry = entries.get(key);
         return entry == null || clock.monotonicMs() >= entry.expiresAtMs() ? null : entry.lookup();
     }
 
-    synchronized void put(int id, Lookup lookup, int entryWeight) {
+    synchronized void put(SchemaKey key, Lookup lookup, int entryWeight) {
         Entry replaced =
-                entries.put(id, new Entry(lookup, entryWeight, clock.monotonicMs() + lifetimeMs));
+                entries.put(key, new Entry(lookup, entryWeight, clock.monotonicMs() + lifetimeMs));
         weight += entryWeight - (replaced == null ? 0 : replaced.weight());
         while (weight > weightMax) {
             weight -= entries.pollFirstEntry().getValue().weight();

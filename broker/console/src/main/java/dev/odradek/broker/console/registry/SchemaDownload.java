@@ -10,6 +10,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Downloads one schema and, recursively, the schemas that it refers to.
 final class SchemaDownload {
@@ -18,11 +21,21 @@ final class SchemaDownload {
     /// The maximum size of a schema together with its references.
     static final int CHARS_MAX = 1024 * 1024;
 
+    /// The prefix of a subject that names its context, as in `:.staging:orders-value`.
+    private static final Pattern CONTEXT = Pattern.compile(":\\.[^:]*:");
+
     private record Reference(String name, String subject, long version) {
+        /// A subject without a context is in that of the schema that refers to it.
+        Reference inContextOf(String referrer) {
+            Matcher context = CONTEXT.matcher(referrer);
+            return context.lookingAt() && !CONTEXT.matcher(subject).lookingAt()
+                    ? new Reference(name, context.group() + subject, version)
+                    : this;
+        }
+
         /// Records keep referring to versions that were soft-deleted.
         String path() {
-            return "/subjects/%s/versions/%s?deleted=true"
-                    .formatted(URLEncoder.encode(subject, UTF_8).replace("+", "%20"), version);
+            return "/subjects/%s/versions/%s?deleted=true".formatted(encode(subject), version);
         }
 
         @Override
@@ -33,18 +46,19 @@ final class SchemaDownload {
 
     private final RegistryClient client;
     private final List<Source> sources = new ArrayList<>();
-    private final Set<Reference> started = new HashSet<>();
-    private final Set<Reference> finished = new HashSet<>();
+    private final Set<String> names = new HashSet<>();
+    private final Set<Reference> unfinished = new HashSet<>();
     private int sizeChars;
 
     private SchemaDownload(RegistryClient client) {
         this.client = client;
     }
 
-    static Lookup run(RegistryClient client, SchemaCompilers compilers, int id)
+    static Lookup run(RegistryClient client, SchemaCompilers compilers, SchemaKey key)
             throws RegistryException {
+        int id = key.id();
         try {
-            Map<String, Object> response = client.get("/schemas/ids/" + id);
+            Map<String, Object> response = find(client, key);
             if (response == null) {
                 return new Lookup.Missing("The schema registry has no schema with ID " + id);
             }
@@ -52,12 +66,25 @@ final class SchemaDownload {
             var download = new SchemaDownload(client);
             // JSON is readable without its schema.
             if (type != SchemaType.JSON) {
-                download.add("schema " + id, response);
+                download.add("schema " + id, key.subject(), response);
             }
             return new Lookup.Found(type, List.copyOf(download.sources), compilers.of(type));
         } catch (DecodingException e) {
             return new Lookup.Missing("Schema " + id + " cannot be downloaded: " + e.reason());
         }
+    }
+
+    /// The subject lacks the schema if the producer names subjects differently, or if the record
+    /// was copied from another topic. The default context then applies.
+    private static @Nullable Map<String, Object> find(RegistryClient client, SchemaKey key)
+            throws RegistryException {
+        String path = "/schemas/ids/" + key.id();
+        Map<String, Object> response = client.get(path + "?subject=" + encode(key.subject()));
+        return response == null ? client.get(path) : response;
+    }
+
+    private static String encode(String subject) {
+        return URLEncoder.encode(subject, UTF_8).replace("+", "%20");
     }
 
     /// Registries omit the type of Avro schemas.
@@ -70,7 +97,8 @@ final class SchemaDownload {
         }
     }
 
-    private void add(String name, Map<String, Object> response) throws RegistryException {
+    private void add(String name, String subject, Map<String, Object> response)
+            throws RegistryException {
         if (!(response.get("schema") instanceof String text)) {
             throw new DecodingException("the response contains no schema");
         }
@@ -78,26 +106,30 @@ final class SchemaDownload {
         if (sizeChars > CHARS_MAX) {
             throw new DecodingException("it exceeds " + CHARS_MAX + " characters");
         }
+        String referrer = response.get("subject") instanceof String qualified ? qualified : subject;
         for (Reference reference : references(response)) {
-            follow(reference);
+            follow(reference.inContextOf(referrer));
         }
         sources.add(new Source(name, text));
     }
 
+    /// Only the first reference of each name counts, even if later ones have other versions,
+    /// because the serializers write records that way. Source: Confluent AbstractSchemaProvider.
     private void follow(Reference reference) throws RegistryException {
-        if (finished.contains(reference)) {
-            return;
-        }
-        if (!started.add(reference)) {
+        if (unfinished.contains(reference)) {
             throw new DecodingException("its references form a cycle through " + reference);
         }
-        checkReferenceCount(started.size());
+        if (!names.add(reference.name())) {
+            return;
+        }
+        checkReferenceCount(names.size());
         Map<String, Object> response = client.get(reference.path());
         if (response == null) {
             throw new DecodingException("it refers to " + reference + ", which does not exist");
         }
-        add(reference.name(), response);
-        finished.add(reference);
+        unfinished.add(reference);
+        add(reference.name(), reference.subject(), response);
+        unfinished.remove(reference);
     }
 
     private static List<Reference> references(Map<String, Object> response) {

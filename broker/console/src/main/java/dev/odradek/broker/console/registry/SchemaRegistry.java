@@ -13,8 +13,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/// Looks up schemas by ID in the background, and caches the outcomes. Concurrent lookups of one ID
-/// share a download. After a failure of the registry, no download starts for [#OUTAGE_MS].
+/// Looks up schemas in the background, and caches the outcomes. Concurrent lookups of one key share
+/// a download. After a failure of the registry, no download starts for [#OUTAGE_MS].
 ///
 /// Thread-safe.
 public final class SchemaRegistry {
@@ -44,7 +44,7 @@ public final class SchemaRegistry {
     /// Separate from [#found], so that binary data that only resembles IDs evicts no schemas.
     private final SchemaCache missing;
 
-    private final Map<Integer, CompletableFuture<Lookup>> pending = new ConcurrentHashMap<>();
+    private final Map<SchemaKey, CompletableFuture<Lookup>> pending = new ConcurrentHashMap<>();
     private volatile @Nullable Outage outage;
 
     public SchemaRegistry(BrokerConfig config, Disk disk, Clock clock, WorkerPool downloads) {
@@ -56,11 +56,11 @@ public final class SchemaRegistry {
         this.missing = new SchemaCache(clock, MISSING_MS, MISSING_MAX);
     }
 
-    /// Returns the outcome for an ID if it is known without a request to the registry.
-    public @Nullable Lookup cached(int id) {
-        Lookup known = found.get(id);
+    /// Returns the outcome for a key if it is known without a request to the registry.
+    public @Nullable Lookup cached(SchemaKey key) {
+        Lookup known = found.get(key);
         if (known == null) {
-            known = missing.get(id);
+            known = missing.get(key);
         }
         Outage last = outage;
         return known == null && last != null && clock.monotonicMs() < last.untilMs()
@@ -69,41 +69,41 @@ public final class SchemaRegistry {
     }
 
     /// Starts or joins the download of a schema. The future never completes exceptionally.
-    public CompletableFuture<Lookup> lookUp(int id) {
+    public CompletableFuture<Lookup> lookUp(SchemaKey key) {
         if (pending.size() >= PENDING_MAX) {
             return CompletableFuture.completedFuture(
                     new Unavailable("Too many lookups are waiting for the schema registry"));
         }
         var result = new CompletableFuture<Lookup>();
-        CompletableFuture<Lookup> running = pending.putIfAbsent(id, result);
+        CompletableFuture<Lookup> running = pending.putIfAbsent(key, result);
         if (running != null) {
             return running;
         }
-        if (!downloads.tryExecute(() -> finish(id, download(id)))) {
-            finish(id, new Unavailable("The node is shutting down"));
+        if (!downloads.tryExecute(() -> finish(key, download(key)))) {
+            finish(key, new Unavailable("The node is shutting down"));
         }
         return result;
     }
 
-    private void finish(int id, Lookup outcome) {
-        CompletableFuture<Lookup> result = pending.remove(id);
+    private void finish(SchemaKey key, Lookup outcome) {
+        CompletableFuture<Lookup> result = pending.remove(key);
         if (result != null) {
             result.complete(outcome);
         }
     }
 
-    private Lookup download(int id) {
+    private Lookup download(SchemaKey key) {
         // The registry may have failed while this task was queued.
-        Lookup known = cached(id);
+        Lookup known = cached(key);
         if (known != null) {
             return known;
         }
         try {
-            Lookup outcome = SchemaDownload.run(client, compilers, id);
+            Lookup outcome = SchemaDownload.run(client, compilers, key);
             if (outcome instanceof Found schema) {
-                found.put(id, schema, ENTRY_CHARS + schema.sizeChars());
+                found.put(key, schema, ENTRY_CHARS + schema.sizeChars());
             } else {
-                missing.put(id, outcome, 1);
+                missing.put(key, outcome, 1);
             }
             return outcome;
         } catch (RegistryException e) {

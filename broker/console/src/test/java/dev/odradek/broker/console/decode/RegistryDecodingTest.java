@@ -11,11 +11,13 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.logging.Level;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -129,7 +131,7 @@ class RegistryDecodingTest {
     void limitsTheLookupsOfUnknownIds() {
         assertThat(errors(decoders, 1000, 10_000))
                 .anyMatch(error -> error.contains("not looked up"));
-        assertThat(registry.requests()).hasSize(RegistryDecoding.MISSES_MAX);
+        assertThat(Set.copyOf(registry.requests())).hasSize(RegistryDecoding.MISSES_MAX);
         assertThat(decoders.decode(RECORD).json()).isEqualTo("{}");
     }
 
@@ -280,5 +282,45 @@ class RegistryDecodingTest {
     void rejectsTwoKindsOfCredentials() {
         assertThatThrownBy(() -> open("basic.auth.user.info=a:b", "bearer.auth.token=c"))
                 .hasMessageContaining("cannot be set together");
+    }
+
+    @Test
+    void looksUpAnIdForEachSubjectAndThenInTheDefaultContext() {
+        var types = Map.of("subject=a-key", "AVRO", "subject=a-value", "PROTOBUF", "", "JSON");
+        registry.handle(
+                FIRST,
+                exchange -> {
+                    String type =
+                            types.get(Objects.toString(exchange.getRequestURI().getQuery(), ""));
+                    MockRegistry.respond(
+                            exchange,
+                            type == null ? 404 : 200,
+                            type == null ? "{}" : MockRegistry.schema(type, "{}"));
+                });
+
+        assertThat(decoders.begin("a").key(RECORD)).returns("Avro", Decoded::format);
+        assertThat(decoders.begin("a").value(null, RECORD)).returns("Protobuf", Decoded::format);
+        assertThat(decoders.begin("b").value(null, RECORD)).returns("JSON Schema", Decoded::format);
+    }
+
+    @Test
+    void followsTheFirstReferenceOfEachNameInTheContextOfItsReferrer() {
+        registry.put(
+                FIRST,
+                """
+                {"schema":"","subject":":.eu:orders-value","references":[
+                  {"name":"a","subject":"a","version":1},
+                  {"name":"b","subject":"b","version":2},
+                  {"name":"c","subject":":.us:c","version":1}]}
+                """);
+        List<String> paths =
+                Stream.of("eu%3Aa", "eu%3Ab", "us%3Ac")
+                        .map("/subjects/%%3A.%s/versions/1"::formatted)
+                        .toList();
+        paths.forEach(path -> registry.put(path, MockRegistry.schema("AVRO", "")));
+        registry.put(paths.getFirst(), MockRegistry.schema("AVRO", "", "b"));
+
+        assertThat(decoders.decode(RECORD).format()).isEqualTo("Avro");
+        assertThat(registry.requests().stream().skip(1)).isEqualTo(paths);
     }
 }
