@@ -33,10 +33,13 @@ import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.Endpoint;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Console operations that describe the current user and the state of the cluster.
@@ -129,6 +132,8 @@ public final class OverviewApi {
         long version = changes.version();
         ClusterImage image = node.image();
         boolean seesAll = permissions.allowsOnCluster(user, DESCRIBE);
+        Predicate<String> seesListener =
+                name -> seesAll || name.equals(user.connection().listener());
         Counts counts = topics.counts(user, image, seesAll);
         int controllerId = node.context().controllerId();
         NodeUsage nodeUsage = seesAll && !isBrief ? usage.nodes() : null;
@@ -136,7 +141,7 @@ public final class OverviewApi {
                 new JsonObject()
                         .with("changes", version)
                         .with("controllerId", controllerId < 0 ? null : controllerId)
-                        .with("nodes", nodes(image, counts, nodeUsage))
+                        .with("nodes", nodes(image, counts, nodeUsage, seesListener))
                         .with("topics", counts.topics)
                         .with("partitions", counts.partitions)
                         .with("underReplicated", counts.underReplicated)
@@ -150,12 +155,7 @@ public final class OverviewApi {
                         .with(
                                 "listeners",
                                 ClientAddresses.of(
-                                        image,
-                                        node.context().interBrokerListener(),
-                                        name ->
-                                                seesAll
-                                                        || name.equals(
-                                                                user.connection().listener())));
+                                        image, node.context().interBrokerListener(), seesListener));
         if (!isBrief) {
             TopicUsage topicUsage = nodeUsage == null ? usage.topics() : nodeUsage.topics();
             // The totals cover the same topics as the counts.
@@ -172,7 +172,11 @@ public final class OverviewApi {
         return overview;
     }
 
-    private List<JsonObject> nodes(ClusterImage image, Counts counts, @Nullable NodeUsage usage) {
+    private List<JsonObject> nodes(
+            ClusterImage image,
+            Counts counts,
+            @Nullable NodeUsage usage,
+            Predicate<String> seesListener) {
         var ids = new TreeSet<>(image.brokers().keySet());
         ids.addAll(image.controllers().keySet());
         var nodes = new ArrayList<JsonObject>();
@@ -183,12 +187,12 @@ public final class OverviewApi {
             Endpoint address = null;
             if (broker != null) {
                 roles.add("broker");
-                address = address(broker);
+                address = address(broker.endpoints().values(), seesListener);
             }
             if (controller != null) {
                 roles.add("controller");
                 if (address == null) {
-                    address = controller.endpoints().values().stream().findFirst().orElse(null);
+                    address = address(controller.endpoints().values(), seesListener);
                 }
             }
             nodes.add(
@@ -208,10 +212,14 @@ public final class OverviewApi {
         return nodes;
     }
 
-    /// Returns the broker's endpoint on the inter-broker listener, or else its first endpoint.
-    private @Nullable Endpoint address(BrokerRegistration broker) {
-        return broker.endpoint(node.context().interBrokerListener())
-                .orElseGet(() -> broker.endpoints().values().stream().findFirst().orElse(null));
+    /// Returns an endpoint that the user may see, preferring that of the inter-broker listener.
+    private @Nullable Endpoint address(
+            Collection<Endpoint> endpoints, Predicate<String> seesListener) {
+        String interBroker = node.context().interBrokerListener();
+        return endpoints.stream()
+                .filter(each -> seesListener.test(each.listener()))
+                .min(Comparator.comparing(each -> !each.listener().equals(interBroker)))
+                .orElse(null);
     }
 
     private JsonObject self() {
