@@ -318,7 +318,8 @@ class RecordsConsoleTest {
         withTopic(
                 1,
                 (_, browser) -> {
-                    String request = "{'topic':'t','from':'start','cursor':'0:0:5:1:%d'}";
+                    String request =
+                            "{'topic':'t','text':'a','from':'start','cursor':'0:0:5:1:%d'}";
                     Response waiting = browser.post("records/search", request.formatted(0));
                     assertThat(waiting.at("cursor").toString()).matches("0:0:5:1:[1-9]\\d+");
 
@@ -455,6 +456,28 @@ class RecordsConsoleTest {
                                     browser.post("records/search", "{'topic':'t','cursor':'777'}")
                                             .error())
                             .isEqualTo("404 UNKNOWN_TOPIC_OR_PARTITION");
+                });
+    }
+
+    @Test
+    void listsWideTopicInTimestampOrder() throws Exception {
+        int partitions = 130;
+        withTopic(
+                partitions,
+                (node, browser) -> {
+                    var expected = new ArrayList<String>();
+                    long startMs = System.currentTimeMillis();
+                    for (int i = 0; i < 200; i++) {
+                        expected.add("record " + i);
+                        produce(
+                                node,
+                                i < 170 ? i * 7 % partitions : 110,
+                                startMs + i,
+                                expected.getLast());
+                    }
+
+                    assertThat(search(browser, "'limit':40")).isEqualTo(expected.reversed());
+                    assertThat(search(browser, "'limit':40,'from':'start'")).isEqualTo(expected);
                 });
     }
 

@@ -44,6 +44,11 @@ final class FoundRecords {
         return record;
     }
 
+    void clear() {
+        records.clear();
+        bytes = 0;
+    }
+
     List<ScannedRecord> toList() {
         return List.copyOf(records);
     }

@@ -2,6 +2,7 @@ package dev.odradek.broker.console.records;
 
 import dev.odradek.broker.console.json.ConsoleException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 
 /// Fills one page with the next records of several partitions, merged by timestamp.
@@ -16,7 +17,13 @@ final class PageReader {
     /// The scans that may contribute more records.
     private final List<PartitionScan> active;
 
-    PageReader(PartitionLeaders leaders, List<PartitionScan> scans, boolean isBackward, int limit) {
+    private boolean isOrdered = true;
+
+    PageReader(
+            PartitionLeaders leaders,
+            Collection<PartitionScan> scans,
+            boolean isBackward,
+            int limit) {
         this.leaders = leaders;
         this.isBackward = isBackward;
         this.page = new FoundRecords(limit, Scans.RESPONSE_BYTES_MAX);
@@ -26,12 +33,11 @@ final class PageReader {
     /// Returns the records, oldest first.
     ///
     /// @throws ConsoleException if a quota prevents reading any record
-    List<ScannedRecord> read(RecordSelector selector) {
+    List<ScannedRecord> read(BatchReader reader) {
         var deadline = new Deadline(leaders.clock(), PAGE_MS_MAX);
-        var reader = new BatchReader(selector, leaders.clock());
-        boolean isComplete = true;
-        while (isComplete && !page.isFull() && !active.isEmpty()) {
-            isComplete = refill(reader, deadline);
+
+        while (isOrdered && !page.isFull() && !active.isEmpty()) {
+            isOrdered = refill(reader, deadline);
             // The merge must pause when a partition's queue is empty, because that partition's next
             // record may precede those of the others.
             Scans.merge(active, isBackward, page, scan -> !scan.needsFetch());
@@ -43,6 +49,12 @@ final class PageReader {
         }
         List<ScannedRecord> records = TransactionMarkers.resolve(leaders, page.toList());
         return isBackward ? records.reversed() : records;
+    }
+
+    /// False if the deadline or a quota has left partitions unread, whose records may belong on
+    /// this page.
+    boolean isOrdered() {
+        return isOrdered;
     }
 
     /// Fetches until the next record of every partition is known. Partitions that return nothing,
@@ -61,6 +73,7 @@ final class PageReader {
                 return false;
             }
             if (!Scans.fetch(leaders, Scans.nextRound(empty), reader, deadline).isEmpty()) {
+                active.removeAll(Scans.unreadSurplus(active, isBackward, page));
                 patience = patience();
             } else if (patience.hasPassed()) {
                 empty.forEach(scan -> leaders.failAsStalled(scan.partition()));

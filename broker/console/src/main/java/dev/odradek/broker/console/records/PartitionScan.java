@@ -89,6 +89,14 @@ final class PartitionScan {
                 : new OffsetRange(next.from(), until);
     }
 
+    /// Drops the queued records, which count as unread again.
+    void unread() {
+        OffsetRange remaining = remaining();
+        from = remaining.from();
+        until = remaining.until();
+        found.clear();
+    }
+
     /// Only a `read_committed` fetch lists the aborted transactions, and only a `read_uncommitted`
     /// fetch returns records after the last stable offset.
     Fetch nextFetch() {
@@ -233,9 +241,7 @@ final class PartitionScan {
         }
 
         void clear() {
-            while (!records.isEmpty()) {
-                var _ = records.removeFirst();
-            }
+            records.clear();
             droppedUntil = -1;
         }
     }

@@ -70,18 +70,18 @@ public final class RecordBrowser {
                                 limit + 1L,
                                 PartitionScan.FETCH_BYTES_MIN)));
         Map<Integer, Long> origin = positionOf(scans);
-        List<ScannedRecord> records =
-                new PageReader(leaders, scans, isBackward, limit)
-                        .read(
-                                new RecordSelector(
-                                        RecordFilter.NONE, decoding, RecordData.SHOWN_BYTES_MAX));
+        var page = new PageReader(leaders, scans, isBackward, limit);
+        var selector = new RecordSelector(RecordFilter.NONE, decoding, RecordData.SHOWN_BYTES_MAX);
+        List<ScannedRecord> records = page.read(new BatchReader(selector, leaders.clock()));
         if (records.isEmpty()) {
             leaders.requireAny(query.partitions().size());
         }
         Map<Integer, Long> reached = positionOf(scans);
-        return isBackward
-                ? response(records, reached, origin, logs)
-                : response(records, origin, reached, logs);
+        JsonObject response =
+                isBackward
+                        ? response(records, reached, origin, logs)
+                        : response(records, origin, reached, logs);
+        return response.with("unordered", !page.isOrdered());
     }
 
     /// An unavailable partition keeps its requested offset, so that a later page has its records.

@@ -16,7 +16,9 @@ record RecordContent(
     /// The size of a header's JSON syntax and objects, which matters if there are many.
     static final int HEADER_OVERHEAD_BYTES = 64;
 
-    record Header(String key, @Nullable RecordData value) {}
+    /// @param isKeyMalformed whether the stored key is not valid UTF-8, so that `key` differs from
+    ///   it
+    record Header(String key, boolean isKeyMalformed, @Nullable RecordData value) {}
 
     /// The approximate size of the content in memory and in a response.
     long weightBytes() {

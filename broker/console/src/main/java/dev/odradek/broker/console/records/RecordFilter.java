@@ -4,15 +4,15 @@ import dev.odradek.broker.console.decode.Decoded;
 import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.console.json.Input;
 import io.netty.buffer.ByteBuf;
-import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The records that a search looks for.
 ///
-/// @param matcher null to select all records
-record RecordFilter(@Nullable ByteMatcher matcher, Scope scope) {
-    static final RecordFilter NONE = new RecordFilter(null, Scope.ALL);
+/// @param term null to select all records
+record RecordFilter(@Nullable SearchTerm term, Scope scope, Map<Scope, DataFormat> formats) {
+    static final RecordFilter NONE = new RecordFilter(null, Scope.ALL, Map.of());
 
     private static final int TEXT_CHARS_MAX = 256;
 
@@ -27,10 +27,10 @@ record RecordFilter(@Nullable ByteMatcher matcher, Scope scope) {
     /// @param deadline the time at which matching a pattern is abandoned
     /// @throws ConsoleException if the input is invalid
     static RecordFilter parse(Input input, Deadline deadline) {
-        String text = input.textOrNull("text");
-        if (text == null || text.isEmpty()) {
+        if (!hasText(input)) {
             return NONE;
         }
+        String text = input.text("text");
         if (text.length() > TEXT_CHARS_MAX) {
             throw ConsoleException.badRequest(
                     "text must have at most " + TEXT_CHARS_MAX + " characters");
@@ -38,9 +38,21 @@ record RecordFilter(@Nullable ByteMatcher matcher, Scope scope) {
         boolean matchesCase = input.flag("matchCase");
         return new RecordFilter(
                 input.flag("regex")
-                        ? new PatternMatcher(text, matchesCase, deadline)
-                        : new TextMatcher(text, matchesCase),
-                parseScope(input.textOrNull("in")));
+                        ? SearchTerm.ofPattern(text, matchesCase, deadline)
+                        : SearchTerm.ofText(text, matchesCase),
+                parseScope(input.textOrNull("in")),
+                Map.of(
+                        Scope.KEY,
+                        DataFormat.parse(input, "keyAs"),
+                        Scope.VALUE,
+                        DataFormat.parse(input, "valueAs"),
+                        Scope.HEADERS,
+                        DataFormat.parse(input, "headersAs")));
+    }
+
+    static boolean hasText(Input input) {
+        String text = input.textOrNull("text");
+        return text != null && !text.isEmpty();
     }
 
     private static Scope parseScope(@Nullable String name) {
@@ -52,29 +64,31 @@ record RecordFilter(@Nullable ByteMatcher matcher, Scope scope) {
     }
 
     boolean selectsAll() {
-        return matcher == null;
+        return term == null;
     }
 
     boolean covers(Scope part) {
-        return matcher != null && (scope == Scope.ALL || scope == part);
+        return term != null && (scope == Scope.ALL || scope == part);
     }
 
-    /// @param buffer on the heap, as all fetched and decompressed records of the console are
     /// @param sizeBytes negative for null, which never matches
     boolean matches(Scope part, ByteBuf buffer, int at, int sizeBytes) {
-        int from = buffer.arrayOffset() + at;
-        return matcher != null
+
+        return term != null
                 && sizeBytes >= 0
                 && covers(part)
-                && matcher.isFoundIn(buffer.array(), from, from + sizeBytes);
+                && term.isFoundIn(
+                        buffer, at, sizeBytes, formats.getOrDefault(part, DataFormat.AUTO));
+    }
+
+    boolean matchesHeaderName(ByteBuf buffer, int at, int sizeBytes) {
+        return term != null
+                && covers(Scope.HEADERS)
+                && term.isFoundIn(buffer, at, sizeBytes, DataFormat.TEXT);
     }
 
     boolean matches(Scope part, @Nullable Decoded decoded) {
         String json = decoded == null ? null : decoded.json();
-        if (json == null || matcher == null || !covers(part)) {
-            return false;
-        }
-        byte[] bytes = json.getBytes(StandardCharsets.UTF_8);
-        return matcher.isFoundIn(bytes, 0, bytes.length);
+        return json != null && term != null && covers(part) && term.isFoundIn(json);
     }
 }

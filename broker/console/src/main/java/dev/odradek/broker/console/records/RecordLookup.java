@@ -30,13 +30,11 @@ public final class RecordLookup {
                             Scans.queue(1, 1),
                             1,
                             PartitionScan.FETCH_BYTES_MIN);
+            var selector =
+                    new RecordSelector(RecordFilter.NONE, decoding, BatchReader.RECORD_BYTES_MAX);
             List<ScannedRecord> records =
                     new PageReader(leaders, List.of(scan), false, 1)
-                            .read(
-                                    new RecordSelector(
-                                            RecordFilter.NONE,
-                                            decoding,
-                                            BatchReader.RECORD_BYTES_MAX));
+                            .read(new BatchReader(selector, leaders.clock()));
             if (!records.isEmpty()) {
                 return records.getFirst();
             }

@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Produces single records: new ones, and copies of stored ones.
@@ -68,8 +69,18 @@ public final class RecordProducer {
             throw ConsoleException.badRequest(
                     "The record is too large for the console; resend it with a Kafka client");
         }
+        requireExactHeaderKeys(original.content(), content);
         // The record may fit into `max.message.bytes` only when it is compressed.
         return send(user, topic, input, content, original.batch().compression());
+    }
+
+    private static void requireExactHeaderKeys(RecordContent original, RecordContent copy) {
+        Set<String> kept = copy.headers().stream().map(Header::key).collect(Collectors.toSet());
+        if (original.headers().stream()
+                .anyMatch(each -> each.isKeyMalformed() && kept.contains(each.key()))) {
+            throw ConsoleException.badRequest(
+                    "A header name is not valid UTF-8 and cannot be copied; rename or remove that header");
+        }
     }
 
     /// Replaces the parts that the input has. A part that is explicitly null becomes null.
@@ -89,7 +100,7 @@ public final class RecordProducer {
             if (name == null) {
                 throw ConsoleException.badRequest("The key of a header is missing");
             }
-            headers.add(new Header(name, RecordData.parse(header, "value")));
+            headers.add(new Header(name, false, RecordData.parse(header, "value")));
         }
         return headers;
     }

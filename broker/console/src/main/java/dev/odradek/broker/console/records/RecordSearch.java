@@ -16,6 +16,8 @@ import java.util.Set;
 ///
 /// The search runs forward from `offset`, `time` or `from=start`, and otherwise backward from the
 /// end. It covers the records that existed when it began. The partitions take turns.
+///
+/// Without a text, a step is one page of a [PageReader], for topics whose position exceeds a URL.
 public final class RecordSearch {
     private static final long STEP_MS_MAX = 500;
     private static final long STEP_BYTES_MAX = 64L * 1024 * 1024;
@@ -24,6 +26,7 @@ public final class RecordSearch {
     private final Input input;
     private final int limit;
     private final boolean isBackward;
+    private final boolean isListing;
 
     /// The unfinished scans, in the order of their turns.
     private final Set<PartitionScan> scans = new LinkedHashSet<>();
@@ -34,12 +37,16 @@ public final class RecordSearch {
     /// The partitions that are unavailable, which the user can retry later.
     private final List<SearchCursor> skipped = new ArrayList<>();
 
+    /// See [PageReader#isOrdered()].
+    private boolean isUnordered;
+
     /// @throws ConsoleException if the input is invalid
     public RecordSearch(PartitionLeaders leaders, Input input) {
         this.leaders = leaders;
         this.input = input;
         this.limit = input.count("limit", 1, Scans.LIMIT_MAX, Scans.DEFAULT_LIMIT);
         this.isBackward = !input.has("time") && !input.has("offset") && !input.has("from");
+        this.isListing = !RecordFilter.hasText(input);
         if (input.has("from") && !input.text("from").equals("start")) {
             throw ConsoleException.badRequest("from must be start");
         }
@@ -57,22 +64,14 @@ public final class RecordSearch {
                 RecordFilter.parse(input, new Deadline(leaders.clock(), BatchReader.BATCH_MS_MAX));
         var selector = new RecordSelector(filter, decoding, RecordData.SHOWN_BYTES_MAX);
         long offsets = remainingOffsets();
-        var matches = new FoundRecords(limit, Scans.RESPONSE_BYTES_MAX);
-        var deadline = new Deadline(leaders.clock(), STEP_MS_MAX);
         var reader = new BatchReader(selector, leaders.clock());
-        while (!scans.isEmpty()
-                && !matches.isFull()
-                && reader.scannedBytes() < STEP_BYTES_MAX
-                && !deadline.hasPassed()
-                && leaders.throttledMs() == 0) {
-            takeTurn(reader, matches, deadline);
-        }
-        List<ScannedRecord> records = TransactionMarkers.resolve(leaders, matches.toList());
+        List<ScannedRecord> records = isListing ? list(reader) : search(reader);
         return new JsonObject()
                 .with("records", records.stream().map(ScannedRecord::toJson).toList())
                 .with("cursor", SearchCursor.format(scans.stream().map(this::cursorOf).toList()))
                 .with("skippedCursor", SearchCursor.format(skipped))
                 .with("unavailable", leaders.unavailable())
+                .with("unordered", isUnordered)
                 .with("passedOffsets", offsets - remainingOffsets())
                 .with("remainingOffsets", remainingOffsets())
                 .with("scannedRecords", reader.scannedRecords())
@@ -97,7 +96,7 @@ public final class RecordSearch {
                 stalledMs.put(cursor.partition(), cursor.stalledMs());
                 // Small first fetches let many partitions contribute to the first matches.
                 int fetchBytes =
-                        known == null
+                        known == null || isListing
                                 ? PartitionScan.FETCH_BYTES_MIN
                                 : PartitionScan.FETCH_BYTES_MAX;
                 scans.add(
@@ -106,7 +105,9 @@ public final class RecordSearch {
                                 range,
                                 isBackward,
                                 Scans.queue(limit, cursors.size()),
-                                cursor.windowOffsets(),
+                                isListing
+                                        ? Math.ceilDiv(limit, cursors.size()) + 1L
+                                        : cursor.windowOffsets(),
                                 fetchBytes));
             }
         }
@@ -124,9 +125,42 @@ public final class RecordSearch {
                 : ranges;
     }
 
-    /// Fetches for the first scans and moves them to the end of the queue.
-    private void takeTurn(BatchReader reader, FoundRecords matches, Deadline deadline) {
-        List<PartitionScan> round = Scans.nextRound(scans);
+    private List<ScannedRecord> list(BatchReader reader) {
+        var page = new PageReader(leaders, scans, isBackward, limit);
+        List<ScannedRecord> oldestFirst = page.read(reader);
+        isUnordered = !page.isOrdered();
+        removeEndedScans();
+        return isBackward ? oldestFirst.reversed() : oldestFirst;
+    }
+
+    /// Every partition has its turn before matches are taken, so that the first partitions cannot
+    /// fill the page with older ones.
+    private List<ScannedRecord> search(BatchReader reader) {
+        var matches = new FoundRecords(limit, Scans.RESPONSE_BYTES_MAX);
+        var deadline = new Deadline(leaders.clock(), STEP_MS_MAX);
+        while (!scans.isEmpty() && !matches.isFull() && mayFetch(reader, deadline)) {
+            var waiting = new LinkedHashSet<>(scans);
+            while (!waiting.isEmpty() && mayFetch(reader, deadline)) {
+                List<PartitionScan> round = Scans.nextRound(waiting);
+                round.forEach(waiting::remove);
+                takeTurn(round, reader, deadline);
+                var _ = Scans.unreadSurplus(scans, isBackward, matches);
+            }
+            Scans.merge(scans, isBackward, matches, _ -> true);
+            isUnordered = matches.isFull() && !waiting.isEmpty();
+            removeEndedScans();
+        }
+        return TransactionMarkers.resolve(leaders, matches.toList());
+    }
+
+    private boolean mayFetch(BatchReader reader, Deadline deadline) {
+        return reader.scannedBytes() < STEP_BYTES_MAX
+                && !deadline.hasPassed()
+                && leaders.throttledMs() == 0;
+    }
+
+    /// Fetches for some scans and moves them to the end of the queue.
+    private void takeTurn(List<PartitionScan> round, BatchReader reader, Deadline deadline) {
         long startMs = leaders.clock().monotonicMs();
         List<PartitionScan> advanced = Scans.fetch(leaders, round, reader, deadline);
         advanced.forEach(scan -> stalledMs.remove(scan.partition()));
@@ -134,18 +168,23 @@ public final class RecordSearch {
             long waitedMs = leaders.clock().monotonicMs() - startMs;
             round.forEach(scan -> onStall(scan.partition(), waitedMs));
         }
-        Scans.merge(advanced, isBackward, matches, _ -> true);
+
         for (PartitionScan scan : round) {
             // A fetch returns an oversized batch only for its first partition, so a scan that got
             // nothing keeps its place unless it was first.
+            if (advanced.contains(scan) || scan.equals(round.getFirst())) {
+                scans.remove(scan);
+                scans.add(scan);
+            }
+        }
+    }
+
+    private void removeEndedScans() {
+        scans.removeIf(scan -> scan.remaining().size() == 0);
+        for (PartitionScan scan : List.copyOf(scans)) {
             if (leaders.hasFailed(scan.partition())) {
                 scans.remove(scan);
                 skipped.add(SearchCursor.of(scan, 0));
-            } else if (advanced.contains(scan) || scan.equals(round.getFirst())) {
-                scans.remove(scan);
-                if (scan.remaining().size() > 0) {
-                    scans.add(scan);
-                }
             }
         }
     }

@@ -93,8 +93,7 @@ final class RecordSelector {
             int valueBytes = record.headerValueSizeBytes();
             matches =
                     matches
-                            || filter.matches(
-                                    Scope.HEADERS, buffer, record.headerKeyAt(), nameBytes)
+                            || filter.matchesHeaderName(buffer, record.headerKeyAt(), nameBytes)
                             || filter.matches(
                                     Scope.HEADERS, buffer, record.headerValueAt(), valueBytes);
             roomBytes -=
@@ -147,6 +146,11 @@ final class RecordSelector {
                     new RecordContent.Header(
                             buffer.toString(
                                     headerFields[at], headerFields[at + 1], StandardCharsets.UTF_8),
+                            !ByteBufUtil.isText(
+                                    buffer,
+                                    headerFields[at],
+                                    headerFields[at + 1],
+                                    StandardCharsets.UTF_8),
                             RecordData.copyOf(
                                     buffer,
                                     headerFields[at + 2],

@@ -9,6 +9,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /// Operations on the scans of several partitions.
@@ -124,11 +126,7 @@ final class Scans {
             boolean isBackward,
             FoundRecords target,
             Predicate<PartitionScan> proceeds) {
-        Comparator<PartitionScan> oldestFirst =
-                Comparator.comparingLong((PartitionScan scan) -> scan.found().first().timestampMs())
-                        .thenComparingInt(PartitionScan::partition);
-        var heads = new PriorityQueue<>(isBackward ? oldestFirst.reversed() : oldestFirst);
-        scans.stream().filter(scan -> !scan.found().isEmpty()).forEach(heads::add);
+        Queue<PartitionScan> heads = byFirstRecord(scans, isBackward);
         while (!target.isFull() && !heads.isEmpty()) {
             PartitionScan scan = heads.remove();
             target.add(scan.found().removeFirst());
@@ -139,5 +137,29 @@ final class Scans {
                 heads.add(scan);
             }
         }
+    }
+
+    /// Empties and returns the scans that cannot contribute to `target`, because the first records
+    /// of other scans would fill it. Memory therefore does not grow with the number of partitions.
+    static Set<PartitionScan> unreadSurplus(
+            Collection<PartitionScan> scans, boolean isBackward, FoundRecords target) {
+        Queue<PartitionScan> heads = byFirstRecord(scans, isBackward);
+        FoundRecords firsts = target.emptyCopy();
+        while (!firsts.isFull() && !heads.isEmpty()) {
+            firsts.add(heads.remove().found().first());
+        }
+        Set<PartitionScan> surplus = Set.copyOf(heads);
+        surplus.forEach(PartitionScan::unread);
+        return surplus;
+    }
+
+    private static Queue<PartitionScan> byFirstRecord(
+            Collection<PartitionScan> scans, boolean isBackward) {
+        Comparator<PartitionScan> oldestFirst =
+                Comparator.comparingLong((PartitionScan scan) -> scan.found().first().timestampMs())
+                        .thenComparingInt(PartitionScan::partition);
+        var heads = new PriorityQueue<>(isBackward ? oldestFirst.reversed() : oldestFirst);
+        scans.stream().filter(scan -> !scan.found().isEmpty()).forEach(heads::add);
+        return heads;
     }
 }

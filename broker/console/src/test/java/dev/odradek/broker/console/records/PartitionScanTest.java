@@ -13,6 +13,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +60,9 @@ class PartitionScanTest {
 
     @Test
     void pagesThroughCompactedLogsInBothDirections() {
-        var matching = new RecordFilter(new TextMatcher("needle", false), RecordFilter.Scope.ALL);
+        var matching =
+                new RecordFilter(
+                        SearchTerm.ofText("needle", false), RecordFilter.Scope.ALL, Map.of());
         Seeds.forEach(
                 RUNS,
                 seed -> {

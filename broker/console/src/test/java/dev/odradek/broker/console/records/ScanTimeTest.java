@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /// Tests the time limits of a search, with a matcher that takes 100 ms for each record.
@@ -28,7 +29,12 @@ class ScanTimeTest {
                 };
         var selector =
                 new RecordSelector(
-                        new RecordFilter(slow, RecordFilter.Scope.VALUE), Decoding.NONE, 1024);
+                        new RecordFilter(
+                                new SearchTerm(slow, slow, null, null),
+                                RecordFilter.Scope.VALUE,
+                                Map.of()),
+                        Decoding.NONE,
+                        1024);
         var scans = new ArrayList<PartitionScan>();
         var results = new HashMap<Integer, PartitionData>();
         for (int partition = 0; partition < 3; partition++) {
