@@ -23,6 +23,7 @@ import dev.odradek.broker.console.json.Listing;
 import dev.odradek.broker.console.json.SortKeys;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.ConfigResource.Type;
+import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.DescribeConfigsRequest;
 import dev.odradek.wire.message.DescribeConfigsRequest.DescribeConfigsResource;
@@ -38,7 +39,7 @@ import java.util.Map;
 /// Console operations for the settings of topics, brokers, groups and client metrics subscriptions,
 /// with their sources and descriptions.
 public final class ConfigsApi {
-    private static final Map<String, Type> TYPES =
+    static final Map<String, Type> TYPES =
             Map.of(
                     "topic", Type.TOPIC,
                     "broker", Type.BROKER,
@@ -191,6 +192,9 @@ public final class ConfigsApi {
             // controller with this broker's principal, not the user's.
             permissions.requireOnCluster(user, ALTER_CONFIGS);
         }
+        if (resource.type() == Type.CLIENT_METRICS && input.flag("isNew")) {
+            requireNewSubscription(user, resource);
+        }
         var changed =
                 new AlterConfigsResource()
                         .resourceType(resource.type().code())
@@ -215,6 +219,15 @@ public final class ConfigsApi {
                         .getFirst();
         ConsoleException.check(result.errorCode(), result.errorMessage());
         return new JsonObject();
+    }
+
+    private void requireNewSubscription(ConsoleUser user, ConfigResource subscription) {
+        permissions.requireOnCluster(user, ALTER_CONFIGS);
+        if (node.image().configs().byResource().containsKey(subscription)) {
+            throw ConsoleException.of(
+                    ErrorCode.DUPLICATE_RESOURCE,
+                    "Subscription " + subscription.name() + " already exists; edit it instead");
+        }
     }
 
     private static AlterableConfig change(String name, ConfigChange.Operation operation) {

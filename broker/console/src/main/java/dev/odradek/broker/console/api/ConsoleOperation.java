@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 
 /// An operation of the console API, under `/console/api/`.
 ///
-/// @param isPost whether the operation changes state
+/// @param isPost whether the method is POST, which every change requires
 /// @param declaredPermissions the permissions that the operation requires; empty if every
 ///   authenticated user may call it. The action enforces them, because only the action knows the
 ///   resources. `NodeConsoleTest` verifies that each declared permission is enforced
@@ -42,7 +42,26 @@ public record ConsoleOperation(
         return new ConsoleOperation(false, path, List.of(declared), action);
     }
 
+    /// Returns an operation that changes something, and is logged with its user.
     public static ConsoleOperation post(
+            String path, Action action, RequiredPermission... declared) {
+        return postUnlogged(
+                path, (user, input) -> AuditLog.run(path, action, user, input), declared);
+    }
+
+    /// Like [#post], for an action that changes nothing if its input has the flag `preview`.
+    static ConsoleOperation postWithPreview(
+            String path, Action action, RequiredPermission... declared) {
+        return postUnlogged(
+                path,
+                (user, input) ->
+                        input.flag("preview")
+                                ? action.handle(user, input)
+                                : AuditLog.run(path, action, user, input),
+                declared);
+    }
+
+    static ConsoleOperation postUnlogged(
             String path, Action action, RequiredPermission... declared) {
         return new ConsoleOperation(true, path, List.of(declared), immediate(action));
     }

@@ -2,6 +2,7 @@ package dev.odradek.broker.console.api;
 
 import static dev.odradek.broker.console.api.ConsoleOperation.get;
 import static dev.odradek.broker.console.api.ConsoleOperation.post;
+import static dev.odradek.broker.console.api.ConsoleOperation.postWithPreview;
 import static dev.odradek.broker.console.api.ConsoleOperation.to;
 import static dev.odradek.metadata.AclOperation.ALTER_CONFIGS;
 import static dev.odradek.metadata.AclOperation.DELETE;
@@ -29,19 +30,11 @@ import dev.odradek.broker.console.json.Input;
 import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.broker.console.json.Listing;
 import dev.odradek.broker.console.json.SortKeys;
-import dev.odradek.log.OffsetForTime;
-import dev.odradek.metadata.TopicImage;
-import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.DeleteGroupsRequest;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -52,8 +45,7 @@ public final class GroupsApi {
     private final ConsolePermissions permissions;
     private final Topics topics;
     private final Groups groups;
-    private final Offsets offsets;
-    private final GroupOffsets committed;
+    private final OffsetResets resets;
     private final GroupLags lags;
     private final NodeRequests requests;
 
@@ -67,8 +59,8 @@ public final class GroupsApi {
         this.permissions = permissions;
         this.topics = topics;
         this.groups = groups;
-        this.offsets = offsets;
-        this.committed = new GroupOffsets(requests, node::image);
+        var committed = new GroupOffsets(requests, node::image);
+        this.resets = new OffsetResets(permissions, topics, offsets, committed);
         this.lags = new GroupLags(node.lags(), committed);
         this.requests = requests;
     }
@@ -78,7 +70,7 @@ public final class GroupsApi {
                 get("groups", this::list, to(DESCRIBE, GROUP)),
                 get("topic/groups", this::listOfTopic, to(DESCRIBE, TOPIC), to(DESCRIBE, GROUP)),
                 get("group", this::show, to(DESCRIBE, GROUP)),
-                post(
+                postWithPreview(
                         "groups/reset",
                         this::reset,
                         to(DESCRIBE, GROUP),
@@ -214,97 +206,7 @@ public final class GroupsApi {
         return new JsonObject().with("id", group.id());
     }
 
-    // Offset resets.
-
     private JsonObject reset(ConsoleUser user, Input input) {
-        Item group = groups.find(user, input.text("id"));
-        permissions.require(user, READ, GROUP, group.id());
-        var currentOffsets = new HashMap<TopicPartition, Long>();
-        committed
-                .of(user, group)
-                .forEach((partition, place) -> currentOffsets.put(partition, place.offset()));
-        Input to = input.object("to");
-        var selected = new TreeMap<String, Collection<Integer>>();
-        if (input.objects("topics").isEmpty()) {
-            currentOffsets
-                    .keySet()
-                    .forEach(each -> add(selected, each.topic(), List.of(each.partition())));
-        }
-        for (Input topic : input.objects("topics")) {
-            TopicImage image = topics.find(user, topic.text("topic"));
-            add(
-                    selected,
-                    image.name(),
-                    topic.has("partitions")
-                            ? topic.numbers("partitions")
-                            : image.partitions().keySet());
-        }
-        var changed = new ArrayList<JsonObject>();
-        var targets = new HashMap<TopicPartition, Long>();
-        selected.forEach((name, partitions) -> {
-            permissions.require(user, READ, TOPIC, name);
-            TopicImage topic = topics.find(user, name);
-            targets(user, topic, partitions, currentOffsets, to)
-                    .forEach((number, target) -> {
-                        var partition = new TopicPartition(name, number);
-                        targets.put(partition, target);
-                        changed.add(
-                                new JsonObject()
-                                        .with("topic", name)
-                                        .with("partition", number)
-                                        .with("from", currentOffsets.get(partition))
-                                        .with("to", target));
-                    });
-        });
-        if (!input.flag("preview") && !targets.isEmpty()) {
-            committed.set(user, group, targets);
-        }
-        return new JsonObject().with("offsets", changed);
-    }
-
-    private static void add(
-            Map<String, Collection<Integer>> selected,
-            String topic,
-            Collection<Integer> partitions) {
-        selected.computeIfAbsent(topic, _ -> new HashSet<>()).addAll(partitions);
-    }
-
-    /// Computes the new offset of each partition, clamped to the start and end of its log.
-    private SortedMap<Integer, Long> targets(
-            ConsoleUser user,
-            TopicImage topic,
-            Collection<Integer> partitions,
-            Map<TopicPartition, Long> currentOffsets,
-            Input to) {
-        Map<Integer, Long> starts = offsets.at(user, topic, partitions, OffsetForTime.EARLIEST);
-        Map<Integer, Long> ends = offsets.at(user, topic, partitions, OffsetForTime.LATEST);
-        Map<Integer, Long> byTime =
-                to.has("time")
-                        ? offsets.at(user, topic, partitions, to.number("time", 0, Long.MAX_VALUE))
-                        : Map.of();
-        var targets = new TreeMap<Integer, Long>();
-        for (int partition : partitions) {
-            long start = starts.getOrDefault(partition, 0L);
-            long end = ends.getOrDefault(partition, start);
-            long target;
-            if (to.flag("earliest")) {
-                target = start;
-            } else if (to.flag("latest")) {
-                target = end;
-            } else if (to.has("time")) {
-                target = byTime.getOrDefault(partition, end);
-            } else if (to.has("offset")) {
-                target = to.number("offset", 0, Long.MAX_VALUE);
-            } else if (to.has("shift")) {
-                Long from = currentOffsets.get(new TopicPartition(topic.name(), partition));
-                long shift = to.number("shift", -Long.MAX_VALUE / 2, Long.MAX_VALUE / 2);
-                target = (from == null ? start : from) + shift;
-            } else {
-                throw ConsoleException.badRequest(
-                        "to must contain one of earliest, latest, time, offset or shift");
-            }
-            targets.put(partition, Math.clamp(target, start, Math.max(start, end)));
-        }
-        return targets;
+        return resets.run(user, groups.find(user, input.text("id")), input);
     }
 }

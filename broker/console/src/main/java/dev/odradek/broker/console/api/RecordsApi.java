@@ -3,6 +3,7 @@ package dev.odradek.broker.console.api;
 import static dev.odradek.broker.console.api.ConsoleOperation.get;
 import static dev.odradek.broker.console.api.ConsoleOperation.getAsync;
 import static dev.odradek.broker.console.api.ConsoleOperation.post;
+import static dev.odradek.broker.console.api.ConsoleOperation.postUnlogged;
 import static dev.odradek.broker.console.api.ConsoleOperation.to;
 import static dev.odradek.metadata.AclOperation.DESCRIBE;
 import static dev.odradek.metadata.AclOperation.READ;
@@ -65,7 +66,7 @@ public final class RecordsApi {
                 getAsync("records", this::browse, to(DESCRIBE, TOPIC), to(READ, TOPIC)),
                 get("record", this::lookUp, to(DESCRIBE, TOPIC), to(READ, TOPIC)),
                 // A search changes nothing, but the cursor for many partitions exceeds a URL.
-                post("records/search", this::search, to(DESCRIBE, TOPIC), to(READ, TOPIC)),
+                postUnlogged("records/search", this::search, to(DESCRIBE, TOPIC), to(READ, TOPIC)),
                 post("records/produce", this::produce, to(DESCRIBE, TOPIC), to(WRITE, TOPIC)),
                 post(
                         "records/resend",

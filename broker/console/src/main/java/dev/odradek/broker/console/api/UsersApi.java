@@ -15,6 +15,7 @@ import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.broker.console.json.Listing;
 import dev.odradek.broker.console.json.SortKeys;
 import dev.odradek.metadata.ScramMechanism;
+import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.AlterUserScramCredentialsRequest;
 import dev.odradek.wire.message.AlterUserScramCredentialsRequest.ScramCredentialDeletion;
 import dev.odradek.wire.message.AlterUserScramCredentialsRequest.ScramCredentialUpsertion;
@@ -24,6 +25,7 @@ import dev.odradek.wire.message.DescribeUserScramCredentialsResponse.CredentialI
 import dev.odradek.wire.message.DescribeUserScramCredentialsResponse.DescribeUserScramCredentialsResult;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /// Console operations for users with SCRAM credentials. Passwords are accepted but never returned.
@@ -90,14 +92,40 @@ public final class UsersApi {
         return mechanism;
     }
 
+    /// Returns the credential of a user, if it exists and the caller may see it.
+    private Optional<CredentialInfo> find(
+            ConsoleUser caller, String name, ScramMechanism mechanism) {
+        var request =
+                new DescribeUserScramCredentialsRequest()
+                        .users(
+                                List.of(
+                                        new DescribeUserScramCredentialsRequest.UserName()
+                                                .name(name)));
+        return requests
+                .call(caller, Apis.DESCRIBE_USER_SCRAM_CREDENTIALS, request)
+                .results()
+                .stream()
+                .flatMap(each -> each.credentialInfos().stream())
+                .filter(each -> each.mechanism() == mechanism.type())
+                .findAny();
+    }
+
+    /// Sets a password. An existing credential keeps its iterations unless they are given.
     private JsonObject set(ConsoleUser user, Input input) {
         ScramMechanism mechanism = mechanism(input);
+        Optional<CredentialInfo> existing = find(user, input.text("name"), mechanism);
+        if (existing.isPresent() && input.flag("isNew")) {
+            throw ConsoleException.of(
+                    ErrorCode.DUPLICATE_RESOURCE,
+                    "User " + input.text("name") + " already exists; change the password instead");
+        }
         int iterations =
                 input.count(
                         "iterations",
                         ScramMechanism.ITERATIONS_MIN,
                         ScramMechanism.ITERATIONS_MAX,
-                        ScramMechanism.ITERATIONS_MIN);
+                        existing.map(CredentialInfo::iterations)
+                                .orElse(ScramMechanism.ITERATIONS_MIN));
         byte[] salt = new byte[SALT_BYTES];
         random.nextBytes(salt);
         var request = new AlterUserScramCredentialsRequest();

@@ -96,6 +96,7 @@ public final class ConsoleException extends RuntimeException {
                     RESOURCE_NOT_FOUND ->
                     NOT_FOUND;
             case TOPIC_ALREADY_EXISTS,
+                    DUPLICATE_RESOURCE,
                     NON_EMPTY_GROUP,
                     UNKNOWN_MEMBER_ID,
                     REBALANCE_IN_PROGRESS,

@@ -1,6 +1,7 @@
 package dev.odradek.broker.console.json;
 
 import dev.odradek.base.json.Json;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -57,6 +58,10 @@ public record Input(Map<String, Object> fields) {
 
     public @Nullable String textOrNull(String name) {
         Object value = find(name);
+        // Encoding it as UTF-8 would replace the surrogate with a question mark.
+        if (value instanceof String text && !StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
+            throw ConsoleException.badRequest(name + " contains an unpaired Unicode surrogate");
+        }
         if (value == null || value instanceof String) {
             return (String) value;
         }
@@ -172,10 +177,14 @@ public record Input(Map<String, Object> fields) {
     /// Returns an object's string or number values as strings, keeping nulls.
     public Map<String, @Nullable String> settings(String name) {
         var settings = new HashMap<String, @Nullable String>();
-        object(name)
-                .fields()
-                .forEach((key, value) ->
-                        settings.put(key, value.equals(Json.NULL) ? null : value.toString()));
+        object(name).fields().forEach((key, value) -> settings.put(key, setting(key, value)));
         return settings;
+    }
+
+    private static @Nullable String setting(String name, Object value) {
+        if (value instanceof List || value instanceof Map) {
+            throw ConsoleException.badRequest(name + " must be a string");
+        }
+        return value.equals(Json.NULL) ? null : value.toString();
     }
 }

@@ -17,8 +17,13 @@ public final class JsonObject extends LinkedHashMap<String, @Nullable Object> {
     }
 
     public byte[] toBytes() {
+        return toText().getBytes(StandardCharsets.UTF_8);
+    }
+
+    /// Returns the JSON text, which has no control characters or line breaks.
+    public String toText() {
         var text = new JsonText().open();
         forEach(text::field);
-        return text.close().toString().getBytes(StandardCharsets.UTF_8);
+        return text.close().toString();
     }
 }

@@ -1,0 +1,121 @@
+package dev.odradek.broker.console.api;
+
+import dev.odradek.base.text.LogText;
+import dev.odradek.broker.config.LoggableValue;
+import dev.odradek.broker.config.setting.Password;
+import dev.odradek.broker.console.cluster.ConsoleUser;
+import dev.odradek.broker.console.json.ConsoleException;
+import dev.odradek.broker.console.json.Input;
+import dev.odradek.broker.console.json.JsonObject;
+import dev.odradek.metadata.ConfigResource;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Logs each attempt to change something, with its user, its input and its outcome.
+final class AuditLog {
+    private static final Logger log = LoggerFactory.getLogger(AuditLog.class);
+
+    /// The input fields whose values are logged. All others are hidden, such as passwords and the
+    /// contents of records.
+    private static final Set<String> PUBLIC_FIELDS =
+            Set.of(
+                    "broker",
+                    "count",
+                    "delete",
+                    "entity",
+                    "host",
+                    "id",
+                    "isNew",
+                    "iterations",
+                    "mechanism",
+                    "name",
+                    "operation",
+                    "partition",
+                    "partitions",
+                    "pattern",
+                    "permission",
+                    "preview",
+                    "principal",
+                    "replicas",
+                    "replicationFactor",
+                    "resourceType",
+                    "source",
+                    "stop",
+                    "to",
+                    "topic",
+                    "topics",
+                    "type");
+
+    private AuditLog() {}
+
+    /// Runs an action, and logs it. The action's response must not contain secrets.
+    static JsonObject run(
+            String path, ConsoleOperation.Action action, ConsoleUser user, Input input) {
+        String principal = LogText.line(user.connection().principal().toString());
+        String address = user.connection().clientAddress().getHostAddress();
+        String request = describe(path, input);
+        try {
+            JsonObject response = action.handle(user, input);
+            log.info(
+                    "Console action {} by {} from {} succeeded: {}, result {}",
+                    path,
+                    principal,
+                    address,
+                    request,
+                    response.toText());
+            return response;
+        } catch (RuntimeException e) {
+            // The error's message may quote a secret. The request is truncated because it needs no
+            // permission.
+            log.info(
+                    "Console action {} by {} from {} failed with {}: {}",
+                    path,
+                    principal,
+                    address,
+                    e instanceof ConsoleException known
+                            ? known.error()
+                            : e.getClass().getSimpleName(),
+                    LogText.line(request));
+            throw e;
+        }
+    }
+
+    private static String describe(String path, Input input) {
+        var shown = new JsonObject();
+        input.fields()
+                .forEach((name, value) ->
+                        shown.put(
+                                name,
+                                switch (path + " " + name) {
+                                    case "configs/alter set" ->
+                                            settings(
+                                                    ConfigsApi.TYPES.get(
+                                                            String.valueOf(
+                                                                    input.fields().get("type"))),
+                                                    value);
+                                    case "topics/create configs" ->
+                                            settings(ConfigResource.Type.TOPIC, value);
+                                    case "quotas/alter set" -> value;
+                                    default ->
+                                            PUBLIC_FIELDS.contains(name) || !input.has(name)
+                                                    ? value
+                                                    : Password.HIDDEN;
+                                }));
+        return shown.toText();
+    }
+
+    private static Object settings(ConfigResource.@Nullable Type type, Object given) {
+        if (type == null || !(given instanceof Map<?, ?> values)) {
+            return Password.HIDDEN;
+        }
+        var shown = new JsonObject();
+        values.forEach((name, value) ->
+                shown.put(
+                        name.toString(),
+                        LoggableValue.of(type.code(), name.toString(), value.toString())));
+        return shown;
+    }
+}
