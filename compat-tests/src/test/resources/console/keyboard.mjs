@@ -394,7 +394,7 @@ export const VIEWS = {
     await keyboard.fill('Partition', '0')
     await keyboard.choose('From', 'offset')
     await keyboard.fill('Offset', '5')
-    await keyboard.choose('Format', 'hex')
+    await keyboard.choose('Value format', 'hex')
     await keyboard.enter('Read')
     await keyboard.expectText('order-5')
     await keyboard.expectFocus('Read')

@@ -5,6 +5,7 @@ import assert from 'node:assert/strict'
 import { withConsole } from './browser.mjs'
 import { reassignPartitions, runningClients, stoppedClients } from './cluster.mjs'
 import { useWithoutLogin } from './compose.mjs'
+import { editExactly } from './edits.mjs'
 import { CHANGES, Keyboard, VIEWS } from './keyboard.mjs'
 import { browseRecords, unavailablePartition } from './records.mjs'
 import { measure } from './speed.mjs'
@@ -154,7 +155,7 @@ const tests = {
         await page.getByLabel('From').selectOption('time')
         await button('Read').click()
         await row('order-0').first().waitFor()
-        await page.getByLabel('Format').selectOption('hex')
+        await page.getByLabel('Value format').selectOption('hex')
         await button('Read').click()
         await page.locator('.more').first().click()
         await page.getByText('000000  6f 72 64 65 72').first().waitFor()
@@ -269,6 +270,8 @@ const tests = {
 
   /** Reassigns partitions, which requires several nodes. */
   moves: () => withConsole({ base, screenshotDir }, reassignPartitions),
+
+  edits: () => withConsole({ base, screenshotDir }, editExactly),
 
   compose: () => withConsole({ base, screenshotDir }, useWithoutLogin),
 

@@ -19,7 +19,8 @@ const START_MS = Date.now()
 const byName = (a, b) => Number(a > b) - Number(a < b)
 
 /** The offset to which a reset moves a partition. */
-function resetTarget(to, { committed, end }) {
+function resetTarget(to, { topic, partition, committed, end }) {
+  if (to.offsets) return to.offsets[topic][partition]
   if (to.earliest) return 0
   if (to.latest) return end
   return to.offset ?? (to.shift == null ? 5 : committed + to.shift)

@@ -72,6 +72,7 @@ class ConsoleIT {
                 Browser.run("actions", address);
             }
             Browser.run("text", address);
+            Browser.run("edits", address);
         }
     }
 

@@ -1,5 +1,5 @@
 import { h } from '../ui/dom.js'
-import { DialogButton, Field, FormDialog, postAction } from '../ui/form.js'
+import { changesOf, DialogButton, Field, FormDialog, postAction } from '../ui/form.js'
 import { Page } from '../ui/layout.js'
 import { duration, formatMetric } from '../ui/numbers.js'
 import { List } from '../ui/table.js'
@@ -89,8 +89,12 @@ function EditDialog({ subscription, ...dialog }) {
   const body = ({ name = subscription?.name, ...fields }) => ({
     type: 'client-metrics',
     name,
-    set: Object.fromEntries(SETTINGS.filter(each => fields[each] !== '').map(each => [each, fields[each]])),
-    delete: subscription ? SETTINGS.filter(each => fields[each] === '') : []
+    isNew: !subscription,
+    ...changesOf(fields, {
+      metrics: joinList(subscription?.metrics),
+      'interval.ms': subscription?.intervalMs,
+      match: joinList(subscription?.match)
+    })
   })
   return h(
     FormDialog,

@@ -1,5 +1,5 @@
 import { h } from '../ui/dom.js'
-import { DialogButton, Field, FormDialog, postAction } from '../ui/form.js'
+import { changesOf, DialogButton, Field, FormDialog, postAction } from '../ui/form.js'
 import { Page } from '../ui/layout.js'
 import { Readable } from '../ui/settings.js'
 import { List } from '../ui/table.js'
@@ -68,12 +68,9 @@ function Actions({ quota, onSuccess }) {
 function EditDialog({ quota, ...dialog }) {
   const body = fields => {
     const entity = quota?.entity ?? entityOf(fields)
-    const entered = LIMITS.map(([name]) => name).filter(name => fields[name] !== '')
-    return {
-      entity,
-      set: Object.fromEntries(entered.map(name => [name, Number(fields[name])])),
-      delete: Object.keys(quota?.values ?? {}).filter(name => !entered.includes(name))
-    }
+    const changes = changesOf(fields, Object.fromEntries(LIMITS.map(([name]) => [name, quota?.values[name]])))
+    const set = Object.fromEntries(Object.entries(changes.set).map(([name, text]) => [name, Number(text)]))
+    return { entity, ...changes, set }
   }
   return h(
     FormDialog,

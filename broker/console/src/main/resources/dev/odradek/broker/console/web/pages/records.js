@@ -6,7 +6,7 @@ import { h, useState } from '../ui/dom.js'
 
 export { recordsRequest } from '../records/query.js'
 
-/** The number of partitions that the node merges into exact pages. A search without a text lists the records of more. */
+/** The number of partitions whose offsets fit into the URL of a page. A search without a text lists the records of more. */
 const MAX_PAGED_PARTITIONS = 100
 
 export function Records({ topic, route }) {

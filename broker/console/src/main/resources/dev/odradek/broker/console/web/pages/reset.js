@@ -20,16 +20,28 @@ export function ResetOffsets({ group, onClose, onSuccess }) {
   const title = `Reset offsets of ${escapeInvisible(id)}`
   if (plan) {
     const onConfirm = async () => {
-      const { offsets } = await post('groups/reset', { ...plan.request, preview: false })
+      const { offsets } = await post('groups/reset', { id, ...exactRequest(plan.offsets) })
       return `Reset ${pluralize(offsets.length, 'offset')} of group ${id}.`
     }
     return h(
       FormDialog,
       { key: 'confirm', title, action: 'Reset', confirmText: id, onConfirm, onClose, onSuccess },
-      h(Preview, { offsets: plan.offsets })
+      h(Preview, { offsets: plan.offsets }),
+      plan.skipped > 0 &&
+        h('p', null, `The shift skips ${pluralize(plan.skipped, 'partition')} without a committed offset.`)
     )
   }
   return h(PlanDialog, { key: 'plan', group, title, onClose, onPlanned: setPlan })
+}
+
+/** Names each previewed offset, so that neither new records nor a repeated request can change the result. */
+function exactRequest(previewed) {
+  const byTopic = [...Map.groupBy(previewed, each => each.topic)]
+  const targetsOf = rows => Object.fromEntries(rows.map(each => [each.partition, each.to]))
+  return {
+    topics: byTopic.map(([topic, rows]) => ({ topic, partitions: rows.map(each => each.partition) })),
+    to: { offsets: Object.fromEntries(byTopic.map(([topic, rows]) => [topic, targetsOf(rows)])) }
+  }
 }
 
 function PlanDialog({ group, title, onClose, onPlanned }) {
@@ -41,8 +53,9 @@ function PlanDialog({ group, title, onClose, onPlanned }) {
       topics: (topic === '' ? topics : [topic]).map(each => ({ topic: each, partitions: parsePartitions(partitions) })),
       to: { [to]: targetValue(to, value) }
     }
-    const { offsets } = await post('groups/reset', { ...request, preview: true })
-    onPlanned({ request, offsets })
+    const plan = await post('groups/reset', { ...request, preview: true })
+    if (plan.offsets.length === 0) throw new Error('None of these partitions has a committed offset.')
+    onPlanned(plan)
   }
   return h(
     FormDialog,

@@ -30,7 +30,7 @@ export function Users({ route, me }) {
             h(
               DialogButton,
               { label: 'Change password', name: `Change password for ${escapeInvisible(user.name)}` },
-              onClose => h(PasswordDialog, { name: user.name, onClose, onSuccess: reload })
+              onClose => h(PasswordDialog, { ...user, onClose, onSuccess: reload })
             )
         }
       ],
@@ -59,9 +59,10 @@ function Mechanism({ name, credential: { mechanism, iterations }, canAlter, relo
   )
 }
 
-function PasswordDialog({ name, onClose, onSuccess }) {
+function PasswordDialog({ name, mechanisms = [], onClose, onSuccess }) {
   const body = ({ iterations, ...fields }) => ({
     name,
+    isNew: name === undefined,
     ...fields,
     ...(iterations && { iterations: Number(iterations) })
   })
@@ -75,9 +76,22 @@ function PasswordDialog({ name, onClose, onSuccess }) {
       onSuccess
     },
     name === undefined && h(Field, { label: 'Name', name: 'name', required: true, autofocus: true }),
-    h(Field, { label: 'Mechanism', name: 'mechanism', options: ['SCRAM-SHA-512', 'SCRAM-SHA-256'] }),
+    h(Field, {
+      label: 'Mechanism',
+      name: 'mechanism',
+      options: ['SCRAM-SHA-512', 'SCRAM-SHA-256'],
+      defaultValue: mechanisms.at(-1)?.mechanism,
+      hint: mechanisms.length > 1 ? 'The other mechanism keeps its password.' : undefined
+    }),
     h(Field, { label: 'Password', name: 'password', type: 'password', required: true, autocomplete: 'new-password' }),
-    h(Field, { label: 'Iterations', name: 'iterations', type: 'number', min: 4096, max: 16_384, placeholder: '4096' })
+    h(Field, {
+      label: 'Iterations',
+      name: 'iterations',
+      type: 'number',
+      min: 4096,
+      max: 16_384,
+      placeholder: name === undefined ? '4096' : 'unchanged'
+    })
   )
 }
 

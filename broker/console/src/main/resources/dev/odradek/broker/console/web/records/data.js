@@ -1,4 +1,5 @@
-import { indent } from '../ui/json.js'
+import { indent, unescapeJson } from '../ui/json.js'
+import { hex, signedOf, unsignedOf, uuidOf } from './scalars.js'
 
 // Converts record keys, values and headers. Each is null, `{ text }` or `{ base64 }`, with `decoded` if it has a schema.
 // The node truncates long ones, and then adds `truncated` and their size in `bytes`.
@@ -7,13 +8,32 @@ export const FORMATS = [
   ['', 'auto'],
   ['text', 'text'],
   ['json', 'JSON'],
-  ['hex', 'hex']
+  ['hex', 'hex'],
+  ['int', 'integer'],
+  ['uint', 'unsigned integer'],
+  ['uuid', 'UUID']
 ]
+
+const SCALARS = new Map([
+  ['int', signedOf],
+  ['uint', unsignedOf],
+  ['uuid', uuidOf]
+])
+
+/** Returns the format of each part, given the URL parameters. `as` applies to all parts. */
+export const formatsOf = ({ as = '', keyAs = as, valueAs = as, headersAs = as }) => ({
+  key: keyAs,
+  value: valueAs,
+  headers: headersAs
+})
+
+/** Returns undefined unless the format is an integer or a UUID, and the data has the size of one. */
+export const scalarOf = (data, format) => SCALARS.get(format)?.(bytesOf(data))
 
 export const isDecoded = data => data.decoded?.json != null
 
 /** Whether a format shows the decoded JSON instead of the raw bytes. */
-export const showsDecoded = (data, format) => isDecoded(data) && (format === '' || format === 'json')
+export const showsDecoded = (data, format) => isDecoded(data) && format !== 'text' && format !== 'hex'
 
 export const sizeOf = data => data.bytes ?? bytesOf(data).length
 
@@ -39,12 +59,16 @@ export function exactTextOf(data) {
 
 /** Returns `{ text, isHex, isTruncated }` for display in one of the FORMATS. */
 export function formatData(data, format) {
+  if (SCALARS.has(format)) {
+    const text = scalarOf(data, format)
+    return text === undefined ? formatData(data, '') : { text }
+  }
   if (showsDecoded(data, format)) return { text: indent(data.decoded.json), isTruncated: data.decoded.truncated }
   const isTruncated = data.truncated
   const isBinary = data.text == null || data.decoded != null
   if (format === 'hex' || (format === '' && isBinary)) return { text: hexDump(bytesOf(data)), isHex: true, isTruncated }
   const text = data.text ?? new TextDecoder().decode(bytesOf(data))
-  return { text: format !== 'text' && isJson(text, isTruncated) ? indent(text) : text, isTruncated }
+  return { text: format !== 'text' && isJson(text, isTruncated) ? indent(unescapeJson(text)) : text, isTruncated }
 }
 
 /** Whether the text is a JSON object or array. A truncated text only has to begin like one. */
@@ -58,8 +82,6 @@ export function isJson(text, isTruncated) {
     return false
   }
 }
-
-export const hex = array => Array.from(array, byte => byte.toString(16).padStart(2, '0')).join(' ')
 
 /** Returns a hex dump with 16 bytes per line: position, hex bytes and ASCII. */
 function hexDump(array) {

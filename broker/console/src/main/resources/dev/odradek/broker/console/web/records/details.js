@@ -3,7 +3,7 @@ import { DialogButton } from '../ui/form.js'
 import { bytes, count, pluralize } from '../ui/numbers.js'
 import { escapeInvisible, UntrustedText } from '../ui/text.js'
 import { ActionButton } from './action.js'
-import { formatData, isDecoded, sizeOf } from './data.js'
+import { formatData, isDecoded, scalarOf, sizeOf } from './data.js'
 import { copyData, copyRecord, downloadData, downloadRecord } from './export.js'
 import { Resend } from './resend.js'
 
@@ -29,9 +29,9 @@ export const TRANSACTION_MARKS = {
 }
 
 /** Everything about one record, and its actions. */
-export function RecordDetails({ topic, record, format }) {
+export function RecordDetails({ topic, record, formats }) {
   const { damaged, transaction, headers, omittedHeaders } = record
-  const section = (name, part) => h(Part, { topic, record, format, name, part })
+  const section = (name, part) => h(Part, { topic, record, format: formats[part], name, part })
   return h(
     'div',
     { class: 'record' },
@@ -47,12 +47,12 @@ export function RecordDetails({ topic, record, format }) {
       { class: 'record-actions' },
       h(ActionButton, { label: 'Copy record', action: () => copyRecord(topic, record) }),
       h(ActionButton, { label: 'Download record', action: () => downloadRecord(topic, record) }),
-      !damaged && h(DialogButton, { label: 'Resend' }, onClose => h(Resend, { topic, record, onClose }))
+      !damaged && h(DialogButton, { label: 'Resend' }, onClose => h(Resend, { topic, record, formats, onClose }))
     ),
     damaged ? section('Raw batch', 'value') : [section('Key', 'key'), section('Value', 'value')],
     headers.map(header => [
       h('h2', null, 'Header ', h(UntrustedText, { text: header.key })),
-      h(DataDetails, { data: header.value, format })
+      h(DataDetails, { data: header.value, format: formats.headers })
     ]),
     omittedHeaders &&
       h('p', { class: 'hint' }, `Download the record to see ${pluralize(omittedHeaders, 'more header')}.`)
@@ -94,7 +94,9 @@ function DataDetails({ data, format }) {
   return h(
     'div',
     null,
-    data.decoded?.error && h('p', { class: 'problem' }, `Shown undecoded. ${escapeInvisible(data.decoded.error)}`),
+    data.decoded?.error &&
+      scalarOf(data, format) === undefined &&
+      h('p', { class: 'problem' }, `Shown undecoded. ${escapeInvisible(data.decoded.error)}`),
     h('pre', { tabIndex: 0, class: isHex ? 'hex' : undefined }, isHex ? text : h(UntrustedText, { text, lines: true })),
     isTruncated && h('p', { class: 'hint' }, `Truncated. Copies and downloads have all ${count(sizeOf(data))} bytes.`)
   )

@@ -3,7 +3,8 @@ import { stringifyJson } from '../ui/json.js'
 import { pluralize } from '../ui/numbers.js'
 import { save } from '../ui/save.js'
 import { get } from '../ui/server.js'
-import { base64Of, bytesOf, exactTextOf, hex, isDecoded, showsDecoded } from './data.js'
+import { base64Of, bytesOf, exactTextOf, isDecoded, scalarOf, showsDecoded } from './data.js'
+import { hex } from './scalars.js'
 
 // Copies and downloads records. Each function returns a status message. Keys and values are exported as strings and
 // never parsed, so that large numbers keep their digits.
@@ -54,7 +55,7 @@ export async function copyRecord(topic, record) {
 /** @param part `key` or `value` */
 export async function copyData(topic, record, part, format) {
   const data = (await whole(topic, record))[part]
-  const text = showsDecoded(data, format) ? data.decoded.json : exactTextOf(data)
+  const text = scalarOf(data, format) ?? (showsDecoded(data, format) ? data.decoded.json : exactTextOf(data))
   if (format === 'hex') await copy(hex(bytesOf(data)))
   else await copy(text ?? base64Of(data))
   return `Copied the ${part}${text == null && format !== 'hex' ? ' as Base64' : ''}.`

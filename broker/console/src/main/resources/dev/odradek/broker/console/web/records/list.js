@@ -3,6 +3,7 @@ import { pluralize, time } from '../ui/numbers.js'
 import { Badge } from '../ui/states.js'
 import { Table } from '../ui/table.js'
 import { ActionButton } from './action.js'
+import { formatsOf, scalarOf } from './data.js'
 import { RecordDetails, TRANSACTION_MARKS } from './details.js'
 import { downloadCsv, downloadJson } from './export.js'
 import { DataPreview } from './preview.js'
@@ -15,7 +16,8 @@ export const keyOf = record => `${record.partition}/${record.offset}`
  * @param note a sentence about the list
  * @param highlight `{ text, matchCase }` of a search
  */
-export function RecordList({ topic, records, format = '', note, highlight }) {
+export function RecordList({ topic, records, parameters, note, highlight }) {
+  const formats = formatsOf(parameters)
   const [open, setOpen] = useState([])
   const isOpen = record => open.includes(keyOf(record))
   const toggle = key => setOpen(open.includes(key) ? open.filter(each => each !== key) : [...open, key])
@@ -24,11 +26,14 @@ export function RecordList({ topic, records, format = '', note, highlight }) {
     { name: 'Offset', cell: record => String(record.offset), isNumber: true },
     { name: 'Partition', cell: record => record.partition, isNumber: true },
     { name: 'Timestamp', cell: record => h('time', null, time(record.timestamp)) },
-    { name: 'Key', cell: record => !record.damaged && h(DataPreview, { data: record.key, highlight }) },
+    {
+      name: 'Key',
+      cell: record => !record.damaged && h(DataPreview, { data: record.key, format: formats.key, highlight })
+    },
     {
       name: 'Value',
       cell: record =>
-        h(ValueToggle, { record, highlight, isOpen: isOpen(record), onClick: () => toggle(keyOf(record)) })
+        h(ValueToggle, { record, formats, highlight, isOpen: isOpen(record), onClick: () => toggle(keyOf(record)) })
     }
   ]
   return [
@@ -46,24 +51,26 @@ export function RecordList({ topic, records, format = '', note, highlight }) {
         rows: records,
         keyOf,
         columns,
-        renderDetails: record => isOpen(record) && h(RecordDetails, { topic, record, format })
+        renderDetails: record => isOpen(record) && h(RecordDetails, { topic, record, formats })
       })
   ]
 }
 
-const ValueToggle = ({ record, highlight, isOpen, onClick }) =>
+const ValueToggle = ({ record, formats, highlight, isOpen, onClick }) =>
   h(
     'button',
     { type: 'button', class: 'more', 'aria-expanded': isOpen, onClick },
-    marksOf(record).map(({ kind, label }) => [h(Badge, { kind }, label), ' ']),
-    h(DataPreview, { data: record.value, highlight }),
+    marksOf(record, formats).map(({ kind, label }) => [h(Badge, { kind }, label), ' ']),
+    h(DataPreview, { data: record.value, format: formats.value, highlight }),
     record.headers.length > 0 &&
       h('small', null, ` ${pluralize(record.headers.length + (record.omittedHeaders ?? 0), 'header')}`)
   )
 
-const marksOf = ({ transaction, damaged, key, value }) =>
+const isUndecoded = (data, format) => data?.decoded?.error && scalarOf(data, format) === undefined
+
+const marksOf = ({ transaction, damaged, key, value }, formats) =>
   [
     TRANSACTION_MARKS[transaction],
     damaged && { kind: 'bad', label: 'damaged' },
-    (key?.decoded?.error || value?.decoded?.error) && { kind: 'warn', label: 'not decoded' }
+    (isUndecoded(key, formats.key) || isUndecoded(value, formats.value)) && { kind: 'warn', label: 'not decoded' }
   ].filter(Boolean)

@@ -12,7 +12,7 @@ const POLL_INTERVAL_MS = 500
 
 /** Tails a topic. Polling pauses while the page is hidden. */
 export function Live({ topic, parameters }) {
-  const { partition, as } = parameters
+  const { partition } = parameters
   const { records, next, unavailable, failure } = useLive(topic.name, partition)
   return h(
     'div',
@@ -21,7 +21,7 @@ export function Live({ topic, parameters }) {
     !failure && !next && h('p', { class: 'loading', role: 'status' }, 'Loading…'),
     next && h(Unavailable, { partitions: withOmitted(unavailable, next, topic, partition) }),
     next &&
-      h(RecordList, { topic: topic.name, records, format: as, note: !failure && 'Live tail, newest record first.' }),
+      h(RecordList, { topic: topic.name, records, parameters, note: !failure && 'Live tail, newest record first.' }),
     next && !failure && records.length === 0 && h(Empty, null, 'No records yet.')
   )
 }

@@ -5,7 +5,7 @@ import { useServer } from '../ui/server.js'
 import { Empty, Loaded } from '../ui/states.js'
 import { RecordList } from './list.js'
 import { formatOffsets, isNewestFirst, recordsRequest } from './query.js'
-import { Unavailable, withOmitted } from './unavailable.js'
+import { Unavailable, Unordered, withOmitted } from './unavailable.js'
 
 /** One page of records, with links to its neighbors. */
 export function RecordPage({ topic, parameters }) {
@@ -15,16 +15,17 @@ export function RecordPage({ topic, parameters }) {
 
 function Content({ topic, parameters, data }) {
   const { records, start, end, unavailable, next } = data
-  const { partition, as } = parameters
+  const { partition } = parameters
   const isReversed = isNewestFirst(parameters)
   const range = start != null && `Partition ${partition} has start offset ${start} and end offset ${end} (exclusive).`
   return [
     h(Unavailable, { key: 'unavailable', partitions: withOmitted(unavailable, next, topic, partition) }),
+    data.unordered && h(Unordered, { key: 'unordered' }),
     h(RecordList, {
       key: 'rows',
       topic: topic.name,
       records: isReversed ? records.toReversed() : records,
-      format: as,
+      parameters,
       note: range || (records.length > 0 && (isReversed ? 'Newest record first.' : 'Oldest record first.'))
     }),
     records.length === 0 && h(Empty, { key: 'empty' }, 'No records found.'),

@@ -1,7 +1,8 @@
 import { h } from '../ui/dom.js'
-import { tokenize } from '../ui/json.js'
+import { tokenize, unescapeJson } from '../ui/json.js'
 import { truncate, UntrustedText } from '../ui/text.js'
-import { bytesOf, hex, isDecoded, isJson } from './data.js'
+import { bytesOf, isDecoded, isJson, scalarOf } from './data.js'
+import { hex } from './scalars.js'
 
 const LENGTH = 120
 const STRING_LENGTH = 32
@@ -12,12 +13,18 @@ const CONTEXT_LENGTH = 14
  *
  * @param highlight `{ text, matchCase }` of a search; the preview then shows the first match
  */
-export function DataPreview({ data, highlight }) {
+export function DataPreview({ data, format, highlight }) {
   if (data == null) return h('em', null, 'null')
-  const text = isDecoded(data) ? data.decoded.json : data.text
+  const scalar = scalarOf(data, format)
+  const text = scalar ?? textOf(data)
   if (text === '') return h('em', null, 'empty')
   const match = text != null && highlight && find(text, highlight)
-  return h('code', { class: 'preview' }, match ? aroundMatch(text, match) : shorten(summarize(data, text)))
+  return h('code', { class: 'preview' }, match ? aroundMatch(text, match) : shorten(scalar ?? summarize(data, text)))
+}
+
+function textOf(data) {
+  if (isDecoded(data)) return data.decoded.json
+  return data.text?.includes('\\') && isJson(data.text, data.truncated) ? unescapeJson(data.text) : data.text
 }
 
 function summarize(data, text) {

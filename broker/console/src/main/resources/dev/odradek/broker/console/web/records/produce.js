@@ -1,20 +1,23 @@
 import { h } from '../ui/dom.js'
 import { Field, FormDialog, postAction } from '../ui/form.js'
-import { count, parseInteger } from '../ui/numbers.js'
+import { count } from '../ui/numbers.js'
+import { ENCODINGS, encode } from './encodings.js'
 
 export function Produce({ topic, ...dialog }) {
-  const text = value => (value === '' ? null : { text: value })
-  const body = ({ partition, key, value, isNull, headers }) => ({
+  const body = ({ partition, key, keyEncoding, value, valueEncoding, isNull, headers, headersEncoding }) => ({
     topic: topic.name,
-    partition: parseInteger(partition),
-    key: text(key),
-    value: isNull ? null : { text: value },
+    partition: partition === '' ? null : Number(partition),
+    key: key === '' && keyEncoding === 'text' ? null : encode('key', keyEncoding, key),
+    value: isNull ? null : encode('value', valueEncoding, value),
     headers: headers
       .split('\n')
       .filter(line => line !== '')
       .map(line => {
         const [name, ...rest] = line.split('=')
-        return { key: name, value: rest.length === 0 ? null : { text: rest.join('=') } }
+        return {
+          key: name,
+          value: rest.length === 0 ? null : encode(`value of header ${name}`, headersEncoding, rest.join('='))
+        }
       })
   })
   return h(
@@ -38,13 +41,26 @@ export function Produce({ topic, ...dialog }) {
       placeholder: 'based on the key',
       hint: `0 to ${count(topic.partitions.total - 1)}`
     }),
-    h(Field, { label: 'Key', name: 'key', hint: 'Leave empty for a null key.' }),
-    h(Field, { label: 'Value', name: 'value', lines: 6 }),
+    h(EncodedField, { label: 'Key', name: 'key', hint: 'Empty text is a null key.' }),
+    h(EncodedField, { label: 'Value', name: 'value', lines: 6 }),
     h(Field, {
       label: 'Null value (a tombstone, which deletes the key in a compacted topic)',
       name: 'isNull',
       type: 'checkbox'
     }),
-    h(Field, { label: 'Headers', name: 'headers', lines: 2, hint: 'One name=value pair per line.' })
+    h(EncodedField, { label: 'Headers', name: 'headers', lines: 2, hint: 'One name=value pair per line.' })
   )
 }
+
+const EncodedField = field =>
+  h(
+    'div',
+    { class: 'data-editor' },
+    h(Field, field),
+    h(Field, {
+      label: 'Encoding',
+      'aria-label': `${field.label} encoding`,
+      name: `${field.name}Encoding`,
+      options: Object.keys(ENCODINGS)
+    })
+  )

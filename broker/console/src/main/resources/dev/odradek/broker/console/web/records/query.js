@@ -3,7 +3,7 @@ import { DialogButton, Field, formValues } from '../ui/form.js'
 import { parseInteger, time } from '../ui/numbers.js'
 import { navigate, routeUrl } from '../ui/route.js'
 import { ErrorMessage } from '../ui/states.js'
-import { FORMATS } from './data.js'
+import { FORMATS, formatsOf } from './data.js'
 import { Produce } from './produce.js'
 
 // The form above the records, and the requests for its URL parameters. `from` is one of START_POSITIONS, or `places` or
@@ -27,6 +27,8 @@ const SCOPES = [
   ['headers', 'headers']
 ]
 
+const FORMAT_LABELS = { key: 'Key format', value: 'Value format', headers: 'Header format' }
+
 export const isSearch = ({ text, from }) => Boolean(text) && from !== 'live'
 
 /** Returns the initial request of the records page, or false for a search, which cannot be prefetched. */
@@ -39,8 +41,10 @@ export function recordsRequest(topic, parameters) {
 }
 
 /** Returns the body of every step of a search, except for the cursor. */
-export function searchRequest(topic, { partition, from, at, text, in: scope, regex, matchCase }) {
-  return { topic, partition, ...forwardStart(from, at), text, in: scope, regex, matchCase }
+export function searchRequest(topic, parameters) {
+  const { partition, from, at, text, in: scope, regex, matchCase } = parameters
+  const { key: keyAs, value: valueAs, headers: headersAs } = formatsOf(parameters)
+  return { topic, partition, ...forwardStart(from, at), text, in: scope, regex, matchCase, keyAs, valueAs, headersAs }
 }
 
 const forwardStart = (from, at) => ({ first: { from: 'start' }, offset: { offset: at }, time: { time: at } })[from]
@@ -76,7 +80,7 @@ export function QueryForm({ topic, parameters, reload }) {
     } else {
       const query = { ...fields, at }
       // If only the format changed, keep the displayed records instead of reading again.
-      if (identify(query) === identify(parameters) && fields.as === (parameters.as ?? '')) reload()
+      if (identify(query) === identify(parameters) && identifyFormats(query) === identifyFormats(parameters)) reload()
       navigate(routeUrl(['topics', topic.name, 'records'], query))
     }
   }
@@ -108,7 +112,9 @@ export function QueryForm({ topic, parameters, reload }) {
         options: ['50', '100', '200', '500'],
         defaultValue: parameters.limit ?? String(LIMIT)
       }),
-    h(Field, { label: 'Format', name: 'as', options: FORMATS, defaultValue: parameters.as ?? '' }),
+    Object.entries(formatsOf(parameters)).map(([part, defaultValue]) =>
+      h(Field, { label: FORMAT_LABELS[part], name: `${part}As`, options: FORMATS, defaultValue })
+    ),
     h('button', { class: 'main' }, 'Read'),
     topic.may.write &&
       h(DialogButton, { label: 'Produce record' }, onClose =>
@@ -119,8 +125,22 @@ export function QueryForm({ topic, parameters, reload }) {
 }
 
 /** Returns a string that is equal for parameters that select the same records. */
-export const identify = ({ partition, from = 'last', at, limit = LIMIT, text, in: scope, regex, matchCase }) =>
-  routeUrl([], { partition, from, at, limit, text, scope, regex, matchCase })
+export function identify(parameters) {
+  const { partition, from = 'last', at, limit = LIMIT, text, in: scope, regex, matchCase } = parameters
+  return routeUrl([], {
+    partition,
+    from,
+    at,
+    limit,
+    text,
+    scope,
+    regex,
+    matchCase,
+    formats: text && identifyFormats(parameters)
+  })
+}
+
+const identifyFormats = parameters => Object.values(formatsOf(parameters)).join()
 
 function SearchFields({ parameters }) {
   const option = (name, label) =>

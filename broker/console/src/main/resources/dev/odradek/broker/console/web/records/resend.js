@@ -1,29 +1,37 @@
 import { h, useState } from '../ui/dom.js'
 import { Field, FormDialog, postAction } from '../ui/form.js'
-import { bytes, parseInteger } from '../ui/numbers.js'
-import { base64Of, exactTextOf } from './data.js'
-
-const ENCODINGS = ['text', 'Base64', 'null']
+import { bytes } from '../ui/numbers.js'
+import { base64Of } from './data.js'
+import { DataEditor, dataOf, draftOf } from './editor.js'
+import { ENCODINGS } from './encodings.js'
 
 /** Produces a copy of a record. Only edited parts are sent; the node copies the others from the log. */
-export function Resend({ topic, record, ...dialog }) {
+export function Resend({ topic, record, formats, ...dialog }) {
+  const [drafts] = useState(() => draftsOf(record, formats))
   const [edits, setEdits] = useState({})
-  const [partition, setPartition] = useState(String(record.partition))
-  const { key, value, headers } = { ...record, ...edits }
-  const edit = changes => setEdits({ ...edits, ...changes })
+  const [target, setTarget] = useState(topic)
+  const [typedPartition, setPartition] = useState()
+  // The original partition is the wrong one for another topic or key.
+  const keepsPartition = target.trim() === topic && (!edits.key || hasSameBytes(edits.key, record.key))
+  const partition = typedPartition ?? (keepsPartition ? String(record.partition) : '')
+  const edit = part => draft => setEdits({ ...edits, [part]: draft })
   const onConfirm = postAction(
     'records/resend',
-    fields => ({
+    () => ({
       source: { topic, partition: record.partition, offset: record.offset },
-      topic: fields.topic.trim(),
-      partition: parseInteger(partition),
-      ...edits
+      topic: target.trim(),
+      partition: partition === '' ? null : Number(partition),
+      key: edits.key && dataOf('key', edits.key),
+      value: edits.value && dataOf('value', edits.value),
+      headers: edits.headers?.map(({ key, value }, i) => ({ key, value: dataOf(`value of header ${i + 1}`, value) }))
     }),
     (request, result) =>
       `Resent the record to partition ${result.partition} of ${request.topic} at offset ${result.offset}.`
   )
-  // The original partition is the wrong one for another topic or key.
-  const clearPartition = () => setPartition('')
+  const editor = (label, part, lines) =>
+    record[part]?.truncated
+      ? h('p', null, `The ${part} (${bytes(record[part].bytes)}) is too large to edit, and is resent unchanged.`)
+      : h(DataEditor, { label, lines, draft: edits[part] ?? drafts[part], onChange: edit(part) })
   const hasAllHeaders = !record.omittedHeaders && !record.headers.some(header => header.value?.truncated)
   return h(
     FormDialog,
@@ -33,7 +41,7 @@ export function Resend({ topic, record, ...dialog }) {
       null,
       'The copy gets the current time and is not transactional. Parts that you do not edit keep their exact bytes.'
     ),
-    h(Field, { label: 'Topic', name: 'topic', defaultValue: topic, required: true, onInput: clearPartition }),
+    h(Field, { label: 'Topic', value: target, required: true, onInput: event => setTarget(event.target.value) }),
     h(Field, {
       label: 'Partition',
       type: 'number',
@@ -42,71 +50,23 @@ export function Resend({ topic, record, ...dialog }) {
       value: partition,
       onInput: event => setPartition(event.target.value)
     }),
-    h(DataEditor, {
-      label: 'Key',
-      data: key,
-      lines: 1,
-      onChange: data => {
-        edit({ key: data })
-        clearPartition()
-      }
-    }),
-    h(DataEditor, { label: 'Value', data: value, lines: 6, onChange: data => edit({ value: data }) }),
+    editor('Key', 'key', 1),
+    editor('Value', 'value', 6),
     hasAllHeaders
-      ? h(HeadersEditor, { headers, onChange: changed => edit({ headers: changed }) })
+      ? h(HeadersEditor, { headers: edits.headers ?? drafts.headers, onChange: edit('headers') })
       : h('p', null, 'The headers are too large to edit, and are resent unchanged.')
   )
 }
 
-function DataEditor({ label, data, lines, onChange }) {
-  const [failure, setFailure] = useState()
-  if (data?.truncated)
-    return h(
-      'p',
-      null,
-      `The ${label.toLowerCase()} (${bytes(data.bytes)}) is too large to edit, and is resent unchanged.`
-    )
-  const encoding = encodingOf(data)
-  function convert(event) {
-    const converted = CONVERSIONS[event.target.value](data ?? { text: '' })
-    setFailure(converted === undefined ? 'The bytes are not valid UTF-8.' : undefined)
-    if (converted === undefined) event.target.value = encoding
-    else onChange(converted)
-  }
-  return h(
-    'div',
-    { class: 'data-editor' },
-    h(Field, {
-      label,
-      lines,
-      disabled: data == null,
-      value: data?.text ?? data?.base64 ?? '',
-      hint: failure,
-      onInput: ({ target }) => onChange(encoding === 'text' ? { text: target.value } : { base64: target.value.trim() })
-    }),
-    h(Field, {
-      label: 'Encoding',
-      'aria-label': `${label} encoding`,
-      options: ENCODINGS,
-      value: encoding,
-      onChange: convert
-    })
-  )
-}
+const draftsOf = ({ key, value, headers }, formats) => ({
+  key: draftOf(key, formats.key),
+  value: draftOf(value, formats.value),
+  headers: headers.map(header => ({ key: header.key, value: draftOf(header.value, formats.headers) }))
+})
 
-function encodingOf(data) {
-  if (data == null) return 'null'
-  return data.text == null ? 'Base64' : 'text'
-}
-
-/** Each returns undefined if the data cannot be converted. */
-const CONVERSIONS = {
-  text(data) {
-    const text = exactTextOf(data)
-    return text === undefined ? undefined : { text }
-  },
-  Base64: data => ({ base64: base64Of(data) }),
-  null: () => null
+function hasSameBytes({ encoding, input, isNull }, original) {
+  const data = isNull ? null : ENCODINGS[encoding].parse(input)
+  return (data && base64Of(data)) === (original && base64Of(original))
 }
 
 function HeadersEditor({ headers, onChange }) {
@@ -118,6 +78,8 @@ function HeadersEditor({ headers, onChange }) {
       h(Field, {
         label: `Header ${i + 1}`,
         value: header.key,
+        // An edit would drop the line breaks.
+        readOnly: /[\r\n]/.test(header.key),
         onInput: event => change(i, { key: event.target.value })
       }),
       h(
@@ -127,11 +89,11 @@ function HeadersEditor({ headers, onChange }) {
       ),
       h(DataEditor, {
         label: `Header ${i + 1} value`,
-        data: header.value,
+        draft: header.value,
         lines: 1,
         onChange: value => change(i, { value })
       })
     )
-  const add = () => onChange([...headers, { key: '', value: { text: '' } }])
+  const add = () => onChange([...headers, { key: '', value: draftOf({ text: '' }) }])
   return [headers.map(editor), h('div', null, h('button', { type: 'button', onClick: add }, 'Add header'))]
 }

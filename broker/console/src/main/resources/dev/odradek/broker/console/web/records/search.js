@@ -5,7 +5,7 @@ import { Empty, ErrorMessage } from '../ui/states.js'
 import { RecordList } from './list.js'
 import { pause } from './pause.js'
 import { identify, isNewestFirst, LIMIT, searchRequest } from './query.js'
-import { Unavailable } from './unavailable.js'
+import { Unavailable, Unordered } from './unavailable.js'
 
 // A search is a series of short requests, each with the cursor of the previous one. It pauses at any of the limits
 // below, or when it has found a page of matches, until the user continues it.
@@ -28,7 +28,7 @@ const START = {
 
 export function Search({ topic, parameters }) {
   const { search, cancel, resume } = useSearch(topic.name, parameters)
-  const { text, regex, matchCase, as } = parameters
+  const { text, regex, matchCase } = parameters
   const direction = isNewestFirst(parameters) ? -1 : 1
   const records = search.records.toSorted(
     (a, b) => direction * (compare(a.timestamp, b.timestamp) || compare(a.offset, b.offset))
@@ -40,13 +40,14 @@ export function Search({ topic, parameters }) {
     search.failure && h(ErrorMessage, { failure: search.failure }),
     h(Progress, { search, hasText: Boolean(text), cancel, resume }),
     h(Unavailable, { partitions: search.unavailable }),
+    search.unordered && h(Unordered),
     search.undecodedRecords > 0 &&
       h(
         'p',
         { class: 'notes' },
         `${pluralize(search.undecodedRecords, 'record')} could not be decoded, so only the raw bytes were searched.`
       ),
-    h(RecordList, { topic: topic.name, records, format: as, highlight }),
+    h(RecordList, { topic: topic.name, records, parameters, highlight }),
     records.length === 0 && search.cursor === null && h(Empty, null, 'No records found.')
   )
 }
@@ -143,6 +144,7 @@ async function run(request, limit, from, update, signal) {
 
 const addStep = (totals, step) => ({
   cursor: step.cursor,
+  unordered: step.unordered,
   records: [...totals.records, ...step.records],
   unavailable: [...totals.unavailable, ...step.unavailable],
   skippedCursors: [...totals.skippedCursors, step.skippedCursor].filter(Boolean),

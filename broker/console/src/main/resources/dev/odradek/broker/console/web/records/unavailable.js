@@ -4,6 +4,9 @@ import { escapeInvisible } from '../ui/text.js'
 
 const MAX_SHOWN = 5
 
+export const Unordered = () =>
+  h('p', { class: 'notes' }, 'A limit or a quota left some partitions unread. Their records come later, out of order.')
+
 /** Lists the partitions whose records are missing, with the reasons. */
 export function Unavailable({ partitions }) {
   if (partitions.length === 0) return null

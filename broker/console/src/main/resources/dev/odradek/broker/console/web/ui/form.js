@@ -43,6 +43,23 @@ export const Checkbox = ({ label, checked, onChange }) =>
 /** Returns the values of a form, keyed by field name. */
 export const formValues = form => Object.fromEntries(new FormData(form))
 
+/**
+ * Returns `{ set, delete }` for the fields that were edited or cleared, so that saving a form neither rewrites the other
+ * values nor undoes concurrent changes to them.
+ *
+ * @param initial the values that the form showed, by field name
+ */
+export function changesOf(fields, initial) {
+  // A single-line field drops the line breaks of its initial value.
+  const shown = name => String(initial[name] ?? '').replace(/[\r\n]/g, '')
+  const edited = Object.keys(initial).filter(name => fields[name] !== shown(name))
+  if (edited.length === 0) throw new Error('Enter or change at least one value.')
+  return {
+    set: Object.fromEntries(edited.filter(name => fields[name] !== '').map(name => [name, fields[name]])),
+    delete: edited.filter(name => fields[name] === '')
+  }
+}
+
 /** A modal dialog. Escape closes it, and closing restores the focus. */
 export function Dialog({ title, onClose, children }) {
   const dialog = useRef()

@@ -19,6 +19,13 @@ export function stringifyJson(value) {
 /** Iterates over the tokens of JSON text, which may end in the middle of a string. */
 export const tokenize = text => text.matchAll(/"(?:[^"\\]|\\.?)*"?|[{}[\],:]|[^\s{}[\],:"]+/g)
 
+/** Resolves the escapes that JSON does not require, such as those of non-ASCII characters. */
+export const unescapeJson = text =>
+  text.replace(/\\(?:u[\dA-Fa-f]{4}|[\\/])/g, sequence => {
+    const character = JSON.parse(`"${sequence}"`)
+    return character > '~' ? character : JSON.stringify(character).slice(1, -1)
+  })
+
 /** Deeper levels are not indented further, because the size of the result would grow with the square of the depth. */
 const MAX_INDENTED_DEPTH = 32
 

@@ -151,8 +151,18 @@ function Actions({ setting, type, name, reload }) {
   )
 }
 
+const PEM_SETTING = /ssl\.(keystore\.(key|certificate\.chain)|truststore\.certificates)$/
+
 function EditDialog({ setting, type, name, ...dialog }) {
-  const body = ({ value }) => ({ type, name, set: { [setting.name]: value }, delete: [] })
+  const current = setting.value ?? ''
+  // The field turns every line ending into a line feed.
+  const lineEnding = /\r\n?|\n/.exec(current)?.[0]
+  const body = ({ value }) => ({
+    type,
+    name,
+    set: { [setting.name]: value.replaceAll('\n', lineEnding ?? '\n') },
+    delete: []
+  })
   const onConfirm = postAction('configs/alter', body, () => `Updated ${setting.name}.`)
   return h(
     FormDialog,
@@ -160,7 +170,10 @@ function EditDialog({ setting, type, name, ...dialog }) {
     h(Field, {
       label: 'Value',
       name: 'value',
-      defaultValue: setting.sensitive ? '' : (setting.value ?? ''),
+      defaultValue: current,
+      lines: lineEnding || PEM_SETTING.test(setting.name) ? 6 : undefined,
+      // Saving the empty field would erase the hidden value.
+      required: setting.sensitive,
       hint: setting.type && `Type: ${setting.type}`,
       autofocus: true
     })
