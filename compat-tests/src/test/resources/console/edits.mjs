@@ -91,6 +91,21 @@ const STEPS = {
     assert.deepEqual(await submit('Set'), { entity: { user: 'edits' }, set: { consumer_byte_rate: 7 }, delete: [] })
   },
 
+  async 'edit multi-line and hidden settings'(page, driver, { click, field, submit }) {
+    const items = [
+      { name: 'rules', value: 'a\r\nb' },
+      { name: 'secret', sensitive: true }
+    ]
+    await page.route(/api\/configs/, route => route.fulfill({ json: { items } }))
+    await driver.goto('#/topics/edits/settings')
+    await click('Edit rules')
+    await field('Value').fill(`${await field('Value').inputValue()}c`)
+    assert.deepEqual((await submit('Save')).set, { rules: 'a\r\nbc' })
+    await click('Edit secret')
+    assert.ok(await field('Value').evaluate(input => input.validity.valueMissing))
+    await click('Cancel')
+  },
+
   async 'change a password'(_page, driver, { click, field, post, submit }) {
     await post('users/set', { name: 'edits', mechanism: 'SCRAM-SHA-256', password: 'old' })
     await driver.goto('#/users')
@@ -101,6 +116,7 @@ const STEPS = {
 }
 
 export async function editExactly(page, driver) {
+  await driver.goto('#/topics')
   for (const [name, step] of Object.entries(STEPS)) {
     console.log(name)
     await step(page, driver, controls(page, driver))

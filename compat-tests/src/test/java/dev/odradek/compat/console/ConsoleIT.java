@@ -72,6 +72,15 @@ class ConsoleIT {
                 Browser.run("actions", address);
             }
             Browser.run("text", address);
+        }
+    }
+
+    @Test
+    void dialogsChangeOnlyWhatIsEdited() {
+        var settings = Map.of("odradek.http.port", Integer.toString(port));
+        try (Node node = Node.create("console-edits", settings)) {
+            node.format(Kind.ODRADEK).start(Kind.ODRADEK);
+
             Browser.run("edits", address);
         }
     }

@@ -74,7 +74,7 @@ public final class RecordProducer {
         return send(user, topic, input, content, original.batch().compression());
     }
 
-    private static void requireExactHeaderKeys(RecordContent original, RecordContent copy) {
+    static void requireExactHeaderKeys(RecordContent original, RecordContent copy) {
         Set<String> kept = copy.headers().stream().map(Header::key).collect(Collectors.toSet());
         if (original.headers().stream()
                 .anyMatch(each -> each.isKeyMalformed() && kept.contains(each.key()))) {

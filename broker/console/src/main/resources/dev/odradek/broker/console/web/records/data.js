@@ -10,7 +10,7 @@ export const FORMATS = [
   ['json', 'JSON'],
   ['hex', 'hex'],
   ['int', 'integer'],
-  ['uint', 'unsigned integer'],
+  ['uint', 'unsigned'],
   ['uuid', 'UUID']
 ]
 
