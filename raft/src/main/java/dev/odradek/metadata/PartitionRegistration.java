@@ -74,6 +74,16 @@ public record PartitionRegistration(
         return !removingReplicas.isEmpty() || !addingReplicas.isEmpty();
     }
 
+    /// Returns the number of replicas, without those that a reassignment is adding (KIP-352).
+    public int replicationFactor() {
+        return replicas.size() - addingReplicas.size();
+    }
+
+    /// Whether the partition has a leader, and an ISR smaller than its [#replicationFactor].
+    public boolean isUnderReplicated() {
+        return hasLeader() && isr.size() < replicationFactor();
+    }
+
     /// Whether a reassignment is adding a replica on the broker, and it is not in the ISR yet.
     public boolean isJoining(int brokerId) {
         return !addingReplicas.isEmpty()

@@ -171,6 +171,18 @@ public final class Partition {
         return known != null && known.isReassigning();
     }
 
+    /// See [PartitionRegistration#replicationFactor].
+    public int replicationFactor() {
+        PartitionRegistration known = state.registration();
+        return known == null ? 0 : known.replicationFactor();
+    }
+
+    /// Whether this broker is the leader, and its ISR is smaller than the replication factor.
+    public boolean isUnderReplicated() {
+        return leadership() instanceof Leadership.Leading leading
+                && leading.isr().size() < replicationFactor();
+    }
+
     /// Whether a reassignment is adding a replica on the given broker.
     public boolean isAdding(int brokerId) {
         PartitionRegistration known = state.registration();

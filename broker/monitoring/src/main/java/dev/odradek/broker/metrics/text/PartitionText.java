@@ -49,10 +49,7 @@ final class PartitionText {
                     new Column(
                             "under_replicated_partition",
                             "1 if the partition is under-replicated",
-                            led ->
-                                    toFlag(
-                                            led.leading().isr().size()
-                                                    < led.leading().replicas().size())));
+                            led -> toFlag(led.isUnderReplicated())));
 
     private final int brokerId;
     private final ClusterImage image;
@@ -60,7 +57,7 @@ final class PartitionText {
     private final TextWriter out;
 
     /// A partition that this broker leads.
-    private record LedPartition(PartitionLog log, Leading leading) {}
+    private record LedPartition(PartitionLog log, Leading leading, boolean isUnderReplicated) {}
 
     private record Column(String name, String help, ToLongFunction<LedPartition> value) {}
 
@@ -72,7 +69,7 @@ final class PartitionText {
         List<LedPartition> led = new ArrayList<>(partitions.size());
         for (Partition partition : partitions) {
             if (partition.leadership() instanceof Leading leading) {
-                led.add(new LedPartition(partition.log(), leading));
+                led.add(new LedPartition(partition.log(), leading, partition.isUnderReplicated()));
             }
         }
         table =

@@ -53,11 +53,11 @@ public final class PartitionGauges {
     }
 
     private void addPartitionGauges() {
-        addLeaderGauge("UnderReplicated", (leading, _) -> isUnderReplicated(leading) ? 1 : 0);
+        addPartitionGauge("UnderReplicated", each -> each.isUnderReplicated() ? 1 : 0);
         addLeaderGauge("InSyncReplicasCount", (leading, _) -> leading.isr().size());
         addLeaderGauge("UnderMinIsr", (leading, log) -> spareReplicas(leading, log) < 0 ? 1 : 0);
         addLeaderGauge("AtMinIsr", (leading, log) -> spareReplicas(leading, log) == 0 ? 1 : 0);
-        addLeaderGauge("ReplicasCount", (leading, _) -> leading.replicas().size());
+        addPartitionGauge("ReplicasCount", each -> each.isLeader() ? each.replicationFactor() : 0);
         addPartitionGauge(
                 "LastStableOffsetLag",
                 partition -> {
@@ -102,8 +102,7 @@ public final class PartitionGauges {
                             && clock.wallMs() - lastMs
                                     > transactionMsMax.getAsLong() + LATE_AFTER_MS;
                 });
-        addLeaderStateCount(
-                "UnderReplicatedPartitions", (leading, _) -> isUnderReplicated(leading));
+        addLeaderCount("UnderReplicatedPartitions", Partition::isUnderReplicated);
         addLeaderStateCount(
                 "UnderMinIsrPartitionCount", (leading, log) -> spareReplicas(leading, log) < 0);
         addLeaderStateCount(
@@ -133,10 +132,6 @@ public final class PartitionGauges {
                 partition ->
                         partition.leadership() instanceof Leading leading
                                 && predicate.apply(leading, partition.log()));
-    }
-
-    private static boolean isUnderReplicated(Leading leading) {
-        return leading.isr().size() < leading.replicas().size();
     }
 
     /// Returns the ISR size minus the effective `min.insync.replicas`. Nothing is committed while
