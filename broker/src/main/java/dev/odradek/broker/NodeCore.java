@@ -217,7 +217,7 @@ final class NodeCore {
                                 .map(Path::toAbsolutePath)
                                 .anyMatch(metadataDirectory::equals);
         if (!isLogDirectory) {
-            LogGauges.addSpace(metrics, metadataDirectory, metadataSpace::get);
+            LogGauges.addSpace(metrics, metadataDirectory, metadataSpace::volume);
         }
     }
 

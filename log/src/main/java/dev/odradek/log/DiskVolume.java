@@ -2,7 +2,7 @@ package dev.odradek.log;
 
 import dev.odradek.base.disk.Disk;
 
-/// A [DiskSpace] with the further figures that the balancer needs.
+/// A [DiskSpace] with the further figures from which disk usage is computed.
 ///
 /// @param reservedBytes the free bytes that this process may not use, such as those for root
 /// @param device see [Disk#device]

@@ -37,6 +37,8 @@ public final class Meter implements Metric {
 
     // Guarded by the monitor.
     private long countedInSteps;
+    private long lastStepEvents;
+    private long secondLastStepEvents;
     private final double[] rates = {UNINITIALIZED, UNINITIALIZED, UNINITIALIZED};
 
     /// @param eventType the unit that is counted, such as `bytes`
@@ -75,6 +77,18 @@ public final class Meter implements Metric {
         return rate(0);
     }
 
+    /// Returns the plain average over the current step and the two before it, which is 10 to 15
+    /// seconds. The weighted rates still show a burst many minutes later.
+    public double recentRate() {
+        long nowNanos = clock.nanoTime();
+        finishSteps(nowNanos);
+        synchronized (this) {
+            long events = secondLastStepEvents + lastStepEvents + count.sum() - countedInSteps;
+            return inUnit(
+                    events * 1e9 / (2 * STEP_NANOS + Math.max(0, nowNanos - stepNanos.get())));
+        }
+    }
+
     private void finishSteps(long nowNanos) {
         long beganNanos = stepNanos.get();
         if (nowNanos - beganNanos >= STEP_NANOS) {
@@ -89,7 +103,10 @@ public final class Meter implements Metric {
         // All new events belong to the first of these steps, because a later event would have
         // completed that step.
         long total = count.sum();
-        double rate = (total - countedInSteps) / STEP_SECONDS;
+        long events = total - countedInSteps;
+        secondLastStepEvents = steps == 1 ? lastStepEvents : steps == 2 ? events : 0;
+        lastStepEvents = steps == 1 ? events : 0;
+        double rate = events / STEP_SECONDS;
         countedInSteps = total;
         for (int i = 0; i < rates.length; i++) {
             double kept = Math.exp(-STEP_SECONDS / 60 / MINUTES[i]);

@@ -53,4 +53,17 @@ final class MeterTest {
         assertThat(rate("OneMinuteRate")).isCloseTo(20 / Math.E, within(1e-9));
         assertThat(rate("FiveMinuteRate")).isCloseTo(20 / Math.exp(0.2), within(1e-9));
     }
+
+    @Test
+    void recentRateForgetsBurstHoweverOftenItIsRead() {
+        for (int intervalSeconds : new int[] {1, 5, 10, 15}) {
+            meter.mark(3000);
+            for (int second = 0; second < 30; second += intervalSeconds) {
+                assertThat(meter.recentRate())
+                        .isCloseTo(second < 15 ? 3000.0 / (10 + second % 5) : 0, within(1e-9));
+                advanceSeconds(intervalSeconds);
+            }
+        }
+        assertThat(meter.oneMinuteRate()).isGreaterThan(100);
+    }
 }

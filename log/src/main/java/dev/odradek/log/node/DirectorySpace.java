@@ -39,8 +39,8 @@ public final class DirectorySpace {
         return new DiskSpace(volume.totalBytes(), volume.usableBytes());
     }
 
-    /// Like [#get()], but takes two more system calls, so only the balancer uses it.
-    DiskVolume volume() {
+    /// Like [#get()], but takes two more system calls.
+    public DiskVolume volume() {
         if (!worker.isBlocked()) {
             worker.run(() -> measure(true));
         }

@@ -669,15 +669,6 @@ public final class LogDirectories {
 
     /// Measures the file system of a log directory. The result is unknown if the directory is
     /// offline.
-    public DiskSpace space(Path path) {
-        return directories.stream()
-                .filter(each -> each.path().equals(path))
-                .findFirst()
-                .map(this::space)
-                .orElse(DiskSpace.UNKNOWN);
-    }
-
-    /// Like [#space(Path)], with the further figures that the balancer needs.
     public DiskVolume volume(Path path) {
         return directories.stream()
                 .filter(each -> each.path().equals(path) && each.health().failure() == null)

@@ -27,11 +27,15 @@ import org.slf4j.LoggerFactory;
 ///
 /// Thread-safe: the entries are guarded by this object's monitor.
 final class BrokerCache<T> {
-    /// The wait for a broker that has no result yet.
+    /// The wait for a broker that has no result yet, or an outdated one.
     static final long FIRST_WAIT_MS = 1_000;
 
     /// The wait for a broker whose previous result can be shown instead.
     static final long REFRESH_WAIT_MS = 50;
+
+    /// A result is outdated once its refresh is overdue by this time, as when a user returns to a
+    /// page.
+    private static final long OUTDATED_MS = 15_000;
 
     /// Results are dropped after this time without a reader. It is longer than the long poll of an
     /// idle overview.
@@ -111,7 +115,8 @@ final class BrokerCache<T> {
         var waits = new ArrayList<Wait>();
         for (Entry<T> entry : entries.values()) {
             if (entry.last != null && entry.failure == null) {
-                long waitMs = entry.isFirst() ? FIRST_WAIT_MS : REFRESH_WAIT_MS;
+                boolean isOutdated = readMs - entry.completedMs > maxAgeMs + OUTDATED_MS;
+                long waitMs = entry.isFirst() || isOutdated ? FIRST_WAIT_MS : REFRESH_WAIT_MS;
                 waits.add(new Wait(entry.last, entry.startedMs + waitMs));
             }
         }

@@ -60,6 +60,12 @@ record NodeState(
         return directories.stream().filter(Directory::isOffline).map(Directory::path).toList();
     }
 
+    /// See [dev.odradek.log.DiskVolume#capacityBytes]. Negative if unknown.
+    long capacityBytes(Directory directory) {
+        return directory.totalBytes()
+                - (report == null ? 0 : report.reservedBytes().getOrDefault(directory.path(), 0L));
+    }
+
     /// The paths of the directories whose disks do not respond.
     List<String> stalled() {
         return report == null ? List.of() : report.stalledDirectories();

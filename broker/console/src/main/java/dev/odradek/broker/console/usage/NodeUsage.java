@@ -88,7 +88,7 @@ public final class NodeUsage {
                                 ? null
                                 : replicas.directorySize(path))
                 .with("free", known(directory.usableBytes()))
-                .with("total", known(directory.totalBytes()))
+                .with("total", known(state.capacityBytes(directory)))
                 .with("offline", directory.isOffline())
                 .with("stalled", state.stalled().contains(path));
     }

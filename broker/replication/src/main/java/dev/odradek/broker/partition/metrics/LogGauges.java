@@ -4,7 +4,7 @@ import dev.odradek.base.disk.DiskActivity;
 import dev.odradek.base.measure.Metric;
 import dev.odradek.base.measure.Metrics;
 import dev.odradek.base.measure.Timer;
-import dev.odradek.log.DiskSpace;
+import dev.odradek.log.DiskVolume;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.node.LogDirectories;
 import java.nio.file.Path;
@@ -27,6 +27,13 @@ public final class LogGauges {
                     "LogEndOffset", PartitionLog::logEndOffset,
                     "Size", PartitionLog::sizeBytes,
                     "RetentionSizeInPercent", LogGauges::percentOfRetention);
+
+    /// The gauges of a directory's file system, by metric name.
+    private static final Map<String, Function<DiskVolume, Long>> SPACE =
+            Map.of(
+                    "LogDirectoryTotalBytes", DiskVolume::totalBytes,
+                    "LogDirectoryCapacityBytes", DiskVolume::capacityBytes,
+                    "LogDirectoryUsableBytes", DiskVolume::usableBytes);
 
     private LogGauges() {}
 
@@ -51,7 +58,7 @@ public final class LogGauges {
                 MANAGER + "LogDirectoryCordoned",
                 logs,
                 path -> logs.isCordoned(path) ? 1 : 0);
-        logs.paths().forEach(path -> addSpace(metrics, path, () -> logs.space(path)));
+        logs.paths().forEach(path -> addSpace(metrics, path, () -> logs.volume(path)));
         CleanerGauges.add(metrics, logs);
         var current =
                 new PartitionSources<PartitionLog>(
@@ -67,16 +74,14 @@ public final class LogGauges {
         });
     }
 
-    /// Adds the total and usable bytes of a directory's file system.
-    public static void addSpace(Metrics metrics, Path directory, Supplier<DiskSpace> space) {
-        var total = new Metric.Gauge(() -> space.get().totalBytes());
-        var usable = new Metric.Gauge(() -> space.get().usableBytes());
-        metrics.addAll(
-                OWN_MANAGER + "LogDirectoryTotalBytes,logDirectory=*",
-                visitor -> visitor.metric(total, directory.toString()));
-        metrics.addAll(
-                OWN_MANAGER + "LogDirectoryUsableBytes,logDirectory=*",
-                visitor -> visitor.metric(usable, directory.toString()));
+    /// Adds the size, the capacity and the usable bytes of a directory's file system.
+    public static void addSpace(Metrics metrics, Path directory, Supplier<DiskVolume> volume) {
+        SPACE.forEach((name, value) -> {
+            var gauge = new Metric.Gauge(() -> value.apply(volume.get()));
+            metrics.addAll(
+                    OWN_MANAGER + name + ",logDirectory=*",
+                    visitor -> visitor.metric(gauge, directory.toString()));
+        });
     }
 
     /// Adds the disk stall metrics of the log directories and of the metadata log directory.

@@ -20,6 +20,10 @@ public record TrafficHistory(List<Sample> samples) {
     /// batch.
     private static final long CURRENT_MS = INTERVAL_MS / 2;
 
+    /// An average over a longer time is not current. It exceeds the interval at which an open
+    /// console samples a broker that does not sample itself.
+    private static final long CURRENT_MS_MAX = TimeUnit.MINUTES.toMillis(2);
+
     /// @param atMs the time on the monotonic clock of the node that holds the sample
     public record Sample(long atMs, long bytesIn, long bytesOut, long recordsIn, long requests) {
         Rates since(Sample earlier) {
@@ -53,13 +57,17 @@ public record TrafficHistory(List<Sample> samples) {
         return new TrafficHistory(kept);
     }
 
-    /// Returns the rates of the seconds before the last sample, or null without two samples.
+    /// Returns the rates of the seconds before the last sample, or null without two recent samples.
     public @Nullable Rates current() {
         if (samples.size() < 2) {
             return null;
         }
         Sample last = samples.getLast();
-        return last.since(samples.get(indexAt(last.atMs() - CURRENT_MS)));
+        int from = indexAt(last.atMs() - CURRENT_MS);
+        if (last.atMs() - samples.get(from).atMs() > CURRENT_MS_MAX) {
+            from++;
+        }
+        return from == samples.size() - 1 ? null : last.since(samples.get(from));
     }
 
     /// Returns the average rates in the part of an interval that the samples cover, the current

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// @param cpuMs the processor time of the process, or -1 if unknown
 /// @param stalledDirectories the paths of the log directories whose disks do not respond
 /// @param topics null if they were not requested, or did not fit into the response
+/// @param reservedBytes the [dev.odradek.log.DiskVolume#reservedBytes] of each log directory, by
+///   path
 public record UsageReport(
         long uptimeMs,
         long cpuMs,
@@ -18,9 +20,10 @@ public record UsageReport(
         long connections,
         List<String> stalledDirectories,
         TrafficHistory history,
-        @Nullable Topics topics) {
+        @Nullable Topics topics,
+        Map<String, Long> reservedBytes) {
 
-    /// @param rates the one-minute averages of the topics with traffic, by name
+    /// @param rates the recent averages of the topics with traffic, by name
     /// @param remote the tiered partitions with a replica on the broker
     public record Topics(Map<String, Rates> rates, Map<TopicPartition, Remote> remote) {}
 

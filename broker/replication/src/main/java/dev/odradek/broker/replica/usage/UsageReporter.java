@@ -92,7 +92,15 @@ public final class UsageReporter {
                         .map(each -> each.path().toString())
                         .toList(),
                 sample(),
-                scope == Scope.TOPICS ? new UsageReport.Topics(topicRates(), remote()) : null);
+                scope == Scope.TOPICS ? new UsageReport.Topics(topicRates(), remote()) : null,
+                reservedBytes());
+    }
+
+    private Map<String, Long> reservedBytes() {
+        var byPath = new HashMap<String, Long>();
+        logs.paths()
+                .forEach(path -> byPath.put(path.toString(), logs.volume(path).reservedBytes()));
+        return byPath;
     }
 
     private Map<String, Rates> topicRates() {
@@ -114,7 +122,7 @@ public final class UsageReporter {
 
     private static double rate(TopicMeters meters, Traffic kind) {
         Meter meter = meters.find(kind);
-        return meter == null ? 0 : meter.oneMinuteRate();
+        return meter == null ? 0 : meter.recentRate();
     }
 
     private Map<TopicPartition, Remote> remote() {

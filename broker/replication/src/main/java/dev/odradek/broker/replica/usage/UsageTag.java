@@ -14,6 +14,7 @@ import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -79,10 +80,20 @@ public final class UsageTag {
         if (topics != null) {
             writeTopics(writer, topics);
         }
+        writeReserved(writer, report.reservedBytes());
         if (buffer.writerIndex() > MessageReader.UNKNOWN_TAG_BYTES_MAX) {
             buffer.writerIndex(topicsAt).writeBoolean(false);
+            writeReserved(writer, report.reservedBytes());
         }
         return List.of(PrivateTag.USAGE.field(ByteBufUtil.getBytes(buffer)));
+    }
+
+    private static void writeReserved(MessageWriter writer, Map<String, Long> reservedBytes) {
+        writer.writeLength(reservedBytes.size(), true);
+        reservedBytes.forEach((path, bytes) -> {
+            writer.writeString(path, true);
+            writer.writeLong(bytes);
+        });
     }
 
     private static void writeTopics(MessageWriter writer, UsageReport.Topics topics) {
@@ -118,7 +129,8 @@ public final class UsageTag {
         if (field == null) {
             return null;
         }
-        var reader = new MessageReader(Unpooled.wrappedBuffer(field));
+        ByteBuf buffer = Unpooled.wrappedBuffer(field);
+        var reader = new MessageReader(buffer);
         return new UsageReport(
                 reader.readLong(),
                 reader.readLong(),
@@ -126,7 +138,19 @@ public final class UsageTag {
                 reader.readLong(),
                 reader.readStringList(true),
                 readHistory(reader, nowMs),
-                reader.readBoolean() ? readTopics(reader) : null);
+                reader.readBoolean() ? readTopics(reader) : null,
+                // The report of an earlier release ends here.
+                buffer.isReadable() ? readReserved(reader) : Map.of());
+    }
+
+    private static Map<String, Long> readReserved(MessageReader reader) {
+        var byPath = new HashMap<String, Long>();
+        for (int left = reader.readListLength(true, 1 + Long.BYTES, OBJECT_BYTES);
+                left > 0;
+                left--) {
+            byPath.put(reader.readString(true), reader.readLong());
+        }
+        return byPath;
     }
 
     private static TrafficHistory readHistory(MessageReader reader, long nowMs) {

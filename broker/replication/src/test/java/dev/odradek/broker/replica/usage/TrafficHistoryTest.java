@@ -57,4 +57,11 @@ class TrafficHistoryTest {
         assertThat(history.current()).isEqualTo(bytesPerSecond(100));
         assertThat(TrafficHistory.EMPTY.with(bytesIn(0, 7)).current()).isNull();
     }
+
+    @Test
+    void averageOverLongGapIsNotCurrent() {
+        var history = new TrafficHistory(List.of(bytesIn(0, 0), bytesIn(600_000, 63_000)));
+        assertThat(history.current()).isNull();
+        assertThat(history.with(bytesIn(602_000, 63_000)).current()).isEqualTo(Rates.ZERO);
+    }
 }

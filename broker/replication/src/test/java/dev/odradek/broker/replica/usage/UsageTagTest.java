@@ -27,7 +27,7 @@ class UsageTagTest {
 
     private static UsageReport report(long sampledMs, UsageReport.@Nullable Topics topics) {
         var history = new TrafficHistory(List.of(new Sample(sampledMs, 1, 2, 3, 4)));
-        return new UsageReport(5, 6, 7, 8, List.of("/data"), history, topics);
+        return new UsageReport(5, 6, 7, 8, List.of("/data"), history, topics, Map.of("/data", 9L));
     }
 
     @Test
@@ -64,13 +64,20 @@ class UsageTagTest {
     }
 
     @Test
-    void rejectsTruncatedReport() {
+    void rejectsTruncatedReportUnlessAnEarlierReleaseEndsThere() {
         byte[] data = UsageTag.write(report(0, TOPICS), 0).getFirst().data();
+        int earlierLength = data.length - (2 + "/data".length() + Long.BYTES);
 
         for (int length = 0; length < data.length; length++) {
             List<RawTaggedField> truncated = field(Arrays.copyOf(data, length));
-            assertThatThrownBy(() -> UsageTag.read(truncated, 0))
-                    .isInstanceOf(MalformedMessageException.class);
+            if (length == earlierLength) {
+                assertThat(UsageTag.read(truncated, 0))
+                        .extracting(UsageReport::topics, UsageReport::reservedBytes)
+                        .containsExactly(TOPICS, Map.of());
+            } else {
+                assertThatThrownBy(() -> UsageTag.read(truncated, 0))
+                        .isInstanceOf(MalformedMessageException.class);
+            }
         }
     }
 
@@ -85,7 +92,9 @@ class UsageTagTest {
                         Collections.nCopies(UsageTag.SAMPLES_MAX + 1, earlier),
                         List.of(later, earlier),
                         List.of(future))) {
-            var report = new UsageReport(0, 0, 0, 0, List.of(), new TrafficHistory(samples), null);
+            var report =
+                    new UsageReport(
+                            0, 0, 0, 0, List.of(), new TrafficHistory(samples), null, Map.of());
             assertThatThrownBy(() -> UsageTag.read(UsageTag.write(report, 3), 0))
                     .isInstanceOf(MalformedMessageException.class)
                     .hasMessageContaining("traffic sample");
