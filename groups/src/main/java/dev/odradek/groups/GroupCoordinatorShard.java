@@ -11,6 +11,7 @@ import dev.odradek.groups.directory.GroupDirectory;
 import dev.odradek.groups.directory.GroupEvent;
 import dev.odradek.groups.directory.GroupType;
 import dev.odradek.groups.heartbeat.MemberTimer;
+import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.offsets.GroupOffsets;
 import dev.odradek.groups.shard.CoordinatorRecord;
 import dev.odradek.groups.shard.CoordinatorResult;
@@ -38,6 +39,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -58,6 +60,7 @@ public final class GroupCoordinatorShard implements CoordinatorShard {
     private final ShareGroups share;
     private final GroupOffsets offsets;
     private final GroupDeletion deletion;
+    private final Supplier<TopicsView> topics;
 
     /// @param context the shard's context, whose undo log is shared with the enclosing
     ///   [dev.odradek.groups.shard.ShardCore]
@@ -74,6 +77,7 @@ public final class GroupCoordinatorShard implements CoordinatorShard {
             Supplier<String> memberIdSuffix,
             ObjIntConsumer<GroupEvent> events) {
         UndoLog undo = context.undo();
+        topics = dependencies.topics();
         directory = new GroupDirectory(undo);
         classic =
                 new ClassicProtocol(
@@ -269,14 +273,28 @@ public final class GroupCoordinatorShard implements CoordinatorShard {
         List<GroupProgress> all = new ArrayList<>(directory.size());
         for (Group group : directory.all()) {
             String groupId = group.groupId();
-            List<GroupProgress.Position> positions = new ArrayList<>();
+            var byPartition = new LinkedHashMap<TopicPartition, Long>();
             offsets.of(groupId)
                     .forEach((partition, committed) ->
-                            positions.add(
-                                    new GroupProgress.Position(partition, committed.offset())));
+                            byPartition.put(partition, committed.offset()));
+            if (!group.isEmpty()) {
+                group.consumedTopics().forEach(topic -> addUncommitted(topic, byPartition));
+            }
+            List<GroupProgress.Position> positions = new ArrayList<>();
+            byPartition.forEach((partition, offset) ->
+                    positions.add(new GroupProgress.Position(partition, offset)));
             all.add(new GroupProgress(groupId, group.memberCount(), positions));
         }
         return all;
+    }
+
+    private void addUncommitted(String topic, Map<TopicPartition, Long> byPartition) {
+        TopicsView view = topics.get();
+        Uuid id = view.idOf(topic);
+        int count = id.isZero() ? 0 : view.partitionCount(id);
+        for (int index = 0; index < count; index++) {
+            byPartition.putIfAbsent(new TopicPartition(topic, index), -1L);
+        }
     }
 
     private static @Nullable OffsetCommitValue fromLegacy(@Nullable LegacyOffsetCommitValue value) {

@@ -6,8 +6,9 @@ import java.util.List;
 /// The member count and committed offsets of a group.
 ///
 /// @param memberCount 0 for a group without members
-/// @param positions one entry per partition with a committed offset
+/// @param positions one entry per partition that has a committed offset, or that the members
+///   subscribe to
 public record GroupProgress(String groupId, int memberCount, List<Position> positions) {
-    /// @param offset the offset of the next record to read
+    /// @param offset the offset of the next record to read, or -1 if none is committed
     public record Position(TopicPartition partition, long offset) {}
 }

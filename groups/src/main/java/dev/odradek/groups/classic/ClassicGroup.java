@@ -546,6 +546,11 @@ public final class ClassicGroup implements Group {
     }
 
     @Override
+    public Set<String> consumedTopics() {
+        return subscribedTopics == null ? Set.of() : subscribedTopics;
+    }
+
+    @Override
     public List<CoordinatorRecord> tombstones() {
         return List.of(ClassicRecords.tombstone(groupId));
     }

@@ -371,6 +371,11 @@ public final class ConsumerGroup extends HeartbeatGroup {
     }
 
     @Override
+    public Set<String> consumedTopics() {
+        return topics();
+    }
+
+    @Override
     public List<CoordinatorRecord> tombstones() {
         return ConsumerRecords.tombstones(this);
     }

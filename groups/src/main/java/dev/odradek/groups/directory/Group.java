@@ -5,6 +5,7 @@ import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Uuid;
 import java.util.List;
+import java.util.Set;
 
 /// The protocol-independent view of a group.
 public interface Group {
@@ -54,6 +55,12 @@ public interface Group {
     /// Returns whether any member subscribes to `topic`. The offsets of such a topic are neither
     /// expired nor deleted.
     boolean isSubscribedTo(String topic);
+
+    /// Returns the topics in which the members are expected to commit offsets, as far as they are
+    /// known.
+    default Set<String> consumedTopics() {
+        return Set.of();
+    }
 
     /// Returns the tombstones that delete the group itself, excluding its offsets.
     List<CoordinatorRecord> tombstones();

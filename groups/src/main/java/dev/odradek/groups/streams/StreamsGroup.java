@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -363,6 +364,12 @@ final class StreamsGroup extends HeartbeatGroup {
     public boolean isSubscribedTo(String topic) {
         Topology known = topology();
         return !isEmpty() && known != null && known.subtopologyByTopic().containsKey(topic);
+    }
+
+    @Override
+    public Set<String> consumedTopics() {
+        Topology known = topology();
+        return known == null ? Set.of() : known.subtopologyByTopic().keySet();
     }
 
     @Override

@@ -106,8 +106,9 @@ final class LagLookup {
             return Lag.UNKNOWN;
         }
         if (offset < 0) {
-            // Clients commit -1 to say that they have no position.
-            return new Lag(range.end(), null, null);
+            // Without a position, the lag is known only if there is nothing to read.
+            Long lag = range.start() < range.end() ? null : 0L;
+            return new Lag(range.end(), lag, lag);
         }
         // A commit may be newer than the range.
         long records = Math.max(0, range.end() - offset);

@@ -5,7 +5,9 @@ import dev.odradek.groups.GroupProgress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
@@ -25,7 +27,12 @@ final class GroupText {
     /// A group's totals over all partitions of a topic.
     ///
     /// @param lag [#UNKNOWN] if the lag of any partition is unknown
-    private record TopicLag(String groupId, String topic, long offset, long lag) {}
+    private record TopicLag(String groupId, String topic, long offset, long lag) {
+        /// A lower bound of 0 is omitted, because it would show a stuck group as caught up.
+        TopicLag asLowerBound() {
+            return lag == 0 ? new TopicLag(groupId, topic, offset, UNKNOWN) : this;
+        }
+    }
 
     private GroupText() {}
 
@@ -39,12 +46,20 @@ final class GroupText {
                         .iterator();
         var partitionLags = new ArrayList<PartitionLag>();
         var totals = new ArrayList<TopicLag>();
+        var uncommitted = new LinkedHashMap<String, Map<String, Integer>>();
         for (GroupProgress group : groups) {
+            var withoutPosition = new HashMap<String, Integer>();
             var byTopic = new HashMap<String, TopicLag>();
             for (GroupProgress.Position position : group.positions()) {
-                PartitionLag partitionLag = partitionLag(group.groupId(), position, lags.next());
+                Lag lag = lags.next();
+                PartitionLag partitionLag = partitionLag(group.groupId(), position, lag);
                 partitionLags.add(partitionLag);
                 if (position.offset() < 0) {
+                    if (group.memberCount() > 0
+                            && lag.endOffset() != null
+                            && lag.records() == null) {
+                        withoutPosition.merge(partitionLag.topic(), 1, Integer::sum);
+                    }
                     // The group has no position here, which must not hide the sums of the others.
                     continue;
                 }
@@ -57,8 +72,11 @@ final class GroupText {
                                 partitionLag.lag()),
                         GroupText::sum);
             }
-            totals.addAll(byTopic.values());
+            byTopic.forEach((topic, total) ->
+                    totals.add(withoutPosition.containsKey(topic) ? total.asLowerBound() : total));
+            uncommitted.put(group.groupId(), withoutPosition);
         }
+        writeUncommitted(out, uncommitted);
         var members = family(out, "members", "Number of members in the group", "consumergroup");
         groups.forEach(group -> members.add(group.memberCount(), group.groupId()));
         each(
@@ -137,6 +155,19 @@ final class GroupText {
                 family.add(each.lagMs() / MS, each.groupId(), each.topic(), each.partition());
             }
         }
+    }
+
+    /// @param counts the number of partitions by group and topic
+    private static void writeUncommitted(TextWriter out, Map<String, Map<String, Integer>> counts) {
+        var family =
+                family(
+                        out,
+                        "uncommitted_partitions",
+                        "Number of partitions with records in which the active group has no offset",
+                        "consumergroup",
+                        "topic");
+        counts.forEach((groupId, byTopic) ->
+                byTopic.forEach((topic, count) -> family.add(count, groupId, topic)));
     }
 
     private static void writeSums(

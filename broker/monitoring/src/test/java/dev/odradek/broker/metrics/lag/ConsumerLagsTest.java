@@ -74,7 +74,9 @@ class ConsumerLagsTest {
         log.start = 3;
         assertThat(lag(log, 0)).isEqualTo(new Lag(3L, 3L, 0L));
         assertThat(lag(log, 9)).isEqualTo(new Lag(3L, 0L, 0L));
-        assertThat(lag(log, -1)).isEqualTo(new Lag(3L, null, null));
+        assertThat(lag(log, -1)).isEqualTo(new Lag(3L, 0L, 0L));
+        log.append(PLAIN, 100);
+        assertThat(lag(log, -1)).isEqualTo(new Lag(4L, null, null));
     }
 
     @Test
