@@ -198,6 +198,132 @@ tests:
               runbook_url: docs/operating/runbook-recovery.md#recover-the-quorum
       - {eval_time: 8m, alertname: OdradekNoActiveController, exp_alerts: []}
 
+  # The nodes stop at minutes 10, 20 and 30, and all return at minute 40.
+  - name: one, two and all three nodes are down
+    interval: 1m
+    input_series:
+      - *b1
+      - series: up{job="kafka", instance="a1"}
+        values: 1x9 0x29 1x5
+      - series: odradek_node_info{job="kafka", instance="a1", cluster_id="a", node_id="1"}
+        values: 1x9 stale _x29 1x5
+      - series: odradek_server_quorum_hasleader{job="kafka", instance="a1"}
+        values: 1x9 stale _x29 1x5
+      - series: up{job="kafka", instance="a2"}
+        values: 1x19 0x19 1x5
+      - series: odradek_node_info{job="kafka", instance="a2", cluster_id="a", node_id="2"}
+        values: 1x19 stale _x19 1x5
+      - series: odradek_server_quorum_hasleader{job="kafka", instance="a2"}
+        values: 1x19 stale _x19 1x5
+      - series: up{job="kafka", instance="a3"}
+        values: 1x29 0x9 1x5
+      - series: odradek_node_info{job="kafka", instance="a3", cluster_id="a", node_id="3"}
+        values: 1x29 stale _x9 1x5
+      - series: odradek_server_quorum_hasleader{job="kafka", instance="a3"}
+        values: 1x19 0x9 stale _x9 1x5
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 19m
+        exp_samples:
+          - {labels: '{alertname="OdradekNodeDown"}', value: 1}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 29m
+        exp_samples:
+          - {labels: '{alertname="OdradekNodeDown"}', value: 2}
+          - {labels: '{alertname="OdradekNoActiveController"}', value: 1}
+          - {labels: '{alertname="OdradekNodeDisconnected"}', value: 1}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="OdradekNodeDown"}', value: 2}
+          - {labels: '{alertname="OdradekNoActiveController"}', value: 1}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 39m
+        exp_samples:
+          - {labels: '{alertname="OdradekNodeDown"}', value: 3}
+          - {labels: '{alertname="OdradekNoActiveController"}', value: 1}
+          - {labels: '{alertname="OdradekClusterDown"}', value: 1}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples: []
+
+  - name: all nodes disappear from the targets
+    interval: 1m
+    input_series:
+      - *b1
+      - series: up{job="kafka", instance="a1"}
+        values: 1 1 stale
+      - series: odradek_node_info{job="kafka", instance="a1", cluster_id="a", node_id="1"}
+        values: 1 1 stale
+    alert_rule_test:
+      - {eval_time: 2m, alertname: OdradekClusterDown, exp_alerts: []}
+      - eval_time: 170m
+        alertname: OdradekClusterDown
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster_id: a}
+            exp_annotations:
+              summary: No node of the cluster can be scraped. Other alerts may have cleared for lack of data.
+              runbook_url: docs/operating/runbook-alerts.md#the-cluster-is-down
+
+  - name: Kafka has replaced all nodes
+    interval: 1m
+    input_series:
+      - series: up{job="kafka", instance="a1"}
+        values: 1x10
+      - series: odradek_node_info{job="kafka", instance="a1", cluster_id="a", node_id="1"}
+        values: 1 1 stale
+    alert_rule_test:
+      - {eval_time: 10m, alertname: OdradekClusterDown, exp_alerts: []}
+
+  - name: a standby controller is cut off
+    interval: 1m
+    input_series:
+      - *a1
+      - *a3
+      - series: odradek_server_quorum_hasleader{job="kafka", instance="a1"}
+        values: 1x7
+      - series: odradek_server_quorum_hasleader{job="controllers", instance="a3"}
+        values: 1 0x5 1
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: OdradekNodeDisconnected
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster_id: a, node_id: "3", job: controllers, instance: a3}
+            exp_annotations:
+              summary: Node 3 reaches no active controller, so its metadata and metrics may be out of date.
+              runbook_url: docs/operating/runbook-alerts.md#a-node-is-disconnected
+      - {eval_time: 7m, alertname: OdradekNodeDisconnected, exp_alerts: []}
+
+  - name: a consumer is stuck on its first record
+    interval: 1m
+    input_series:
+      - *a1
+      - series: kafka_consumergroup_uncommitted_partitions{job="kafka", instance="a1", consumergroup="billing", topic="orders"}
+        values: 1x10 stale
+    alert_rule_test:
+      - {eval_time: 9m, alertname: OdradekConsumerGroupNotCommitting, exp_alerts: []}
+      - eval_time: 10m
+        alertname: OdradekConsumerGroupNotCommitting
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster_id: a, consumergroup: billing, topic: orders}
+            exp_annotations:
+              summary: Group billing lacks committed offsets in topic orders, so its lag is unknown.
+              runbook_url: docs/operating/runbook-alerts.md#a-consumer-group-does-not-commit
+      - {eval_time: 11m, alertname: OdradekConsumerGroupNotCommitting, exp_alerts: []}
+
+  - name: reserved blocks do not count as used
+    interval: 1m
+    input_series:
+      - *a1
+      - series: odradek_log_logmanager_logdirectoryusablebytes{job="kafka", instance="a1", logDirectory="/data"}
+        values: 90x3
+      - series: odradek_log_logmanager_logdirectorycapacitybytes{job="kafka", instance="a1", logDirectory="/data"}
+        values: 400x3
+      - series: odradek_log_logmanager_logdirectorytotalbytes{job="kafka", instance="a1", logDirectory="/data"}
+        values: 1000x3
+    alert_rule_test:
+      - {eval_time: 3m, alertname: OdradekDiskAlmostFull, exp_alerts: []}
+
   - name: partitions are offline, and two controllers report them
     interval: 1m
     input_series:
@@ -599,5 +725,6 @@ tests:
         exp_samples:
           - {labels: '{alertname="OdradekNodeDown"}', value: 1}
           - {labels: '{alertname="OdradekBrokerFenced"}', value: 1}
+          - {labels: '{alertname="OdradekNodeDisconnected"}', value: 1}
           - {labels: '{alertname="OdradekNoActiveController"}', value: 1}
           - {labels: '{alertname="OdradekPartitionsUnderReplicated"}', value: 1}

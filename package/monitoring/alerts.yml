@@ -80,20 +80,52 @@ groups:
 
   - name: odradek-replication
     rules:
+      # The range also remembers nodes that are no longer targets, such as pods that cannot be scheduled. An address that responds
+      # without the old labels now belongs to another cluster, or to Kafka.
+      - record: cluster_id:odradek_down:group
+        expr: |
+          group by (cluster_id) (
+            last_over_time(instance:odradek_node_last_seen:timestamp[24h]) unless on (job, instance) up == 1
+          )
+          unless on (cluster_id) odradek_node_info
+
+      - alert: OdradekClusterDown
+        expr: cluster_id:odradek_down:group
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: No node of the cluster can be scraped. Other alerts may have cleared for lack of data.
+          runbook_url: docs/operating/runbook-alerts.md#the-cluster-is-down
+
       # The nodes' own view is used instead of ActiveControllerCount, because the active controller may be a Kafka node or may not
-      # be scraped.
+      # be scraped. The second term keeps the alert from clearing when the last node stops.
       - alert: OdradekNoActiveController
         expr: |
           max by (cluster_id) (
             odradek_server_quorum_hasleader
             * on (job, instance) group_left (cluster_id) odradek_node_info
           ) == 0
+          or cluster_id:odradek_down:group and on (cluster_id) ALERTS{alertname="OdradekNoActiveController"}
         for: 1m
         labels:
           severity: critical
         annotations:
           summary: The cluster has no active controller, so topics, leaders and ISRs cannot change.
           runbook_url: docs/operating/runbook-recovery.md#recover-the-quorum
+
+      # No other rule reports a standby controller that runs but is cut off.
+      - alert: OdradekNodeDisconnected
+        expr: |
+          odradek_server_quorum_hasleader
+          * on (job, instance) group_left (cluster_id, node_id) odradek_node_info
+          == 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Node {{ $labels.node_id }} reaches no active controller, so its metadata and metrics may be out of date.
+          runbook_url: docs/operating/runbook-alerts.md#a-node-is-disconnected
 
       - alert: OdradekPartitionsOffline
         expr: |
@@ -187,11 +219,17 @@ groups:
           summary: Node {{ $labels.node_id }} has a damaged log segment.
           runbook_url: docs/operating/runbook-disks.md#replace-a-damaged-replica
 
+      # As in df, reserved blocks are neither used nor free. Earlier releases export only the total size.
+      - record: instance:odradek_disk_free:ratio
+        expr: |
+          (odradek_log_logmanager_logdirectoryusablebytes >= 0)
+          / (odradek_log_logmanager_logdirectorycapacitybytes or odradek_log_logmanager_logdirectorytotalbytes)
+
       # A disk grows until retention begins to delete, so a trend counts only once the disk is more than half full.
       - alert: OdradekDiskFillingUp
         expr: |
           (
-            odradek_log_logmanager_logdirectoryusablebytes / odradek_log_logmanager_logdirectorytotalbytes < 0.4
+            instance:odradek_disk_free:ratio < 0.4
             and predict_linear(odradek_log_logmanager_logdirectoryusablebytes[1h], 360 * 60) < 0
           )
           * on (job, instance) group_left (cluster_id, node_id) odradek_node_info
@@ -204,7 +242,7 @@ groups:
 
       - alert: OdradekDiskAlmostFull
         expr: |
-          odradek_log_logmanager_logdirectoryusablebytes / odradek_log_logmanager_logdirectorytotalbytes
+          instance:odradek_disk_free:ratio
           * on (job, instance) group_left (cluster_id, node_id) odradek_node_info
           < 0.1
         for: 1m
@@ -295,6 +333,19 @@ groups:
         annotations:
           summary: Group {{ $labels.consumergroup }} is {{ $value | humanizeDuration }} behind on topic {{ $labels.topic }}.
           runbook_url: docs/operating/runbook-alerts.md#a-consumer-group-is-behind
+
+      - alert: OdradekConsumerGroupNotCommitting
+        expr: |
+          max by (cluster_id, consumergroup, topic) (
+            kafka_consumergroup_uncommitted_partitions
+            * on (job, instance) group_left (cluster_id) odradek_node_info
+          ) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: Group {{ $labels.consumergroup }} lacks committed offsets in topic {{ $labels.topic }}, so its lag is unknown.
+          runbook_url: docs/operating/runbook-alerts.md#a-consumer-group-does-not-commit
 
       # The range is shorter than the wait, so that one burst does not fire the alert.
       - alert: OdradekAuthenticationFailures

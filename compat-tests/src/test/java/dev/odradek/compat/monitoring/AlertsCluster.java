@@ -31,6 +31,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -38,6 +39,7 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /// A cluster with the means to cause the fault of each alert. Nodes 1 to 3 are brokers and
@@ -179,6 +181,25 @@ final class AlertsCluster implements AutoCloseable {
     /// Produces a record that the group `billing` does not consume.
     void leaveGroupBehind() throws Exception {
         send(ORDERS.topic(), ORDERS.partition()).get();
+    }
+
+    /// Returns a member of the group `stuck` that has received records.
+    KafkaConsumer<byte[], byte[]> consumerThatNeverCommits() {
+        Map<String, Object> settings =
+                Map.of(
+                        "bootstrap.servers",
+                        cluster.bootstrap(),
+                        "group.id",
+                        "stuck",
+                        "enable.auto.commit",
+                        false,
+                        "auto.offset.reset",
+                        "earliest");
+        var bytes = new ByteArrayDeserializer();
+        var consumer = new KafkaConsumer<>(settings, bytes, bytes);
+        consumer.subscribe(List.of(ORDERS.topic()));
+        var _ = consumer.poll(Duration.ofMinutes(1));
+        return consumer;
     }
 
     void catchUpGroup() throws Exception {

@@ -42,6 +42,7 @@ class AlertsIT {
 
             scenario.crashLoop();
             scenario.damagedSegment();
+            scenario.stuckConsumer();
             scenario.simultaneousFaults();
             scenario.lostQuorum();
             scenario.lostTieredLog();
@@ -49,13 +50,14 @@ class AlertsIT {
             scenario.overload();
             scenario.awaitNoAlerts();
             scenario.rollingRestart();
+            assertDashboardHasData(prometheus, scenario.start);
+            scenario.totalOutage();
 
             assertThat(scenario.fired)
                     .containsExactlyInAnyOrderElementsOf(
                             rules.alerts().stream().map(AlertRules.Alert::name).toList());
             assertThat(prometheus.querySince(scenario.start, "ALERTS{job='other'}")).isEmpty();
             assertThat(prometheus.log()).doesNotContain("Evaluating rule failed");
-            assertDashboardHasData(prometheus, scenario.start);
         }
     }
 
@@ -114,6 +116,12 @@ class AlertsIT {
             cluster.deleteDamagedTopic();
         }
 
+        void stuckConsumer() {
+            try (var _ = cluster.consumerThatNeverCommits()) {
+                awaitFiring("OdradekConsumerGroupNotCommitting", "consumergroup='stuck'");
+            }
+        }
+
         void simultaneousFaults() throws Exception {
             cluster.leaveGroupBehind();
             cluster.breakStore();
@@ -160,6 +168,7 @@ class AlertsIT {
         void lostQuorum() throws Exception {
             cluster.node(2).kill();
             awaitFiring("OdradekNoActiveController", "");
+            awaitFiring("OdradekNodeDisconnected", "node_id='1'");
             cluster.node(3).start();
             awaitFiring("OdradekBrokerFenced", "broker='2'");
             cluster.electUncleanLeader();
@@ -192,6 +201,13 @@ class AlertsIT {
             }
             assertThat(prometheus.querySince(begin, "ALERTS{alertstate='firing'}")).isEmpty();
             report("Restarted all nodes without an alert");
+        }
+
+        void totalOutage() {
+            for (int id = 1; id <= AlertsCluster.NODES; id++) {
+                cluster.node(id).kill();
+            }
+            awaitFiring("OdradekClusterDown", "");
         }
 
         void awaitNoAlerts() {
