@@ -103,7 +103,7 @@ export async function runningClients(page, driver) {
   for (const ID of ['1', '2', '3']) await expectRow({ ID, State: 'online' })
   await driver.goto('#/quorum')
   for (const Node of ['1', '2', '3']) await expectRow({ Node })
-  await expectText('No observers. All nodes are voters.')
+  await expectText('No observers are fetching.')
 }
 
 /** Both groups are empty. */

@@ -7,6 +7,7 @@ import { reassignPartitions, runningClients, stoppedClients } from './cluster.mj
 import { useWithoutLogin } from './compose.mjs'
 import { editExactly } from './edits.mjs'
 import { CHANGES, Keyboard, VIEWS } from './keyboard.mjs'
+import { assertMarkedStale, consoleFrozen, oneNodeDown, quorumLost } from './outage.mjs'
 import { browseRecords, unavailablePartition } from './records.mjs'
 import { measure } from './speed.mjs'
 import { frozenBroker, kafkaBroker, tablesAndCharts } from './usage.mjs'
@@ -47,6 +48,14 @@ const setHidden = (page, isHidden) =>
     Object.defineProperty(document, 'hidden', { value, configurable: true })
     document.dispatchEvent(new Event('visibilitychange'))
   }, isHidden)
+
+async function captureEveryPage(driver, verify = () => {}) {
+  for (const each of PAGES) {
+    await driver.goto(`#/${each}`)
+    await verify(driver.page)
+    await driver.screenshot(each.replaceAll('/', '-') || 'overview')
+  }
+}
 
 const tests = {
   /** Checks the accessibility of every page. */
@@ -280,6 +289,19 @@ const tests = {
   kafka: () => withConsole({ base, screenshotDir }, kafkaBroker),
 
   frozen: () => withConsole({ base, screenshotDir }, frozenBroker),
+
+  degraded: () =>
+    withConsole({ base, screenshotDir }, async (page, driver) => {
+      await oneNodeDown(page, driver)
+      await captureEveryPage(driver)
+      await consoleFrozen(page, driver)
+    }),
+
+  leaderless: () =>
+    withConsole({ base, screenshotDir }, async (page, driver) => {
+      await quorumLost(page, driver)
+      await captureEveryPage(driver, assertMarkedStale)
+    }),
 
   /** A hidden page sends no requests, and resumes polling when it becomes visible. */
   async hidden() {

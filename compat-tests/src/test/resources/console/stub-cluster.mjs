@@ -202,6 +202,11 @@ function initialGroups() {
   return new Map(groups.map(group => [group.id, group]))
 }
 
+const totalLag = offsets => ({
+  lagRecords: offsets.reduce((sum, each) => sum + each.lagRecords, 0),
+  lagMs: offsets.length === 0 ? null : Math.max(...offsets.map(each => each.lagMs))
+})
+
 function balancerStatus(drain) {
   const broker = id => ({
     id,
@@ -295,8 +300,7 @@ export function cluster() {
     const rows = selected.map(({ offsets, members, ...group }) => ({
       ...group,
       members: members.length,
-      lagRecords: offsets.reduce((sum, each) => sum + each.lagRecords, 0),
-      lagMs: offsets.length === 0 ? null : Math.max(...offsets.map(each => each.lagMs))
+      ...totalLag(offsets)
     }))
     return { ...paginate(rows, each => each.id, parameters), missing: [] }
   }
@@ -406,7 +410,13 @@ export function cluster() {
           gaps: GAPS,
           partitions: {
             total: partitions.length,
-            items: selected.map(each => ({ ...each, records: undefined, usage: usageOf([each]), replicaSizes: {} })),
+            items: selected.map(each => ({
+              ...each,
+              records: undefined,
+              underReplicated: each.isr.length < 3,
+              usage: usageOf([each]),
+              replicaSizes: {}
+            })),
             next: rest ? selected.at(-1).id : null
           },
           may: { delete: true, alter: true, read: true, write: true, seeConfigs: true, alterConfigs: true }
@@ -421,6 +431,7 @@ export function cluster() {
         ),
       group: ({ id }) => ({
         ...lookup(groups, id, 'group'),
+        ...totalLag(groups.get(id).offsets),
         may: { reset: true, delete: true, seeConfigs: true, alterConfigs: true }
       }),
       configs: ({ type, name = '' }) => ({ items: items(type, name) }),

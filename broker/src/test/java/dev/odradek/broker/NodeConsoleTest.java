@@ -257,7 +257,7 @@ class NodeConsoleTest {
     /// Commits offset 1 for the group in each partition.
     ///
     /// @return the node ID of the coordinator
-    private static int commit(
+    static int commit(
             IntFunction<RunningNode> nodes, String topicName, int partitions, String group)
             throws Exception {
         var wanted = new FindCoordinatorRequest();

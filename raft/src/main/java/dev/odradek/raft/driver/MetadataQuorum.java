@@ -196,6 +196,12 @@ public final class MetadataQuorum implements MetadataAppender, AutoCloseable {
         return loop.catchUpOffset();
     }
 
+    /// Returns for how long [RaftCore#hasLiveLeader] has been false, or 0 if it is true. May be
+    /// called from any thread.
+    public long leaderlessMs() {
+        return loop.leaderlessMs();
+    }
+
     /// See [RaftCore#isCaughtUp]. May be called from any thread.
     public boolean isCaughtUp() {
         return loop.isCaughtUp();

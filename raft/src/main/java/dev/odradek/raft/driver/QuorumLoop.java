@@ -66,6 +66,9 @@ final class QuorumLoop {
     private volatile VoterSet voters;
     private volatile boolean fastFailover;
 
+    /// The time since which there has been no live leader; `Long.MAX_VALUE` while there is one.
+    private volatile long leaderLostMs;
+
     /// An action that runs on the quorum's task queue unless the replica has failed. If the action
     /// throws an I/O error, the replica fails.
     interface Action {
@@ -96,6 +99,7 @@ final class QuorumLoop {
         this.meters = new QuorumMeters(clock);
         this.contacts = new NodeContacts(clock);
         this.leaderless = new LeaderlessWarning(queue, core.voters()::last, log::warn);
+        this.leaderLostMs = clock.monotonicMs();
         this.voters = core.voters().last();
         this.kraftVersion = core.voters().lastKraftVersion();
     }
@@ -104,6 +108,11 @@ final class QuorumLoop {
 
     KnownLeader leader() {
         return leader;
+    }
+
+    long leaderlessMs() {
+        long lostMs = leaderLostMs;
+        return lostMs == Long.MAX_VALUE ? 0 : nowMs() - lostMs;
     }
 
     long highWatermark() {
@@ -250,6 +259,7 @@ final class QuorumLoop {
         for (RaftEvent next = pending.poll(); next != null; next = pending.poll()) {
             perform(core.step(next, nowMs()));
         }
+        leaderLostMs = core.hasLiveLeader() ? Long.MAX_VALUE : Math.min(leaderLostMs, nowMs());
         isCaughtUp = core.isCaughtUp();
         voters = core.voters().last();
         kraftVersion = core.voters().lastKraftVersion();

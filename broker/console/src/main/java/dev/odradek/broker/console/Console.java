@@ -126,7 +126,8 @@ final class Console implements HttpPages {
             reply.text(
                     404,
                     "Not found. Available paths: /metrics, /health/live, /health/ready,"
-                            + " /health/synced, /health/storage, /balancer, /balancer/plan and /console/");
+                            + " /health/synced, /health/storage, /health/quorum,"
+                            + " /balancer, /balancer/plan and /console/");
         }
     }
 

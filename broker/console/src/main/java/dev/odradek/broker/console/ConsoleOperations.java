@@ -59,6 +59,7 @@ public final class ConsoleOperations {
                 new ConsoleUsers(
                         access, node.nodeId(), node.clock(), context.environment().random()),
                 new SameSite(dependencies.isOwnHost(), access.authenticator().proxies()),
+                node::hasLostController,
                 dependencies.workers(),
                 context.lifecycleQueue(),
                 context.config().get(NetworkSettings.CONNECTION_FAILED_AUTHENTICATION_DELAY_MS));

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
 import org.slf4j.LoggerFactory;
 
 /// Serves the console: its static files, logins, and the API under [#API], whose operations
@@ -34,6 +35,9 @@ public final class ConsolePages {
     /// The maximum number of queued and running requests across all users. A request keeps running
     /// after its user disconnects.
     static final int REQUESTS_MAX = 100;
+
+    /// Marks each API response, including errors, while the node's metadata may be out of date.
+    private static final String STALE_HEADER = "X-Odradek-Stale-Metadata";
 
     private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(ConsolePages.class));
 
@@ -48,6 +52,7 @@ public final class ConsolePages {
     private final Map<String, ConsoleOperation> operations = new HashMap<>();
     private final ConsoleUsers users;
     private final SameSite site;
+    private final BooleanSupplier isMetadataStale;
     private final WorkerPool workers;
     private final ConsoleLogins logins;
     private final WebFiles files = new WebFiles();
@@ -58,12 +63,14 @@ public final class ConsolePages {
             List<ConsoleOperation> operations,
             ConsoleUsers users,
             SameSite site,
+            BooleanSupplier isMetadataStale,
             WorkerPool workers,
             TaskQueue timer,
             int failureDelayMs) {
         operations.forEach(each -> this.operations.put(each.path(), each));
         this.users = users;
         this.site = site;
+        this.isMetadataStale = isMetadataStale;
         this.workers = workers;
         this.logins = new ConsoleLogins(users, timer, failureDelayMs);
     }
@@ -93,7 +100,7 @@ public final class ConsolePages {
                                         requests.release();
                                         reply.send(
                                                 response.status(),
-                                                response.headers(),
+                                                headers(request, response),
                                                 response.content());
                                     })
                                     .exceptionally(failure -> {
@@ -105,6 +112,14 @@ public final class ConsolePages {
             requests.release();
             reply.text(ConsoleException.UNAVAILABLE, "The node is shutting down");
         }
+    }
+
+    private Map<String, String> headers(HttpPages.Request request, ConsoleResponse response) {
+        var headers = new HashMap<>(response.headers());
+        if (request.path().startsWith(API) && isMetadataStale.getAsBoolean()) {
+            headers.put(STALE_HEADER, "1");
+        }
+        return headers;
     }
 
     private CompletableFuture<ConsoleResponse> begin(HttpPages.Request request) {

@@ -7,6 +7,7 @@ import dev.odradek.broker.config.table.NetworkSettings;
 import dev.odradek.broker.config.table.OwnSettings;
 import dev.odradek.broker.console.access.Access;
 import dev.odradek.broker.console.health.CatchUp;
+import dev.odradek.broker.console.health.ControllerContact;
 import dev.odradek.broker.console.health.HealthChecks;
 import dev.odradek.broker.console.health.StorageHealth;
 import dev.odradek.broker.console.health.VoterHealth;
@@ -164,7 +165,12 @@ public final class ConsolePart implements NodePart {
     private HttpPages pages(HttpHost host, Access access, WorkerPool workers) {
         return new Console(
                 access,
-                new HealthChecks(this::unreadiness, this::storageHealth, catchUp, workers),
+                new HealthChecks(
+                        this::unreadiness,
+                        this::storageHealth,
+                        () -> ControllerContact.isLost(node),
+                        catchUp,
+                        workers),
                 () -> metrics(access),
                 () -> console(access, host),
                 new BalancerRoutes(() -> activeController, node.lifecycleQueue()),
@@ -173,7 +179,7 @@ public final class ConsolePart implements NodePart {
                 node.config().get(NetworkSettings.CONNECTION_FAILED_AUTHENTICATION_DELAY_MS));
     }
 
-    /// Returns null if the node has started and is an unfenced broker, or a controller that knows
+    /// Returns null if the node has started and is an unfenced broker, or a controller that reaches
     /// the active controller. Otherwise returns the reason.
     private @Nullable String unreadiness() {
         Phase phase = state().phase();
@@ -181,7 +187,9 @@ public final class ConsolePart implements NodePart {
             return phase == Phase.STARTING ? "the node is starting" : "the node is shutting down";
         }
         if (!node.config().isBroker()) {
-            return node.controllerId() >= 0 ? null : "the metadata quorum has no leader";
+            return node.controllerId() >= 0 && !ControllerContact.isLost(node)
+                    ? null
+                    : "the metadata quorum has no leader";
         }
         BrokerRegistration own = node.image().broker(node.nodeId());
         return own != null && !own.fenced() ? null : "the broker is fenced";

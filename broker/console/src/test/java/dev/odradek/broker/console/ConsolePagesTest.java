@@ -55,6 +55,7 @@ class ConsolePagesTest {
                     new SameSite(
                             host -> host.isEmpty() || host.equals("kafka.example.org"),
                             new Proxies(List.of())),
+                    () -> false,
                     tasks.pool("console", 1),
                     tasks.queue("timer", 10),
                     100);

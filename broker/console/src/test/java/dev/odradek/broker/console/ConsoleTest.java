@@ -33,6 +33,7 @@ class ConsoleTest {
     private final SimClock clock = new SimClock();
     private final SimTasks tasks = new SimTasks(clock, new Random(1));
     private boolean isReady;
+    private boolean hasLostController;
     private boolean allowsAnonymous = true;
     private @Nullable MetricsText text = new MetricsText(new Metrics(), null, null);
     private ControllerChannel controller = ControllerChannel.NONE;
@@ -51,6 +52,7 @@ class ConsoleTest {
                         new HealthChecks(
                                 () -> isReady ? null : "the node is starting",
                                 () -> StorageHealth.HEALTHY,
+                                () -> hasLostController,
                                 new CatchUp(
                                         1,
                                         () ->
@@ -112,6 +114,16 @@ class ConsoleTest {
         assertThat(get("/health/ready")).isEqualTo("200 ready");
         assertThat(get("/health/synced")).isEqualTo("200 synced");
         assertThat(get("/else")).startsWith("404 ");
+    }
+
+    @Test
+    void lostControllerFailsOnlyTheQuorumCheck() {
+        isReady = true;
+        assertThat(get("/health/quorum")).isEqualTo("200 connected");
+        hasLostController = true;
+        assertThat(get("/health/quorum")).startsWith("503 disconnected\nno active controller");
+        assertThat(get("/health/ready")).startsWith("200 ready\nno active controller");
+        assertThat(get("/health/synced")).startsWith("200 synced\nno active controller");
     }
 
     @Test

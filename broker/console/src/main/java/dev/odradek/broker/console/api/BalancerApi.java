@@ -53,6 +53,11 @@ public final class BalancerApi {
 
     private JsonObject read(ConsoleUser user, BalancerReport report) {
         permissions.requireOnCluster(user, DESCRIBE);
+        if (node.hasLostController()) {
+            throw ConsoleException.of(
+                    ErrorCode.BROKER_NOT_AVAILABLE,
+                    "The balancer's state is unknown, because it runs on the active controller");
+        }
         var response = requests.call(user, Apis.LIST_PARTITION_REASSIGNMENTS, report.request());
         try {
             var result = new JsonObject();

@@ -19,9 +19,11 @@ import dev.odradek.broker.console.json.Input;
 import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.broker.console.json.Listing;
 import dev.odradek.broker.console.json.SortKeys;
+import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.metadata.TopicsImage;
+import dev.odradek.raft.driver.MetadataQuorum;
 import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.message.AlterPartitionReassignmentsRequest;
 import dev.odradek.wire.message.AlterPartitionReassignmentsRequest.ReassignablePartition;
@@ -86,7 +88,7 @@ public final class ClusterApi {
 
     /// Returns the JSON item of a reassignment. `size` is the replica's size in bytes on the
     /// leader, and `copied` is its size on each broker that is being added.
-    private static JsonObject item(Reassignment move, ReplicaSizes sizes) {
+    private JsonObject item(Reassignment move, ReplicaSizes sizes) {
         PartitionRegistration registration = move.registration();
         var copied = new JsonObject();
         for (int broker : registration.addingReplicas()) {
@@ -100,7 +102,22 @@ public final class ClusterApi {
                 .with("adding", registration.addingReplicas())
                 .with("removing", registration.removingReplicas())
                 .with("size", sizes.bytes(move.on(registration.leader())))
-                .with("copied", copied);
+                .with("copied", copied)
+                .with("obstacle", obstacle(registration));
+    }
+
+    /// Returns the reason why a reassignment cannot complete, or null if the metadata shows none.
+    private @Nullable String obstacle(PartitionRegistration partition) {
+        if (!partition.hasLeader()) {
+            return "The partition has no leader to copy from.";
+        }
+        for (int id : partition.addingReplicas()) {
+            BrokerRegistration broker = node.image().broker(id);
+            if (broker == null || broker.fenced()) {
+                return "Broker %d is down.".formatted(id);
+            }
+        }
+        return null;
     }
 
     private static List<Reassignment> reassigning(TopicsImage topics) {
@@ -144,6 +161,26 @@ public final class ClusterApi {
     }
 
     private JsonObject quorum(ConsoleUser user, Input input) {
+        return node.hasLostController() ? lastKnownQuorum(user) : describeQuorum(user);
+    }
+
+    /// Lists the voters without their positions, which only a leader knows.
+    private JsonObject lastKnownQuorum(ConsoleUser user) {
+        permissions.requireOnCluster(user, DESCRIBE);
+        MetadataQuorum quorum = node.context().metadata().quorum();
+        return new JsonObject()
+                .with("leaderId", -1)
+                .with("epoch", quorum.leader().epoch())
+                .with("highWatermark", null)
+                .with(
+                        "voters",
+                        quorum.voters().ids().stream()
+                                .map(id -> new JsonObject().with("id", id))
+                                .toList())
+                .with("observers", List.of());
+    }
+
+    private JsonObject describeQuorum(ConsoleUser user) {
         var topic =
                 new DescribeQuorumRequest.TopicData().topicName(InternalTopics.CLUSTER_METADATA);
         topic.partitions().add(new DescribeQuorumRequest.PartitionData());

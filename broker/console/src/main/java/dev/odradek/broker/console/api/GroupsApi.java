@@ -19,6 +19,7 @@ import dev.odradek.broker.console.cluster.GroupLags;
 import dev.odradek.broker.console.cluster.GroupListing;
 import dev.odradek.broker.console.cluster.GroupListing.Item;
 import dev.odradek.broker.console.cluster.GroupMembers;
+import dev.odradek.broker.console.cluster.GroupMembers.Member;
 import dev.odradek.broker.console.cluster.GroupOffsets;
 import dev.odradek.broker.console.cluster.Groups;
 import dev.odradek.broker.console.cluster.NodeRequests;
@@ -61,7 +62,7 @@ public final class GroupsApi {
         this.groups = groups;
         var committed = new GroupOffsets(requests, node::image);
         this.resets = new OffsetResets(permissions, topics, offsets, committed);
-        this.lags = new GroupLags(node.lags(), committed);
+        this.lags = new GroupLags(node.lags(), committed, topics);
         this.requests = requests;
     }
 
@@ -88,7 +89,7 @@ public final class GroupsApi {
         return page(user, Listing.of(input), topics.find(user, input.text("name")).name());
     }
 
-    /// Returns a page of groups. Lags and member counts are queried only for that page, unless they
+    /// Returns a page of groups. Lags and members are queried only for that page, unless they
     /// decide which groups are on it.
     ///
     /// @param topic restricts the groups and their lags to one topic; null for all topics
@@ -99,22 +100,26 @@ public final class GroupsApi {
         String sort = String.valueOf(listing.sort());
         var totals = new HashMap<String, TotalLag>();
         var missingOffsets = new TreeSet<Integer>();
+        var members = new HashMap<String, List<Member>>();
         Consumer<List<Item>> queryLags =
                 items -> {
                     GroupLags.Totals result =
-                            lags.totals(user, items, name -> topic == null || topic.equals(name));
+                            lags.totals(
+                                    user,
+                                    items,
+                                    members,
+                                    name -> topic == null || topic.equals(name));
                     totals.putAll(result.byGroup());
                     missingOffsets.addAll(result.missing());
                 };
-        var members = new HashMap<String, Integer>();
         boolean needsAllLags = topic != null || sort.equals("lagRecords") || sort.equals("lagMs");
-        boolean needsAllMembers = sort.equals("members");
+        boolean needsAllMembers = needsAllLags || sort.equals("members");
+        if (needsAllMembers) {
+            members.putAll(new GroupMembers(requests, user).of(found));
+        }
         if (needsAllLags) {
             queryLags.accept(found);
             found.removeIf(group -> topic != null && !totals.containsKey(group.id()));
-        }
-        if (needsAllMembers) {
-            members.putAll(new GroupMembers(requests, user).counts(found));
         }
         Function<Item, TotalLag> lag = group -> totals.getOrDefault(group.id(), TotalLag.UNKNOWN);
         List<Item> sorted =
@@ -126,57 +131,64 @@ public final class GroupsApi {
                                 .with("state", Item::state)
                                 .with("protocol", Item::protocol)
                                 .with("coordinator", Item::coordinator)
-                                .<Integer>with("members", group -> members.get(group.id()))
+                                .<Integer>with("members", group -> count(members.get(group.id())))
                                 .<Long>with("lagRecords", group -> lag.apply(group).recordsMin())
                                 .<Long>with("lagMs", group -> lag.apply(group).msMin()));
         List<Item> shown = listing.shown(sorted, Item::id);
+        if (!needsAllMembers) {
+            members.putAll(new GroupMembers(requests, user).of(shown));
+        }
         if (!needsAllLags) {
             queryLags.accept(shown);
-        }
-        if (!needsAllMembers) {
-            members.putAll(new GroupMembers(requests, user).counts(shown));
         }
         return listing.page(
                         sorted,
                         Item::id,
-                        group -> row(group, members.get(group.id()), lag.apply(group)))
+                        group ->
+                                summary(group, lag.apply(group))
+                                        .with("members", count(members.get(group.id()))))
                 .with("missing", all.missing())
+                .with("offlineShards", all.offlineShards())
+                .with("partial", all.isPartial() || !missingOffsets.isEmpty())
                 .with("missingOffsets", List.copyOf(missingOffsets));
     }
 
-    private static JsonObject row(Item group, @Nullable Integer members, TotalLag lag) {
-        return summary(group)
+    private static @Nullable Integer count(@Nullable List<Member> members) {
+        return members == null ? null : members.size();
+    }
+
+    private static JsonObject summary(Item group, TotalLag lag) {
+        return new JsonObject()
+                .with("id", group.id())
+                .with("type", group.type())
+                .with("state", group.state())
+                .with("coordinator", group.coordinator())
                 .with("protocol", group.protocol())
-                .with("members", members)
                 .with("lagRecords", lag.records())
                 .with("lagMs", lag.ms())
                 .with("lagRecordsMin", lag.recordsMin())
                 .with("lagMsMin", lag.msMin());
     }
 
-    private static JsonObject summary(Item group) {
-        return new JsonObject()
-                .with("id", group.id())
-                .with("type", group.type())
-                .with("state", group.state())
-                .with("coordinator", group.coordinator());
-    }
-
     private JsonObject show(ConsoleUser user, Input input) {
         Item group = groups.find(user, input.text("id"));
+        List<Member> members = new GroupMembers(requests, user).of(group);
+        List<GroupLags.PartitionLag> partitions = lags.of(user, group, members);
         List<JsonObject> list =
-                lags.of(user, group).stream()
+                partitions.stream()
                         .map(each ->
                                 new JsonObject()
                                         .with("topic", each.partition().topic())
                                         .with("partition", each.partition().partition())
-                                        .with("committed", each.committed())
+                                        .with(
+                                                "committed",
+                                                each.committed() < 0 ? null : each.committed())
                                         .with("end", each.lag().endOffset())
                                         .with("lagRecords", each.lag().records())
                                         .with("lagMs", each.lag().ms()))
                         .toList();
-        return summary(group)
-                .with("members", new GroupMembers(requests, user).of(group))
+        return summary(group, GroupLags.total(group, partitions))
+                .with("members", members.stream().map(Member::json).toList())
                 .with("offsets", list)
                 .with(
                         "may",

@@ -16,6 +16,7 @@ import dev.odradek.broker.console.cluster.ClusterCounts.Counts;
 import dev.odradek.broker.console.cluster.ConsoleNode;
 import dev.odradek.broker.console.cluster.ConsolePermissions;
 import dev.odradek.broker.console.cluster.ConsoleUser;
+import dev.odradek.broker.console.cluster.GroupListing;
 import dev.odradek.broker.console.cluster.Groups;
 import dev.odradek.broker.console.cluster.Topics;
 import dev.odradek.broker.console.json.Input;
@@ -27,6 +28,7 @@ import dev.odradek.broker.peer.PeerChannels;
 import dev.odradek.broker.replica.usage.TrafficHistory.Sample;
 import dev.odradek.broker.replica.usage.UsageReport;
 import dev.odradek.broker.replica.usage.UsageTag.Scope;
+import dev.odradek.log.DiskVolume;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.node.LogDirectoryView;
 import dev.odradek.metadata.BrokerRegistration;
@@ -135,18 +137,26 @@ public final class OverviewApi {
         Predicate<String> seesListener =
                 name -> seesAll || name.equals(user.connection().listener());
         Counts counts = topics.counts(user, image, seesAll);
-        int controllerId = node.context().controllerId();
+        int controllerId = node.controllerId();
         NodeUsage nodeUsage = seesAll && !isBrief ? usage.nodes() : null;
+        TopicUsage topicUsage =
+                nodeUsage != null
+                        ? nodeUsage.topics()
+                        : isBrief ? TopicUsage.UNKNOWN : usage.topics();
+        GroupListing listing = groups.recent(user);
         JsonObject overview =
                 new JsonObject()
                         .with("changes", version)
                         .with("controllerId", controllerId < 0 ? null : controllerId)
-                        .with("nodes", nodes(image, counts, nodeUsage, seesListener))
+                        .with("nodes", nodes(image, counts, topicUsage, nodeUsage, seesListener))
                         .with("topics", counts.topics)
                         .with("partitions", counts.partitions)
                         .with("underReplicated", counts.underReplicated)
                         .with("offline", counts.offline)
-                        .with("groups", groups.count(user))
+                        .with("underMinIsr", counts.underMinIsr(node::minIsr))
+                        .with("reassigning", counts.reassigning)
+                        .with("groups", listing.items().size())
+                        .with("groupsPartial", listing.isPartial())
                         .with("self", seesAll ? self() : null)
                         .with(
                                 "remoteFailure",
@@ -157,7 +167,6 @@ public final class OverviewApi {
                                 ClientAddresses.of(
                                         image, node.context().interBrokerListener(), seesListener));
         if (!isBrief) {
-            TopicUsage topicUsage = nodeUsage == null ? usage.topics() : nodeUsage.topics();
             // The totals cover the same topics as the counts.
             var counted =
                     seesAll ? image.topics().byName().values() : topics.all(user, image, _ -> true);
@@ -175,6 +184,7 @@ public final class OverviewApi {
     private List<JsonObject> nodes(
             ClusterImage image,
             Counts counts,
+            TopicUsage responses,
             @Nullable NodeUsage usage,
             Predicate<String> seesListener) {
         var ids = new TreeSet<>(image.brokers().keySet());
@@ -202,9 +212,8 @@ public final class OverviewApi {
                             .with("port", address == null ? null : address.port())
                             .with("rack", broker == null ? null : broker.rack())
                             .with("roles", roles)
-                            // Null for a controller-only node, because brokers do not know whether
-                            // a controller is alive.
-                            .with("alive", broker == null ? null : !broker.fenced())
+                            .with("alive", isAlive(id, broker, responses))
+                            .with("unreachable", responses.isUnreachable(id))
                             .with("leaders", counts.leaders(id))
                             .with("replicas", counts.replicas(id))
                             .with("usage", usage == null ? null : usage.of(id)));
@@ -220,6 +229,23 @@ public final class OverviewApi {
                 .filter(each -> seesListener.test(each.listener()))
                 .min(Comparator.comparing(each -> !each.listener().equals(interBroker)))
                 .orElse(null);
+    }
+
+    /// Returns null if it is unknown. The metadata does not show whether a standby controller runs,
+    /// and shows a broker's failure only once the active controller has fenced it.
+    private @Nullable Boolean isAlive(
+            int id, @Nullable BrokerRegistration broker, TopicUsage responses) {
+        if (broker == null) {
+            return id == node.controllerId() ? true : null;
+        }
+        if (broker.fenced()) {
+            return false;
+        }
+        boolean isConfirmed =
+                node.hasLostController()
+                        ? responses.hasResponded(id)
+                        : !responses.isUnreachable(id);
+        return isConfirmed ? true : null;
     }
 
     private JsonObject self() {
@@ -241,7 +267,7 @@ public final class OverviewApi {
         Disks known = disks;
         if (known == null || startNanos - known.untilNanos() > 0) {
             List<JsonObject> list =
-                    node.replication().logs().describe().stream().map(OverviewApi::disk).toList();
+                    node.replication().logs().describe().stream().map(this::disk).toList();
             long endNanos = node.clock().nanoTime();
             long cacheNanos =
                     Math.max(DISKS_CACHE_NANOS, DISKS_CACHE_FACTOR * (endNanos - startNanos));
@@ -251,16 +277,20 @@ public final class OverviewApi {
         return known.list();
     }
 
-    private static JsonObject disk(LogDirectoryView directory) {
+    private JsonObject disk(LogDirectoryView directory) {
+        DiskVolume volume = node.replication().logs().volume(directory.path());
         return new JsonObject()
                 .with("path", directory.path().toString())
-                .with(
-                        "usedByLogs",
-                        directory.logs().stream().mapToLong(PartitionLog::sizeBytes).sum())
-                .with("free", known(directory.usableBytes()))
-                .with("total", known(directory.totalBytes()))
+                .with("usedByLogs", directory.failure() == null ? logBytes(directory) : null)
+                .with("free", known(volume.usableBytes()))
+                .with("total", known(volume.capacityBytes()))
                 .with("stalledMs", directory.stalledMs())
                 .with("failure", directory.failure());
+    }
+
+    private static long logBytes(LogDirectoryView directory) {
+        return directory.logs().stream().mapToLong(PartitionLog::sizeBytes).sum()
+                + directory.futures().stream().mapToLong(each -> each.log().sizeBytes()).sum();
     }
 
     private static @Nullable Long known(long value) {

@@ -160,7 +160,7 @@ public final class TopicsApi {
         if (!partition.hasLeader()) {
             return 0;
         }
-        return ClusterCounts.isUnderReplicated(partition) ? 1 : HEALTHY;
+        return partition.isUnderReplicated() ? 1 : HEALTHY;
     }
 
     private static Set<String> unhealthyTopics(TopicsImage topics) {
@@ -172,7 +172,7 @@ public final class TopicsApi {
 
     private static boolean isUnhealthy(TopicImage topic) {
         for (PartitionRegistration partition : topic.partitions().values()) {
-            if (!partition.hasLeader() || ClusterCounts.isUnderReplicated(partition)) {
+            if (!partition.hasLeader() || partition.isUnderReplicated()) {
                 return true;
             }
         }
@@ -189,6 +189,8 @@ public final class TopicsApi {
                 .with("replicationFactor", replicationFactor(topic))
                 .with("underReplicated", counts.underReplicated)
                 .with("offline", counts.offline)
+                .with("underMinIsr", counts.underMinIsr(node::minIsr))
+                .with("reassigning", counts.reassigning)
                 .with("size", replicas.isEmpty() ? null : sizeBytes(replicas))
                 .with("remote", remoteUsage(replicas))
                 .with("cleanupPolicy", cleanupPolicy(image, topic.name()));
@@ -207,7 +209,7 @@ public final class TopicsApi {
     private static int replicationFactor(TopicImage topic) {
         return topic.partitions().isEmpty()
                 ? 0
-                : topic.partitions().values().iterator().next().replicas().size();
+                : topic.partitions().values().iterator().next().replicationFactor();
     }
 
     private List<Partition> localReplicas(TopicImage topic) {
@@ -282,7 +284,7 @@ public final class TopicsApi {
         List<Integer> queried =
                 listing.shownAfter(rows, isAfter).stream()
                         .filter(row ->
-                                node.partitions().get(row.id()) != null
+                                row.state().isr().contains(node.nodeId())
                                         || !usage.isUnreachable(row.state().leader()))
                         .map(Row::index)
                         .toList();
@@ -315,6 +317,12 @@ public final class TopicsApi {
                 .with("leader", state.hasLeader() ? state.leader() : null)
                 .with("replicas", state.replicas())
                 .with("isr", state.isr())
+                .with("reassigning", state.isReassigning())
+                .with("underReplicated", state.isUnderReplicated())
+                .with(
+                        "underMinIsr",
+                        state.isUnderReplicated()
+                                && state.isr().size() < node.minIsr(row.id().topic()))
                 .with("start", range.start() == null ? usage.start(row.id(), state) : range.start())
                 .with("end", range.end())
                 .with("size", local == null ? null : local.log().sizeBytes())

@@ -4,10 +4,13 @@ import dev.odradek.base.time.Clock;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.metadata.TopicsImage;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Counts partitions by state. The counts are recomputed on demand when the cluster has changed, at
@@ -32,7 +35,23 @@ public final class ClusterCounts {
         public int partitions;
         public int underReplicated;
         public int offline;
+        public int reassigning;
         private final Map<Integer, int[]> byBroker = new HashMap<>();
+
+        /// The ISR sizes of the under-replicated partitions, by topic.
+        private final Map<String, List<Integer>> shrunkIsrSizes = new HashMap<>();
+
+        /// Counts the partitions that have a leader, but reject writes with `acks=all`.
+        ///
+        /// @param minIsr returns the `min.insync.replicas` of a topic
+        public long underMinIsr(ToIntFunction<String> minIsr) {
+            long count = 0;
+            for (var topic : shrunkIsrSizes.entrySet()) {
+                int required = minIsr.applyAsInt(topic.getKey());
+                count += topic.getValue().stream().filter(size -> size < required).count();
+            }
+            return count;
+        }
 
         public int leaders(int broker) {
             return byBroker.getOrDefault(broker, new int[2])[0];
@@ -46,8 +65,14 @@ public final class ClusterCounts {
             topics++;
             for (PartitionRegistration partition : topic.partitions().values()) {
                 partitions++;
-                if (isUnderReplicated(partition)) {
+                if (partition.isReassigning()) {
+                    reassigning++;
+                }
+                if (partition.isUnderReplicated()) {
                     underReplicated++;
+                    shrunkIsrSizes
+                            .computeIfAbsent(topic.name(), _ -> new ArrayList<>())
+                            .add(partition.isr().size());
                 }
                 if (partition.hasLeader()) {
                     byBroker.computeIfAbsent(partition.leader(), _ -> new int[2])[0]++;
@@ -59,13 +84,6 @@ public final class ClusterCounts {
                 }
             }
         }
-    }
-
-    /// Returns whether the ISR is smaller than the replica set. Replicas that a reassignment is
-    /// still adding are not counted.
-    public static boolean isUnderReplicated(PartitionRegistration partition) {
-        return partition.isr().size()
-                < partition.replicas().size() - partition.addingReplicas().size();
     }
 
     /// Returns the counts for the whole cluster.

@@ -1,6 +1,10 @@
 package dev.odradek.broker.console.cluster;
 
 import dev.odradek.base.time.Clock;
+import dev.odradek.broker.config.TopicConfig;
+import dev.odradek.broker.config.table.LogSettings;
+import dev.odradek.broker.config.table.TopicSettings;
+import dev.odradek.broker.console.health.ControllerContact;
 import dev.odradek.broker.coordinator.EndOffsets;
 import dev.odradek.broker.metrics.lag.ConsumerLags;
 import dev.odradek.broker.node.NodeContext;
@@ -9,6 +13,7 @@ import dev.odradek.broker.partition.Partitions;
 import dev.odradek.broker.replica.ReplicationPart;
 import dev.odradek.broker.telemetry.ClientMetrics;
 import dev.odradek.metadata.ClusterImage;
+import java.util.Map;
 
 /// The parts of a broker that the console reads directly from memory.
 ///
@@ -30,6 +35,24 @@ public record ConsoleNode(
 
     public ClusterImage image() {
         return context.image();
+    }
+
+    /// Whether [#image] may be out of date; see [ControllerContact#isLost].
+    public boolean hasLostController() {
+        return ControllerContact.isLost(context);
+    }
+
+    /// Returns the ID of the active controller, or -1 if this node is not in contact with one.
+    public int controllerId() {
+        return hasLostController() ? -1 : context.controllerId();
+    }
+
+    /// Returns the `min.insync.replicas` of a topic, with this broker's default.
+    public int minIsr(String topic) {
+        Map<String, String> overrides = image().configs().ofTopic(topic);
+        return overrides.containsKey(TopicSettings.MIN_INSYNC_REPLICAS.name())
+                ? TopicConfig.overrideOrDefault(overrides, TopicSettings.MIN_INSYNC_REPLICAS)
+                : context.live().current().get(LogSettings.MIN_INSYNC_REPLICAS);
     }
 
     /// The partitions with a replica on this broker.

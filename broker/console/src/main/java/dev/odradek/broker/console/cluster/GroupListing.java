@@ -6,7 +6,13 @@ import java.util.List;
 ///
 /// @param items the groups, sorted by ID
 /// @param missing the brokers that did not respond
-public record GroupListing(List<Item> items, List<Integer> missing, long nanos) {
+/// @param offlineShards the number of offline partitions of `__consumer_offsets`, whose groups no
+///   broker lists
+public record GroupListing(List<Item> items, List<Integer> missing, int offlineShards, long nanos) {
+    public boolean isPartial() {
+        return !missing.isEmpty() || offlineShards > 0;
+    }
+
     /// @param type `classic`, `consumer`, `share` or `streams`
     /// @param protocol `consumer` for groups of consumers, otherwise the protocol type that the
     ///   members report

@@ -5,6 +5,7 @@ import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.groups.consumer.EmbeddedProtocol;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.coordinator.ConsumerProtocolAssignment;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.ConsumerGroupDescribeRequest;
@@ -17,13 +18,14 @@ import dev.odradek.wire.message.StreamsGroupDescribeRequest;
 import dev.odradek.wire.message.StreamsGroupDescribeResponse;
 import dev.odradek.wire.message.StreamsGroupDescribeResponse.TaskIds;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Describes the members of a group and their assignments, in the same form for every group type.
@@ -31,48 +33,44 @@ public record GroupMembers(NodeRequests requests, ConsoleUser user) {
     /// The state of a group without members. Source: Kafka GroupState.
     private static final String EMPTY = "Empty";
 
+    /// @param assignment may name partitions that do not exist, because in a classic group a client
+    ///   chooses them
+    /// @param json the member in the console's format
+    public record Member(List<TopicPartition> assignment, JsonObject json) {}
+
     /// A coordinator's description of a group.
-    ///
-    /// @param members the members in the console's format, built on demand
     private record Described(
-            String groupId,
-            short errorCode,
-            @Nullable String errorMessage,
-            int memberCount,
-            Supplier<List<JsonObject>> members) {
+            String groupId, short errorCode, @Nullable String errorMessage, List<Member> members) {
+
         static <M> Described of(
                 String groupId,
                 short errorCode,
                 @Nullable String errorMessage,
                 List<M> members,
-                Function<M, JsonObject> formatter) {
+                Function<M, Member> formatter) {
             return new Described(
-                    groupId,
-                    errorCode,
-                    errorMessage,
-                    members.size(),
-                    () -> members.stream().map(formatter).toList());
+                    groupId, errorCode, errorMessage, members.stream().map(formatter).toList());
         }
     }
 
     /// @throws ConsoleException if the coordinator returns an error or does not respond
-    public List<JsonObject> of(Item group) {
+    public List<Member> of(Item group) {
         var key = new BatchKey(group.coordinator(), group.type());
         Described found = describe(key, List.of(group.id())).getFirst();
         CoordinatorErrors.check(found.errorCode(), found.errorMessage());
-        return found.members().get();
+        return found.members();
     }
 
     private record BatchKey(int coordinator, String type) {}
 
-    /// Returns the member count of each group, omitting groups that could not be described. Each
+    /// Returns the members of each group, omitting groups that could not be described. Each
     /// coordinator is queried once per group type.
-    public Map<String, Integer> counts(List<Item> groups) {
-        var counts = new HashMap<String, Integer>();
+    public Map<String, List<Member>> of(List<Item> groups) {
+        var members = new HashMap<String, List<Member>>();
         var batches = new LinkedHashMap<BatchKey, List<String>>();
         for (Item group : groups) {
             if (group.state().equals(EMPTY)) {
-                counts.put(group.id(), 0);
+                members.put(group.id(), List.of());
             } else {
                 batches.computeIfAbsent(
                                 new BatchKey(group.coordinator(), group.type()),
@@ -84,14 +82,14 @@ public record GroupMembers(NodeRequests requests, ConsoleUser user) {
             try {
                 for (Described each : describe(key, ids)) {
                     if (each.errorCode() == ErrorCode.NONE.code()) {
-                        counts.put(each.groupId(), each.memberCount());
+                        members.put(each.groupId(), each.members());
                     }
                 }
             } catch (ConsoleException _) {
-                // The group list is still useful without these counts.
+                // The group list is still useful without these members.
             }
         });
-        return counts;
+        return members;
     }
 
     private List<Described> describe(BatchKey key, List<String> ids) {
@@ -167,7 +165,7 @@ public record GroupMembers(NodeRequests requests, ConsoleUser user) {
         };
     }
 
-    private static JsonObject classic(
+    private static Member classic(
             String protocolType, DescribeGroupsResponse.DescribedGroupMember member) {
         var assignment =
                 protocolType.equals("consumer")
@@ -179,14 +177,14 @@ public record GroupMembers(NodeRequests requests, ConsoleUser user) {
                 member.clientId(),
                 member.clientHost(),
                 assignment == null
-                        ? List.of()
+                        ? Map.of()
                         : partitions(
                                 assignment.assignedPartitions(),
                                 ConsumerProtocolAssignment.TopicPartition::topic,
                                 ConsumerProtocolAssignment.TopicPartition::partitions));
     }
 
-    private static JsonObject consumer(ConsumerGroupDescribeResponse.Member member) {
+    private static Member consumer(ConsumerGroupDescribeResponse.Member member) {
         return member(
                 member.memberId(),
                 member.instanceId(),
@@ -198,7 +196,7 @@ public record GroupMembers(NodeRequests requests, ConsoleUser user) {
                         ConsumerGroupDescribeResponse.TopicPartitions::partitions));
     }
 
-    private static JsonObject share(ShareGroupDescribeResponse.Member member) {
+    private static Member share(ShareGroupDescribeResponse.Member member) {
         return member(
                 member.memberId(),
                 null,
@@ -212,7 +210,7 @@ public record GroupMembers(NodeRequests requests, ConsoleUser user) {
 
     /// Describes a member of a streams group. Its assignment lists the partitions that its active
     /// tasks read.
-    private static JsonObject streams(
+    private static Member streams(
             StreamsGroupDescribeResponse.@Nullable Topology topology,
             StreamsGroupDescribeResponse.Member member) {
         var tasks = member.assignment();
@@ -226,13 +224,15 @@ public record GroupMembers(NodeRequests requests, ConsoleUser user) {
                         .with("active", names(tasks.activeTasks()))
                         .with("standby", names(tasks.standbyTasks()))
                         .with("warm-up", names(tasks.warmupTasks()));
-        return member(
+        Member described =
+                member(
                         member.memberId(),
                         member.instanceId(),
                         member.clientId(),
                         member.clientHost(),
-                        partitions(read, Map.Entry::getKey, Map.Entry::getValue))
-                .with("tasks", byRole);
+                        partitions(read, Map.Entry::getKey, Map.Entry::getValue));
+        described.json().put("tasks", byRole);
+        return described;
     }
 
     /// Returns the topics that a subtopology reads; empty until the topics of the topology exist.
@@ -262,30 +262,39 @@ public record GroupMembers(NodeRequests requests, ConsoleUser user) {
                 .toList();
     }
 
-    /// Formats an assignment, sorted by topic name.
-    private static <P> List<JsonObject> partitions(
+    /// Collects an assignment, sorted by topic name.
+    private static <P> Map<String, List<Integer>> partitions(
             List<P> parts, Function<P, String> name, Function<P, List<Integer>> numbers) {
-        return parts.stream()
-                .sorted(Comparator.comparing(name))
-                .map(part ->
-                        new JsonObject()
-                                .with("topic", name.apply(part))
-                                .with("partitions", numbers.apply(part).stream().sorted().toList()))
-                .toList();
+        var byTopic = new TreeMap<String, List<Integer>>();
+        for (P part : parts) {
+            byTopic.computeIfAbsent(name.apply(part), _ -> new ArrayList<>())
+                    .addAll(numbers.apply(part));
+        }
+        byTopic.values().forEach(Collections::sort);
+        return byTopic;
     }
 
-    private static JsonObject member(
+    private static Member member(
             String id,
             @Nullable String instanceId,
             String clientId,
             String host,
-            List<JsonObject> assignment) {
-        return new JsonObject()
-                .with("id", id)
-                .with("instanceId", instanceId)
-                .with("clientId", clientId)
-                // Kafka formats addresses as InetAddress.toString does, with a leading slash.
-                .with("host", host.startsWith("/") ? host.substring(1) : host)
-                .with("assignment", assignment);
+            Map<String, List<Integer>> assignment) {
+        var topics = new ArrayList<JsonObject>();
+        var assigned = new ArrayList<TopicPartition>();
+        assignment.forEach((topic, partitions) -> {
+            topics.add(new JsonObject().with("topic", topic).with("partitions", partitions));
+            partitions.forEach(index -> assigned.add(new TopicPartition(topic, index)));
+        });
+        JsonObject json =
+                new JsonObject()
+                        .with("id", id)
+                        .with("instanceId", instanceId)
+                        .with("clientId", clientId)
+                        // Kafka formats addresses as InetAddress.toString does, with a leading
+                        // slash.
+                        .with("host", host.startsWith("/") ? host.substring(1) : host)
+                        .with("assignment", topics);
+        return new Member(assigned, json);
     }
 }

@@ -43,7 +43,10 @@ public record GroupOffsets(NodeRequests requests, Supplier<ClusterImage> image) 
     ///
     /// @param lag the lag that the coordinator reports for a share group, where records after the
     ///   offset may already be acknowledged; otherwise null
-    public record Position(long offset, @Nullable Long lag) {}
+    public record Position(long offset, @Nullable Long lag) {
+        /// The position in a partition whose offset is missing or unavailable.
+        static final Position NONE = new Position(-1, null);
+    }
 
     /// The response of one coordinator, by group ID.
     record Fetched(
@@ -169,10 +172,16 @@ public record GroupOffsets(NodeRequests requests, Supplier<ClusterImage> image) 
         var offsets = new TreeMap<TopicPartition, Position>(ORDER);
         for (var topic : found.topics()) {
             for (var partition : topic.partitions()) {
-                if (partition.errorCode() == ErrorCode.NONE.code()
-                        && partition.startOffset() >= 0) {
+                var id = new TopicPartition(topic.topicName(), partition.partitionIndex());
+                if (partition.errorCode() == ErrorCode.TOPIC_AUTHORIZATION_FAILED.code()) {
+                    continue;
+                }
+                if (partition.errorCode() != ErrorCode.NONE.code()) {
+                    // Omitting the partition would make the group's total look exact.
+                    offsets.put(id, Position.NONE);
+                } else if (partition.startOffset() >= 0) {
                     offsets.put(
-                            new TopicPartition(topic.topicName(), partition.partitionIndex()),
+                            id,
                             new Position(
                                     partition.startOffset(),
                                     partition.lag() < 0 ? null : (Long) partition.lag()));

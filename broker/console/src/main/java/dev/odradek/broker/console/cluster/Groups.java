@@ -46,13 +46,13 @@ public final class Groups {
         this.clock = node.clock();
     }
 
-    /// Returns the number of groups, which may be some seconds out of date.
-    public int count(ConsoleUser user) {
+    /// Returns a listing that may be some seconds out of date.
+    public GroupListing recent(ConsoleUser user) {
         GroupListing known = user.groups();
         if (known == null || clock.nanoTime() - known.nanos() > COUNT_CACHE_NANOS) {
             known = list(user);
         }
-        return known.items().size();
+        return known;
     }
 
     /// @throws ConsoleException if the group does not exist or the user may not describe it
@@ -134,9 +134,14 @@ public final class Groups {
             }
         });
         List<Item> sorted = byId.values().stream().sorted(Comparator.comparing(Item::id)).toList();
-        var listing = new GroupListing(sorted, missing, clock.nanoTime());
+        var listing = new GroupListing(sorted, missing, offlineShards(), clock.nanoTime());
         user.groups(listing);
         return listing;
+    }
+
+    private int offlineShards() {
+        TopicImage topic = node.image().topics().topic(InternalTopics.GROUP_OFFSETS);
+        return topic == null ? 0 : ClusterCounts.of(List.of(topic)).offline;
     }
 
     private static List<Item> items(int broker, ListGroupsResponse response) {

@@ -11,6 +11,7 @@ public final class NodeActivity {
     private final ConsoleNode node;
     private ClusterImage image = ClusterImage.EMPTY;
     private int controllerId;
+    private boolean hasLostController;
     private long bytes;
     private long connections;
 
@@ -22,7 +23,8 @@ public final class NodeActivity {
     @SuppressWarnings("ReferenceEquality") // an unchanged topics image is the same object
     public boolean hasChanged() {
         ClusterImage imageNow = node.image();
-        int controllerIdNow = node.context().controllerId();
+        int controllerIdNow = node.controllerId();
+        boolean hasLostControllerNow = node.hasLostController();
         long bytesNow =
                 node.meters().traffic(Traffic.BYTES_IN).count()
                         + node.meters().traffic(Traffic.BYTES_OUT).count();
@@ -31,11 +33,13 @@ public final class NodeActivity {
                 bytesNow != bytes
                         || connectionsNow != connections
                         || controllerIdNow != controllerId
+                        || hasLostControllerNow != hasLostController
                         || imageNow.topics() != image.topics()
                         || !imageNow.brokers().equals(image.brokers())
                         || !imageNow.controllers().equals(image.controllers());
         image = imageNow;
         controllerId = controllerIdNow;
+        hasLostController = hasLostControllerNow;
         bytes = bytesNow;
         connections = connectionsNow;
         return hasChanged;

@@ -25,8 +25,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Looks up the start and end offsets of partitions, and offsets by timestamp. Partitions with a
-/// local replica are read from memory, and the others from their leaders.
+/// Looks up the start and end offsets of partitions, and offsets by timestamp. Partitions with an
+/// in-sync local replica are read from memory, and the others from their leaders.
 public final class Offsets {
     public static final Range UNKNOWN = new Range(null, null);
 
@@ -51,14 +51,15 @@ public final class Offsets {
     public record Range(@Nullable Long start, @Nullable Long end) {}
 
     /// Returns the start and end offsets of one topic's partitions, by partition index. The start
-    /// offset is known only for partitions with a replica on this broker.
+    /// offset is known only for partitions with an in-sync replica on this broker.
     public Map<Integer, Range> ranges(TopicImage topic, Collection<Integer> partitions) {
         var ranges = new HashMap<Integer, Range>();
         var remote = new ArrayList<TopicPartition>();
         for (int number : partitions) {
             var id = new TopicPartition(topic.name(), number);
             Partition local = node.partitions().get(id);
-            if (local == null) {
+            PartitionRegistration state = topic.partition(number);
+            if (local == null || state == null || !state.isr().contains(node.nodeId())) {
                 remote.add(id);
             } else {
                 ranges.put(
@@ -71,17 +72,8 @@ public final class Offsets {
     }
 
     /// Returns the end offsets of partitions, omitting those whose leader does not respond in time.
-    Map<TopicPartition, Long> ends(Collection<TopicPartition> partitions) {
+    private Map<TopicPartition, Long> ends(List<TopicPartition> remote) {
         var ends = new ConcurrentHashMap<TopicPartition, Long>();
-        var remote = new ArrayList<TopicPartition>();
-        for (TopicPartition partition : partitions) {
-            Partition local = node.partitions().get(partition);
-            if (local == null) {
-                remote.add(partition);
-            } else {
-                ends.put(partition, local.log().highWatermark());
-            }
-        }
         if (remote.isEmpty()) {
             return ends;
         }

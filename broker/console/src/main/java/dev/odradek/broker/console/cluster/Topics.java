@@ -8,7 +8,9 @@ import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.metadata.TopicsImage;
+import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
 
 /// The topics that a user may describe. Other topics appear not to exist.
@@ -43,6 +45,16 @@ public final class Topics {
             throw ConsoleException.unknownTopic(name);
         }
         return topic;
+    }
+
+    /// Returns the named topics that exist and that the user may describe.
+    List<TopicImage> named(ConsoleUser user, Collection<String> names) {
+        TopicsImage topics = node.image().topics();
+        List<TopicImage> existing =
+                names.stream().map(topics::topic).filter(Objects::nonNull).toList();
+        return existing.isEmpty()
+                ? existing
+                : permissions.allowed(user, DESCRIBE, TOPIC, existing, TopicImage::name);
     }
 
     /// Returns the matching topics that the user may describe, sorted by name.

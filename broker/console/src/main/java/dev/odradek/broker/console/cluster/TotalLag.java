@@ -30,4 +30,9 @@ public record TotalLag(
                 recordsMin,
                 msMin);
     }
+
+    /// Returns this total for a group that may read further partitions.
+    TotalLag asLowerBound() {
+        return new TotalLag(null, null, recordsMin, msMin);
+    }
 }

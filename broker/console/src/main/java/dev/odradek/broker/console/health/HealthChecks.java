@@ -5,6 +5,7 @@ import dev.odradek.broker.net.http.HttpPages.Responder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -17,14 +18,19 @@ import org.jspecify.annotations.Nullable;
 /// | `/health/ready` | clients are served | 503 |
 /// | `/health/synced` | clients are served, and the node has caught up: [CatchUp] | 503 |
 /// | `/health/storage` | no directory is stalled or offline | 503 |
+/// | `/health/quorum` | the node receives metadata: [ControllerContact] | 503 |
 public final class HealthChecks {
     /// The maximum number of checks that wait for a worker. The connection limit does not bound
     /// them, because a check stays queued when its connection is closed.
     private static final int QUEUED_MAX = 256;
 
+    private static final String NO_CONTROLLER =
+            "no active controller is reachable, so the metadata may be out of date";
+
     private final Semaphore queued = new Semaphore(QUEUED_MAX);
     private final Supplier<@Nullable String> unreadiness;
     private final Supplier<StorageHealth> storage;
+    private final BooleanSupplier hasLostController;
     private final CatchUp catchUp;
     private final WorkerPool workers;
 
@@ -33,10 +39,12 @@ public final class HealthChecks {
     public HealthChecks(
             Supplier<@Nullable String> unreadiness,
             Supplier<StorageHealth> storage,
+            BooleanSupplier hasLostController,
             CatchUp catchUp,
             WorkerPool workers) {
         this.unreadiness = unreadiness;
         this.storage = storage;
+        this.hasLostController = hasLostController;
         this.catchUp = catchUp;
         this.workers = workers;
     }
@@ -52,13 +60,20 @@ public final class HealthChecks {
                 // clients away from the node's healthy disks.
                 StorageHealth health = storage.get();
                 boolean isReady = unreadiness.get() == null && health.isUsable();
-                respond(reply, isReady, isReady ? "ready" : "not ready", health.problems());
+                respond(reply, isReady, isReady ? "ready" : "not ready", problems(health));
             }
             case "/health/synced" -> synced(reply);
             case "/health/storage" -> {
                 List<String> problems = storage.get().problems();
                 boolean isHealthy = problems.isEmpty();
                 respond(reply, isHealthy, isHealthy ? "healthy" : "degraded", problems);
+            }
+            case "/health/quorum" -> {
+                if (hasLostController.getAsBoolean()) {
+                    respond(reply, false, "disconnected", List.of(NO_CONTROLLER));
+                } else {
+                    reply.text(200, "connected");
+                }
             }
             default -> {
                 return false;
@@ -87,11 +102,21 @@ public final class HealthChecks {
         respondSynced(reply, catchUp.check(), health);
     }
 
-    private static void respondSynced(Responder reply, List<String> reasons, StorageHealth health) {
+    private void respondSynced(Responder reply, List<String> reasons, StorageHealth health) {
         boolean isSynced = reasons.isEmpty() && health.isUsable();
         var problems = new ArrayList<>(reasons);
-        problems.addAll(health.problems());
+        problems.addAll(problems(health));
         respond(reply, isSynced, isSynced ? "synced" : "not synced", problems);
+    }
+
+    /// A lost controller is reported without failing a broker's readiness. That would take clients
+    /// away from all brokers at once, although their leaders still work.
+    private List<String> problems(StorageHealth health) {
+        var problems = new ArrayList<>(health.problems());
+        if (hasLostController.getAsBoolean()) {
+            problems.add(NO_CONTROLLER);
+        }
+        return problems;
     }
 
     private static void respond(

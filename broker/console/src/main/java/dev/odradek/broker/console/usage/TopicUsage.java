@@ -169,6 +169,11 @@ public final class TopicUsage {
         return PeerUsage.NO_RESPONSE.equals(brokers.missing().get(broker));
     }
 
+    /// Whether the last query to a broker succeeded.
+    public boolean hasResponded(int broker) {
+        return brokers.values().containsKey(broker);
+    }
+
     /// Lists the brokers whose figures are missing, with the reasons, those whose traffic is
     /// estimated, and those that denied the query for record counts.
     public JsonObject gaps() {

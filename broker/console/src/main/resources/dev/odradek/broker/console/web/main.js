@@ -17,8 +17,8 @@ import { keepFocus } from './ui/focus.js'
 import { PageIcon } from './ui/icons.js'
 import { NavLink, Page } from './ui/layout.js'
 import { routeUrl, useRoute } from './ui/route.js'
-import { post, useServer } from './ui/server.js'
-import { Loaded, notify, StatusMessage } from './ui/states.js'
+import { post, useServer, useStaleMetadata } from './ui/server.js'
+import { Loaded, notify, Outdated, StatusMessage } from './ui/states.js'
 import { escapeInvisible, UntrustedText } from './ui/text.js'
 import { Theme } from './ui/theme.js'
 
@@ -41,6 +41,7 @@ const PAGES = {
 }
 
 function Console() {
+  const isStale = useStaleMetadata()
   const me = useServer('me')
   useEffect(() => {
     addEventListener('login-needed', me.reload)
@@ -49,11 +50,11 @@ function Console() {
   const content = session =>
     session.loginNeeded
       ? h(Login, { session, onSuccess: me.reload })
-      : h(Shell, { key: session.user, me: session, reload: me.reload })
+      : h(Shell, { key: session.user, me: session, isStale, reload: me.reload })
   return h(Loaded, { result: me, children: content })
 }
 
-function Shell({ me, reload }) {
+function Shell({ me, isStale, reload }) {
   const route = useRoute()
   const [first = '', name] = route.parts
   const page = PAGES[first]
@@ -71,11 +72,20 @@ function Shell({ me, reload }) {
       'main',
       { ref: content, tabIndex: -1 },
       me.openToEveryone && h(OpenAccessWarning),
-      h(Content, { key: page?.detail ? path : first, route, me })
+      isStale && h(StaleMetadataWarning, { me }),
+      h(Outdated.Provider, { value: isStale }, h(Content, { key: page?.detail ? path : first, route, me }))
     ),
     h(StatusMessage)
   )
 }
+
+const StaleMetadataWarning = ({ me }) =>
+  h(
+    'p',
+    { class: 'problem banner', role: 'alert' },
+    h('strong', null, `Node ${me.nodeId} has no contact with an active controller. `),
+    'The quorum is lost, or this node is cut off. Brokers, leaders, ISRs and settings are shown as last known, and cannot be changed from here.'
+  )
 
 function Sidebar({ me, first, reload }) {
   const [isOpen, setOpen] = useState(false)

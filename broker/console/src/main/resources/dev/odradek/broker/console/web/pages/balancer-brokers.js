@@ -1,7 +1,7 @@
 import { h } from '../ui/dom.js'
 import { DialogButton, FormDialog, postAction } from '../ui/form.js'
 import { byteRate, bytes, count, duration, percent, pluralize } from '../ui/numbers.js'
-import { Badge } from '../ui/states.js'
+import { Badge, Healthy } from '../ui/states.js'
 import { Table } from '../ui/table.js'
 import { UntrustedText } from '../ui/text.js'
 
@@ -41,10 +41,16 @@ export function Brokers({ status, canAlter, reload }) {
     h(Table, {
       key: 'table',
       caption: 'Brokers',
-      rows: status.brokers,
+      // The controller keeps the last figures of a fenced broker.
+      rows: status.brokers.map(each => (each.fenced ? { ...each, load: null } : each)),
       keyOf: each => each.id,
       columns: columns.filter(Boolean)
-    })
+    }),
+    h(
+      'p',
+      { key: 'hint', class: 'hint' },
+      'These rates are smoothed over minutes, unlike those of the overview. Written includes replication.'
+    )
   ]
 }
 
@@ -55,7 +61,7 @@ function State({ broker }) {
     broker.slow && ['warn', 'slow'],
     broker.full && ['warn', 'full']
   ].filter(Boolean)
-  if (states.length === 0) return h(Badge, { kind: 'good' }, 'active')
+  if (states.length === 0) return h(Healthy, null, 'active')
   return states.map(([kind, text]) => [h(Badge, { kind }, text), ' '])
 }
 

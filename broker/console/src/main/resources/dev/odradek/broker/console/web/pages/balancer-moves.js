@@ -5,6 +5,7 @@ import { bytes, count } from '../ui/numbers.js'
 import { Empty } from '../ui/states.js'
 import { LongTable } from '../ui/table.js'
 import { UntrustedText } from '../ui/text.js'
+import { Stuck } from './stuck-moves.js'
 
 export const RunningMoves = ({ status }) =>
   h(Moves, {
@@ -12,7 +13,7 @@ export const RunningMoves = ({ status }) =>
     moves: status.running,
     total: status.runningMoves,
     empty: 'No moves are running.',
-    size: { name: 'Progress', cell: move => h(Progress, { move }) }
+    size: { name: 'Progress', cell: move => [h(Stuck, { forMs: move.stuckForMs }), h(Progress, { move })] }
   })
 
 export const PlannedMoves = ({ status }) =>

@@ -16,7 +16,11 @@ const MODES = [
   ['balance', 'balance: heal, and even out the load']
 ]
 
-const STATES = { stalled: 'waiting for a stalled disk', returning: 'getting its leaderships back' }
+const STATES = {
+  unreachable: 'unreachable for other brokers',
+  stalled: 'waiting for a stalled disk',
+  returning: 'getting its leaderships back'
+}
 
 export function Balancer({ me }) {
   const result = useServer('balancer', {}, 2000)
@@ -44,6 +48,8 @@ function Status({ status, canAlter, reload }) {
       status.plannedMoves > 0 && h('button', { type: 'button', onClick: downloadPlan }, 'Download plan'),
       canAlter && unregisteredDrains(status).map(id => h(StopDrainButton, { key: id, id, showsId: true, reload }))
     ),
+    status.mode === 'advise' &&
+      h('p', { class: 'hint' }, 'In advise mode, the balancer only plans. It rebuilds and moves nothing.'),
     h(Obstacles, { status }),
     h(SlowBrokers, { brokers: status.slowBrokers }),
     isOff &&
@@ -67,9 +73,10 @@ const Totals = ({ status }) =>
         ? []
         : [
             ['Running moves', count(status.runningMoves)],
+            status.stuckMoves > 0 && ['Stuck moves', count(status.stuckMoves)],
             ['Planned moves', count(status.plannedMoves)],
             ['Left to copy', bytes(status.remainingBytes)],
-            ['Rate per broker', byteRate(status.bytesPerSecond)],
+            ['Limit per broker', byteRate(status.bytesPerSecond)],
             ['Age of the plan', status.planAgeMs == null ? '–' : duration(status.planAgeMs)]
           ]),
       ...(status.earlyFences.fences > 0 ? [['Early fences', earlyFences(status.earlyFences)]] : [])

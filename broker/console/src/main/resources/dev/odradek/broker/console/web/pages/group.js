@@ -2,7 +2,7 @@ import { h } from '../ui/dom.js'
 import { DialogButton, FormDialog, postAction } from '../ui/form.js'
 import { totalOrBound } from '../ui/lag.js'
 import { DetailPage, NameLink } from '../ui/layout.js'
-import { count, duration, offset, pluralize, plus } from '../ui/numbers.js'
+import { count, duration, offset, pluralize } from '../ui/numbers.js'
 import { navigate, routeUrl } from '../ui/route.js'
 import { usePrefetch, useServer } from '../ui/server.js'
 import { Settings, settingsRequest } from '../ui/settings.js'
@@ -42,8 +42,8 @@ function Offsets({ group, reload }) {
       { key: 'bar', class: 'bar' },
       h(Summary, {
         entries: [
-          ['Consumer lag', total(offsets, 'lagRecords', plus, n => (n == null ? '–' : pluralize(n, 'record')))],
-          ['Time lag', total(offsets, 'lagMs', Math.max, duration)],
+          ['Consumer lag', totalOrBound(group.lagRecords, group.lagRecordsMin, n => pluralize(n, 'record'))],
+          ['Time lag', totalOrBound(group.lagMs, group.lagMsMin, duration)],
           ['State', group.state],
           ['Members', count(members.length)],
           ['Type', group.type],
@@ -55,17 +55,29 @@ function Offsets({ group, reload }) {
         h(DialogButton, { label: 'Reset offsets' }, onClose => h(ResetOffsets, { group, onClose, onSuccess: reload })),
       may.delete && h(DialogButton, { label: 'Delete', kind: 'danger' }, onClose => h(Delete, { id, onClose }))
     ),
+    h(LagGaps, { key: 'gaps', offsets }),
     offsets.length === 0
       ? h(Empty, { key: 'none' }, 'This group has no committed offsets.')
       : h(OffsetTable, { key: 'table', group })
   ]
 }
 
-/** Formats the total of a field over all partitions. */
-function total(offsets, field, combine, format) {
-  const known = offsets.map(each => each[field]).filter(value => value != null)
-  const bound = known.reduce((a, b) => combine(a, b), 0)
-  return totalOrBound(known.length === offsets.length ? bound : null, bound, format)
+/** Explains why the lag of some partitions is unknown. */
+function LagGaps({ offsets }) {
+  const unknown = offsets.filter(each => each.lagRecords == null)
+  const unavailable = unknown.filter(each => each.end == null).length
+  const uncommitted = unknown.length - unavailable
+  const item = (n, reason) =>
+    n > 0 && h('li', { class: 'warn' }, `The lag of ${pluralize(n, 'partition')} is unknown: ${reason}`)
+  return (
+    unknown.length > 0 &&
+    h(
+      'ul',
+      { class: 'problems', 'aria-label': 'Unknown lag' },
+      item(uncommitted, 'no offset is committed. If this persists, a consumer may be failing on its first record.'),
+      item(unavailable, 'no leader has reported an end offset.')
+    )
+  )
 }
 
 const partitionKey = ({ topic, partition }) => `${partition} ${topic}`
@@ -97,7 +109,8 @@ function OffsetTable({ group }) {
     columns: [
       { name: 'Topic', cell: each => h(NameLink, { section: 'topics', name: each.topic }), sortBy: each => each.topic },
       numberColumn('Partition', 'partition', offset),
-      numberColumn('Consumer lag', 'lagRecords', count),
+      // An unknown lag may be the largest, so it must not end up on a later page.
+      { ...numberColumn('Consumer lag', 'lagRecords', count), sortBy: each => each.lagRecords ?? Number.MAX_VALUE },
       numberColumn('Time lag', 'lagMs', duration),
       numberColumn(group.type === 'share' ? 'Start offset' : 'Committed offset', 'committed', offset),
       numberColumn('End offset', 'end', offset),

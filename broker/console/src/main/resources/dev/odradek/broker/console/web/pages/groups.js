@@ -1,7 +1,7 @@
 import { h } from '../ui/dom.js'
 import { lagColumns } from '../ui/lag.js'
 import { NameLink, Page } from '../ui/layout.js'
-import { count } from '../ui/numbers.js'
+import { count, pluralize } from '../ui/numbers.js'
 import { List } from '../ui/table.js'
 import { UntrustedText } from '../ui/text.js'
 
@@ -17,8 +17,10 @@ export function Groups({ route, me }) {
   )
 }
 
-function GroupGaps({ missing = [], missingOffsets = [] }) {
+function GroupGaps({ missing = [], missingOffsets = [], offlineShards }) {
   const problems = [
+    offlineShards > 0 &&
+      `The list is incomplete: __consumer_offsets has ${pluralize(offlineShards, 'offline partition')}, whose groups have no coordinator.`,
     missing.length > 0 && `The list is incomplete: no response from broker ${missing.join(', ')}.`,
     missingOffsets.length > 0 &&
       `Some groups or their lag are missing: broker ${missingOffsets.join(', ')} did not return their offsets.`
@@ -32,7 +34,7 @@ export const GroupList = list =>
     ...list,
     noun: 'group',
     keyOf: group => group.id,
-    renderHeader: ({ missing, missingOffsets }) => h(GroupGaps, { missing, missingOffsets }),
+    renderHeader: data => h(GroupGaps, data),
     columns: () => [
       { name: 'Group ID', cell: group => h(NameLink, { section: 'groups', name: group.id }), sortKey: 'id' },
       ...lagColumns,

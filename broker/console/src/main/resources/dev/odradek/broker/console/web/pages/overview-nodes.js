@@ -48,6 +48,7 @@ export function Nodes({ nodes }) {
 
 function nodeState(node) {
   if (node.alive === false) return h(Badge, { kind: 'bad' }, 'down')
+  if (node.unreachable) return h(Badge, { kind: 'bad' }, 'not responding')
   return node.alive ? h(Badge, { kind: 'good' }, 'online') : 'unknown'
 }
 
@@ -96,6 +97,7 @@ export const Disks = ({ disks }) =>
 
 function diskState(disk) {
   if (disk.offline || disk.stalled) return h(Badge, { kind: 'bad' }, disk.offline ? 'offline' : 'stalled')
+  if (usedFraction(disk) == null) return 'unknown'
   return h(
     'span',
     { class: isNearlyFull(disk) ? 'used bad' : 'used' },

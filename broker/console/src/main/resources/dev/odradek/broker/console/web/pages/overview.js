@@ -5,11 +5,12 @@ import { Page } from '../ui/layout.js'
 import { byteRate, bytes, count, pluralize, rate } from '../ui/numbers.js'
 import { routeUrl } from '../ui/route.js'
 import { useServer } from '../ui/server.js'
-import { Badge, Loaded, Summary } from '../ui/states.js'
+import { Healthy, Loaded, Summary } from '../ui/states.js'
 import { Table } from '../ui/table.js'
 import { escapeInvisible, UntrustedText } from '../ui/text.js'
 import { recordsOf, sizeOf, UsageGaps } from '../ui/usage.js'
 import { Disks, disksOf, isNearlyFull, Load, Nodes } from './overview-nodes.js'
+import { useBalancerStatus } from './stuck-moves.js'
 
 const REFRESH_MS = 3000
 
@@ -22,15 +23,17 @@ function Cluster({ data, me }) {
   const { nodes, usage, gaps, history } = data
   const brokers = nodes.filter(node => node.roles.includes('broker'))
   const disks = disksOf(data, me.nodeId)
+  const balancer = useBalancerStatus(me.may.seeMoves && data.reassigning > 0)
   return [
-    h(Problems, { key: 'problems', data, disks }),
+    h(Problems, { key: 'problems', data, disks, stuckMoves: balancer?.stuckMoves }),
     h(Summary, {
       key: 'summary',
       entries: [
-        ['Brokers online', `${brokers.filter(node => node.alive).length} of ${brokers.length}`],
-        ['Topics', h('a', { href: routeUrl(['topics']) }, count(data.topics))],
+        ['Brokers online', onlineCount(brokers)],
+        ['Topics, with internal', h('a', { href: routeUrl(['topics'], { internal: true }) }, count(data.topics))],
         ['Partitions', count(data.partitions)],
-        ['Groups', h('a', { href: routeUrl(['groups']) }, count(data.groups))],
+        data.reassigning > 0 && ['Reassigning', count(data.reassigning)],
+        ['Groups', h('a', { href: routeUrl(['groups']) }, `${data.groupsPartial ? '≥ ' : ''}${count(data.groups)}`)],
         ['Records', recordsOf(usage)],
         ['Size on disk', sizeOf(usage)],
         usage.remote && ['Remote size', bytes(usage.remote.size)],
@@ -46,9 +49,21 @@ function Cluster({ data, me }) {
   ]
 }
 
+function onlineCount(brokers) {
+  const isUncertain = brokers.some(node => node.alive == null && !node.unreachable)
+  return `${isUncertain ? '≥ ' : ''}${brokers.filter(node => node.alive).length} of ${brokers.length}`
+}
+
+function nodeProblem(nodes, state) {
+  const ids = nodes.map(node => node.id).join(', ')
+  return nodes.length > 0 && ['bad', nodes.length === 1 ? `Node ${ids} is ${state}.` : `Nodes ${ids} are ${state}.`]
+}
+
 /** Lists the problems that need attention, most severe first. */
-function Problems({ data, disks }) {
-  const down = data.nodes.filter(node => node.alive === false).map(node => node.id)
+function Problems({ data, disks, stuckMoves }) {
+  const down = data.nodes.filter(node => node.alive === false)
+  const silent = data.nodes.filter(node => node.alive == null && node.unreachable)
+  const ledBySilent = silent.reduce((sum, node) => sum + node.leaders, 0)
   const topics = h('a', { href: routeUrl(['topics'], { troubled: true, internal: true }) }, 'Show topics')
   const nameOf = disk => `Log directory ${disk.path} of broker ${disk.broker}`
   const problems = [
@@ -57,7 +72,17 @@ function Problems({ data, disks }) {
       `${pluralize(data.offline, 'partition')} offline: no leader is available for producers and consumers.`,
       topics
     ],
-    down.length > 0 && ['bad', down.length === 1 ? `Node ${down[0]} is down.` : `Nodes ${down.join(', ')} are down.`],
+    data.underMinIsr > 0 && [
+      'bad',
+      `${pluralize(data.underMinIsr, 'partition')} below min.insync.replicas: writes with acks=all are rejected.`,
+      topics
+    ],
+    nodeProblem(down, 'down'),
+    nodeProblem(silent, 'not responding'),
+    ledBySilent > 0 && [
+      'bad',
+      `${pluralize(ledBySilent, 'partition')} possibly unavailable: the leader is not responding.`
+    ],
     ...disks
       .filter(disk => disk.offline)
       .map(disk => ['bad', `${nameOf(disk)} is offline: ${disk.failure ?? 'see the log of that broker.'}`]),
@@ -65,6 +90,11 @@ function Problems({ data, disks }) {
       .filter(disk => disk.stalled && !disk.offline)
       .map(disk => ['bad', `${nameOf(disk)} is stalled: the disk is not responding.`]),
     data.remoteFailure != null && ['bad', data.remoteFailure],
+    stuckMoves > 0 && [
+      'warn',
+      `${pluralize(stuckMoves, 'move')} stuck: nothing is being copied.`,
+      h('a', { href: routeUrl(['balancer']) }, 'Show causes')
+    ],
     data.underReplicated > 0 && [
       'warn',
       `${pluralize(data.underReplicated, 'partition')} under-replicated: at least one replica is not in the ISR.`,
@@ -75,7 +105,11 @@ function Problems({ data, disks }) {
       .map(disk => ['warn', `${nameOf(disk)} is low on disk space: ${bytes(disk.free)} free.`])
   ].filter(Boolean)
   return problems.length === 0
-    ? h('p', null, h(Badge, { kind: 'good' }, 'No offline or under-replicated partitions.'))
+    ? h(
+        'p',
+        null,
+        h(Healthy, { unknown: 'The state of the partitions is unknown.' }, 'No offline or under-replicated partitions.')
+      )
     : h(
         'ul',
         { class: 'problems', 'aria-label': 'Problems' },
@@ -93,13 +127,14 @@ const CHARTS = [
 
 function Traffic({ history, gaps, brokerCount }) {
   const completeFrom = history.brokers.findLastIndex(each => each < brokerCount) + 1
+  const bound = gaps.missing.length > 0 ? '≥ ' : ''
   const chart = ({ estimate, ...each }) =>
     h(Chart, {
       ...each,
       values: history[each.key],
       stepMs: history.stepMs,
       completeFrom,
-      prefix: gaps.estimated.length > 0 ? estimate : ''
+      prefix: gaps.estimated.length > 0 ? estimate : bound
     })
   return [
     h('h2', { key: 'title' }, 'Cluster traffic'),

@@ -3,7 +3,7 @@ import { h } from '../ui/dom.js'
 import { Pager } from '../ui/layout.js'
 import { bytes, count, minus, offset } from '../ui/numbers.js'
 import { routeUrl } from '../ui/route.js'
-import { Badge } from '../ui/states.js'
+import { Badge, Healthy } from '../ui/states.js'
 import { SortedTable, urlSorting } from '../ui/table.js'
 import { rateColumns, remoteColumns, sizeOf } from '../ui/usage.js'
 
@@ -65,7 +65,7 @@ function brokersOf(partition, ids) {
 
 function State({ partition }) {
   if (!hasLeader(partition)) return h(Badge, { kind: 'bad' }, 'offline')
-  return partition.replicas.every(id => partition.isr.includes(id))
-    ? h(Badge, { kind: 'good' }, 'in sync')
-    : h(Badge, { kind: 'warn' }, 'under-replicated')
+  if (partition.underMinIsr) return h(Badge, { kind: 'bad' }, 'below min ISR')
+  if (partition.underReplicated) return h(Badge, { kind: 'warn' }, 'under-replicated')
+  return partition.reassigning ? h(Badge, { kind: 'set' }, 'reassigning') : h(Healthy, null, 'in sync')
 }

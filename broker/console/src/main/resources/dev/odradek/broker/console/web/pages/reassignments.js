@@ -5,11 +5,15 @@ import { NameLink, Page } from '../ui/layout.js'
 import { bytes } from '../ui/numbers.js'
 import { List } from '../ui/table.js'
 import { escapeInvisible } from '../ui/text.js'
+import { Stuck, useBalancerStatus } from './stuck-moves.js'
 
 const parseBrokerIds = text => text.split(/[, ]+/).filter(Boolean).map(Number)
 
 export function Reassignments({ route, me }) {
   const canAlter = me.may.alterCluster
+  const balancer = useBalancerStatus(true)
+  const stuckForMs = ({ topic, partition }) =>
+    balancer?.running.find(move => move.to && move.topic === topic && move.partition === partition)?.stuckForMs
   return h(
     Page,
     { title: 'Partition reassignments' },
@@ -20,6 +24,10 @@ export function Reassignments({ route, me }) {
       refreshMs: 2000,
       keyOf: reassignment => `${reassignment.partition} ${reassignment.topic}`,
       empty: 'No reassignments are in progress.',
+      renderHeader: ({ total }) =>
+        total > 0 &&
+        balancer?.mode === 'off' &&
+        h('p', { class: 'hint' }, 'The balancer is off, so a copy that makes no progress is not reported as stuck.'),
       columns: reload => [
         {
           name: 'Topic',
@@ -32,10 +40,12 @@ export function Reassignments({ route, me }) {
         { name: 'Removing replicas', cell: reassignment => h(BrokerIds, { ids: reassignment.removing }) },
         {
           name: 'Progress',
-          cell: reassignment =>
+          cell: reassignment => [
+            h(Stuck, { key: 'stuck', forMs: stuckForMs(reassignment), obstacle: reassignment.obstacle }),
             Object.entries(reassignment.copied).map(([node, copied]) =>
               h(Progress, { key: node, reassignment, node, copied })
             )
+          ]
         },
         {
           name: 'Actions',

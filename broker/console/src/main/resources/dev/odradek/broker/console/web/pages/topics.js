@@ -4,7 +4,7 @@ import { NameLink, Page } from '../ui/layout.js'
 import { count } from '../ui/numbers.js'
 import { navigate, routeUrl } from '../ui/route.js'
 import { parseSettings } from '../ui/settings.js'
-import { Badge } from '../ui/states.js'
+import { Badge, Healthy } from '../ui/states.js'
 import { List } from '../ui/table.js'
 import { rateColumns, recordsOf, remoteColumns, sizeOf, UsageGaps } from '../ui/usage.js'
 
@@ -48,7 +48,12 @@ export function Topics({ route, me }) {
 }
 
 function emptyText(onlyUnhealthy, me) {
-  if (onlyUnhealthy) return 'No offline or under-replicated partitions.'
+  if (onlyUnhealthy)
+    return h(
+      Healthy,
+      { unknown: 'The state of the partitions is unknown.' },
+      'No offline or under-replicated partitions.'
+    )
   return me.user == null ? 'No topics exist yet.' : 'There are no topics that you are authorized to view.'
 }
 
@@ -61,8 +66,10 @@ function Filter({ route, name, label }) {
 
 function State({ topic }) {
   if (topic.offline > 0) return h(Badge, { kind: 'bad' }, `${count(topic.offline)} offline`)
+  if (topic.underMinIsr > 0) return h(Badge, { kind: 'bad' }, `${count(topic.underMinIsr)} below min ISR`)
   if (topic.underReplicated > 0) return h(Badge, { kind: 'warn' }, `${count(topic.underReplicated)} under-replicated`)
-  return h(Badge, { kind: 'good' }, 'in sync')
+  if (topic.reassigning > 0) return h(Badge, { kind: 'set' }, `${count(topic.reassigning)} reassigning`)
+  return h(Healthy, null, 'in sync')
 }
 
 function Create({ onClose }) {

@@ -4,6 +4,12 @@ import { nonEmptyEntries } from './route.js'
 
 const API = new URL('/console/api/', import.meta.url)
 
+/** A response is overdue after this time. A node that is frozen or cut off causes no error for minutes. */
+const OVERDUE_MS = 10_000
+
+/** The longest time for which the node delays a long poll. */
+const LONG_POLL_MS = 54_000
+
 /** An error response, or a failure to reach the node. The message is shown to the user. */
 export class ApiError extends Error {
   constructor(status, error, message) {
@@ -67,6 +73,7 @@ async function send(url, request) {
       `Could not connect to the node at ${location.host}. The node is down or unreachable.`
     )
   }
+  dispatchEvent(new CustomEvent('metadata-state', { detail: response.headers.has('X-Odradek-Stale-Metadata') }))
   const body = parseBody(text)
   if (response.ok && body !== undefined) return body
   if (response.status === 401) dispatchEvent(new Event('login-needed'))
@@ -85,10 +92,22 @@ function parseBody(text) {
   }
 }
 
+/** Whether the node marked its latest response as based on metadata that may be out of date. */
+export function useStaleMetadata() {
+  const [isStale, setStale] = useState(false)
+  useLayoutEffect(() => {
+    const onState = ({ detail }) => setStale(detail)
+    addEventListener('metadata-state', onState)
+    return () => removeEventListener('metadata-state', onState)
+  }, [])
+  return isStale
+}
+
 /**
- * The node's response for a path: `data` once it has arrived, and `failure` if the last request failed. The request is
- * repeated when the parameters change, after `reload()`, and every `refreshMs`, but not while the page is hidden. After
- * two responses with the same `changes`, the node delays the next one until something changes.
+ * The node's response for a path: `data` once it has arrived, its time `loadedMs`, `failure` if the last request failed,
+ * and `isOverdue` if the current one takes too long. The request is repeated when the parameters change, after
+ * `reload()`, and every `refreshMs`, but not while the page is hidden. After two responses with the same `changes`, the
+ * node delays the next one until something changes. Nothing is requested while `path` is false.
  */
 export function useServer(path, parameters = {}, refreshMs = 0) {
   const [state, setState] = useState({})
@@ -96,17 +115,20 @@ export function useServer(path, parameters = {}, refreshMs = 0) {
   const key = JSON.stringify([path, parameters])
   // Use a layout effect, so that the request is in flight while the browser paints the loading state.
   useLayoutEffect(() => {
+    if (!path) return undefined
     const abortController = new AbortController()
     let isInFlight = false
     let isRequestDue = true
     let timer
     let lastChanges
     let longPoll
+    const markOverdue = () => setState(previous => ({ ...previous, isOverdue: true }))
     async function load() {
       isRequestDue = true
       if (document.hidden || isInFlight) return
       isInFlight = true
       isRequestDue = false
+      timer = setTimeout(markOverdue, OVERDUE_MS + (longPoll ? LONG_POLL_MS : 0))
       try {
         const data = await (longPoll
           ? get(path, { ...parameters, after: lastChanges }, AbortSignal.any([abortController.signal, longPoll.signal]))
@@ -114,12 +136,13 @@ export function useServer(path, parameters = {}, refreshMs = 0) {
         longPoll =
           lastChanges != null && lastChanges === data.changes && !document.hidden ? new AbortController() : undefined
         lastChanges = data.changes
-        setState({ key, data })
+        setState({ key, data, loadedMs: Date.now() })
       } catch (failure) {
         if (abortController.signal.aborted) return
         if (failure.name !== 'AbortError') setState(previous => ({ ...previous, key, failure }))
         longPoll = undefined
       }
+      clearTimeout(timer)
       isInFlight = false
       if (refreshMs > 0) timer = setTimeout(load, refreshMs)
     }

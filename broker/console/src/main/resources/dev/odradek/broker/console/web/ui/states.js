@@ -1,5 +1,9 @@
-import { h, useEffect, useState } from './dom.js'
+import { createContext, h, useContext, useEffect, useState } from './dom.js'
+import { time } from './numbers.js'
 import { escapeInvisible } from './text.js'
+
+/** Whether the data inside may be out of date. */
+export const Outdated = createContext(false)
 
 /** Shows an error message and its error code, if any. */
 export const ErrorMessage = ({ failure }) =>
@@ -12,11 +16,21 @@ export const ErrorMessage = ({ failure }) =>
 
 /** Renders a `useServer` result: the error, if any, above the most recently loaded data. */
 export function Loaded({ result, children }) {
+  const isOld = Boolean(result.data && (result.failure || result.isOverdue))
+  const isOutdated = useContext(Outdated) || isOld
   return h(
     'div',
-    { class: 'loaded', 'aria-busy': result.isStale },
+    { class: isOld ? 'loaded old' : 'loaded', 'aria-busy': result.isStale },
     result.failure && h(ErrorMessage, { failure: result.failure }),
-    result.data ? children(result.data) : !result.failure && h('p', { class: 'loading', role: 'status' }, 'Loading…')
+    isOld &&
+      h(
+        'p',
+        { class: 'problem', role: 'status' },
+        `This page is out of date. It was last updated at ${time(result.loadedMs)}.`
+      ),
+    result.data
+      ? h(Outdated.Provider, { value: isOutdated }, children(result.data))
+      : !result.failure && h('p', { class: 'loading', role: 'status' }, 'Loading…')
   )
 }
 
@@ -24,6 +38,10 @@ export const Empty = ({ children }) => h('p', { class: 'empty' }, children)
 
 /** @param kind `bad`, `warn`, `set` (highlighted), or undefined for the normal state */
 export const Badge = ({ kind, children }) => h('span', { class: `badge ${kind ?? ''}` }, children)
+
+/** Reports that nothing is wrong, or shows `unknown` if the data may be out of date. */
+export const Healthy = ({ children, unknown = 'unknown' }) =>
+  useContext(Outdated) ? unknown : h(Badge, { kind: 'good' }, children)
 
 /** A row of name-value pairs. */
 export const Summary = ({ entries }) =>

@@ -153,7 +153,12 @@ export function List({
         onSearch: text => navigate(urlWith({ search: text, after: null, page: null }), true)
       }),
       toolbar(result.reload),
-      h('span', { class: 'total', role: 'status' }, result.data && pluralize(result.data.total, noun))
+      h(
+        'span',
+        { class: 'total', role: 'status' },
+        result.data?.partial && '≥ ',
+        result.data && pluralize(result.data.total, noun)
+      )
     ),
     h(Loaded, {
       result,
@@ -168,7 +173,7 @@ export function List({
               rows: data.items,
               keyOf
             })
-          : h(Empty, { key: 'empty' }, search ? `No ${noun}s match “${search}”.` : empty),
+          : !data.partial && h(Empty, { key: 'empty' }, search ? `No ${noun}s match “${search}”.` : empty),
         (after || data.next != null) &&
           h(ListPager, { key: 'pager', urlWith, page: shown.current, after, next: data.next })
       ]

@@ -14,7 +14,8 @@ export const recordsOf = usage => atLeast(usage, usage?.records, count)
 export function rateOf(usage, name) {
   const value = usage?.rates?.[name]
   const text = (name.startsWith('bytes') ? byteRate : rate)(value)
-  if (value == null || !usage.estimated) return text
+  if (value == null) return text
+  if (!usage.estimated) return usage.partial ? `≥ ${text}` : text
   if (name.endsWith('In')) return `≈ ${text}`
   return value > 0 ? `≥ ${text}` : '–'
 }
