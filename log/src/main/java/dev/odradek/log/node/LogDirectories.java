@@ -61,6 +61,8 @@ public final class LogDirectories {
     private final Map<Path, WriteBack> writeBacks = new LinkedHashMap<>();
     private final Map<TopicPartition, PartitionLog> logs;
     private final PartitionRenames renames;
+    // The directory to which this process last renamed a stray log of each partition.
+    private final Map<TopicPartition, Path> strays = new ConcurrentHashMap<>();
     private final FutureLogs futures;
     private final LogMoves moves;
     private final CleanerOffsets cleanerOffsets;
@@ -621,6 +623,7 @@ public final class LogDirectories {
             }
             moves.cancel(partition, true);
             Path renamed = renames.closeAndRename(stray, Purpose.STRAY);
+            strays.put(partition, renamed);
             cleanerOffsets.removed(partition);
             log.warn(
                     "Found stray log {}, which belongs to no topic of this cluster; renamed it"
@@ -628,6 +631,14 @@ public final class LogDirectories {
                     partition,
                     renamed);
             return true;
+        }
+    }
+
+    /// Deletes, in the background, the files that the partition's latest [#markStray] has kept.
+    /// Does not block.
+    public void deleteStray(TopicPartition partition) {
+        if (strays.remove(partition) instanceof Path path) {
+            renames.deleteLater(0, path);
         }
     }
 

@@ -20,6 +20,8 @@ import dev.odradek.broker.partition.Partitions;
 import dev.odradek.broker.partition.RemoteTier;
 import dev.odradek.broker.partition.metrics.PartitionGauges;
 import dev.odradek.broker.partition.metrics.TrafficMetrics;
+import dev.odradek.broker.peer.ChannelNames;
+import dev.odradek.broker.peer.PeerOutcome;
 import dev.odradek.broker.replica.local.AddedReplicaPlacement;
 import dev.odradek.broker.replica.local.CordonedDirectories;
 import dev.odradek.broker.replica.local.DirectoryAssignments;
@@ -31,18 +33,24 @@ import dev.odradek.broker.replica.local.LogDirectoryMonitor;
 import dev.odradek.broker.replica.local.LogEndReporter;
 import dev.odradek.broker.replica.local.LogsPart;
 import dev.odradek.broker.replica.local.OrderedMoves;
+import dev.odradek.broker.replica.local.ReplacedLogs;
 import dev.odradek.broker.replica.local.ReplicaApplier;
 import dev.odradek.broker.replica.local.SelfFencing;
 import dev.odradek.broker.replica.local.TopicConfigChanges;
 import dev.odradek.broker.replica.local.TopicLogs;
 import dev.odradek.broker.replica.usage.UsageReporter;
 import dev.odradek.log.node.LogDirectories;
+import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.wire.PrivateTag;
 import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.OffsetForLeaderEpochRequest;
+import dev.odradek.wire.message.OffsetForLeaderEpochResponse;
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /// Manages the replicas on this broker: creates and deletes them according to the metadata, and
@@ -50,6 +58,7 @@ import java.util.function.Consumer;
 /// partitions are handed over to other brokers.
 public final class ReplicationPart implements NodePart {
     private static final int QUEUE_CAPACITY = 100_000;
+    private static final int QUERY_TIMEOUT_MS = 10_000;
 
     private final NodeContext node;
     private final LogsPart logs;
@@ -60,6 +69,7 @@ public final class ReplicationPart implements NodePart {
     private final Replication replication;
     private final DirectoryAssignments assignments;
     private final ReplicaApplier replicas;
+    private final ReplacedLogs replaced;
     private final LogDirectoryMonitor spaceReview;
     private final UsageReporter usage;
     private final LogEndReporter logEnds;
@@ -104,7 +114,10 @@ public final class ReplicationPart implements NodePart {
                                         node.live().topic(image, topic)),
                         assignments,
                         lifecycle::brokerEpoch);
-        this.spaceReview = new LogDirectoryMonitor(queue, node.metadata(), replicas, handover);
+        this.replaced =
+                new ReplacedLogs(directories, this::queryEpochs, () -> balancer().mode().acts());
+        this.spaceReview =
+                new LogDirectoryMonitor(queue, node.metadata(), replicas, handover, replaced);
         this.usage =
                 new UsageReporter(node, partitions, replication.context().meters(), directories);
         this.moveStarter = node.tasks().pool("log-move-order", 1);
@@ -137,6 +150,32 @@ public final class ReplicationPart implements NodePart {
                 node::image,
                 new ReplicationPartners(node.nodeId(), partitions, node::image)::contains,
                 lifecycle::heartbeatNow);
+    }
+
+    private CompletableFuture<OffsetForLeaderEpochResponse> queryEpochs(
+            BrokerRegistration leader, OffsetForLeaderEpochRequest request) {
+        var none = new OffsetForLeaderEpochResponse();
+        var endpoint = leader.endpoint(node.interBrokerListener());
+        if (endpoint.isEmpty()) {
+            return CompletableFuture.completedFuture(none);
+        }
+        var result = new CompletableFuture<OffsetForLeaderEpochResponse>();
+        node.peers()
+                .channel(ChannelNames.END_OFFSETS, endpoint.get().address())
+                .send(
+                        Apis.OFFSET_FOR_LEADER_EPOCH,
+                        _ -> request.replicaId(node.nodeId()),
+                        QUERY_TIMEOUT_MS,
+                        outcome ->
+                                result.complete(
+                                        outcome
+                                                        instanceof
+                                                        PeerOutcome.Responded<
+                                                                        OffsetForLeaderEpochResponse>
+                                                                responded
+                                                ? responded.response()
+                                                : none));
+        return result;
     }
 
     private BalancerSettings balancer() {
@@ -195,7 +234,7 @@ public final class ReplicationPart implements NodePart {
     public void onFirstImage(ClusterImage first) {
         node.metadata()
                 .betweenImages(() -> {
-                    replicas.markStrayLogs(first);
+                    replaced.add(replicas.markStrayLogs(first));
                     logs.startCleanup();
                 });
         spaceReview.begin();

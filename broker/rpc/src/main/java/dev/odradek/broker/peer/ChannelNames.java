@@ -30,7 +30,7 @@ public final class ChannelNames {
     /// Reads and writes of `__remote_log_metadata`.
     public static final String REMOTE_LOG_METADATA = "remote-log-metadata";
 
-    /// End offset lookups from group coordinators to partition leaders.
+    /// End offset lookups at partition leaders, for group coordinators and stray logs.
     public static final String END_OFFSETS = "end-offsets";
 
     /// Offset lookups and fetches that measure consumer lag.

@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Checks the log directories every second: retries logs that could not be created, and hands the
-/// replicas in a full or stalled directory over to other brokers.
+/// Checks the log directories every second: retries logs that could not be created, deletes
+/// [ReplacedLogs], and hands the replicas in a full or stalled directory over to other brokers.
 public final class LogDirectoryMonitor {
     private static final Logger log = LoggerFactory.getLogger("dev.odradek.broker.SpaceReview");
 
@@ -21,17 +21,20 @@ public final class LogDirectoryMonitor {
     private final ClusterMetadata metadata;
     private final ReplicaApplier replicas;
     private final DirectoryHandover directories;
+    private final ReplacedLogs replaced;
     private final List<Consumer<Collection<TopicPartition>>> listeners = new ArrayList<>();
 
     public LogDirectoryMonitor(
             TaskQueue timers,
             ClusterMetadata metadata,
             ReplicaApplier replicas,
-            DirectoryHandover directories) {
+            DirectoryHandover directories,
+            ReplacedLogs replaced) {
         this.timers = timers;
         this.metadata = metadata;
         this.replicas = replicas;
         this.directories = directories;
+        this.replaced = replaced;
     }
 
     /// Adds a listener that is notified of the partitions whose logs a check has created, and which
@@ -61,5 +64,6 @@ public final class LogDirectoryMonitor {
         Collection<TopicPartition> served = replicas.createMissingLogs(image);
         listeners.forEach(listener -> listener.accept(served));
         directories.check(image);
+        replaced.check(image);
     }
 }

@@ -468,14 +468,22 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
     /// Marks as stray the logs of partitions that are no longer assigned to this node, such as
     /// topics deleted while it was down, or a directory from another cluster. As in Kafka, their
     /// files are kept. Called once, after the first image has been applied.
-    public void markStrayLogs(ClusterImage image) {
-        List<TopicPartition> strays =
+    ///
+    /// @return the state of these logs before they were closed
+    public List<StrayLog> markStrayLogs(ClusterImage image) {
+        List<StrayLog> strays =
                 logs.all().stream()
-                        .map(PartitionLog::topicPartition)
-                        .filter(id -> partitions.get(id) == null && !pendingCreation.contains(id))
-                        .filter(id -> !isAssignedHere(image, id))
+                        .filter(each -> isStray(image, each.topicPartition()))
+                        .map(StrayLog::of)
                         .toList();
-        logs.changes().markStray(strays);
+        logs.changes().markStray(strays.stream().map(StrayLog::partition).toList());
+        return strays;
+    }
+
+    private boolean isStray(ClusterImage image, TopicPartition id) {
+        return partitions.get(id) == null
+                && !pendingCreation.contains(id)
+                && !isAssignedHere(image, id);
     }
 
     private boolean isAssignedHere(ClusterImage image, TopicPartition id) {
