@@ -1,5 +1,6 @@
 package dev.odradek.balance;
 
+import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 
@@ -13,9 +14,11 @@ import java.util.SortedSet;
 ///   until then, because their disks may be full
 /// @param starting the brokers that have only just become active. After a disk replacement, they
 ///   may still be recreating their replicas
+/// @param missingListeners the listeners that a broker lacks, although clients use them on others
 public record BrokerConditions(
         SortedMap<Integer, Long> fencedSinceMs,
         SortedSet<Integer> slow,
         SortedSet<Integer> paced,
         SortedSet<Integer> awaited,
-        SortedSet<Integer> starting) {}
+        SortedSet<Integer> starting,
+        SortedMap<Integer, List<String>> missingListeners) {}

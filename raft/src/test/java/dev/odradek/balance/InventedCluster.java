@@ -393,7 +393,8 @@ public final class InventedCluster {
                         new TreeSet<>(),
                         new TreeSet<>(),
                         new TreeSet<>(),
-                        new TreeSet<>());
+                        new TreeSet<>(),
+                        new TreeMap<>());
         for (Broker broker : brokers.values()) {
             if (broker.fencedSinceMs != null) {
                 conditions.fencedSinceMs().put(broker.id, broker.fencedSinceMs);

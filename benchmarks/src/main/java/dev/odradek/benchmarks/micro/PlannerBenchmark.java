@@ -94,7 +94,8 @@ public class PlannerBenchmark {
                         new TreeSet<>(),
                         new TreeSet<>(),
                         new TreeSet<>(),
-                        new TreeSet<>());
+                        new TreeSet<>(),
+                        new TreeMap<>());
         IntStream.range(0, BROKERS).forEach(conditions.paced()::add);
         if (scenario == Scenario.REBUILDING) {
             changed.forEach(id -> conditions.fencedSinceMs().put(id, 0L));

@@ -11,6 +11,7 @@ enum Hindrance {
     RACKS(
             true,
             "the remaining brokers are in the wrong racks. Add a broker to a rack that the partition needs."),
+    LISTENER(true, "the remaining brokers lack a listener that the others have. Add it to them."),
     UNPACED(
             true,
             "the copy cannot be paced, because the brokers at both ends run Apache Kafka or an older Odradek release, or their own odradek.balancer.mode is off or advise. Reassign the partition with a throttle, upgrade these brokers, or set the mode with kafka-configs.sh --entity-default."),

@@ -143,13 +143,17 @@ final class MoveRules {
                 || (goal == Goal.REPLICAS && crowdsRack(partition, source, target))) {
             return Hindrance.RACKS;
         }
+        // A rebuilt replica is useful even if it never leads.
+        if (target.lacksListener && goal != Goal.REBUILD) {
+            return Hindrance.LISTENER;
+        }
         if (!target.isGone && !isEvacuation(goal) && !isPaced(partition, source, target)) {
             return Hindrance.UNPACED;
         }
         if (!target.disks.fits(partitions.bytes(partition), fill(goal))) {
             return Hindrance.NO_ROOM;
         }
-        if (!target.mayReceive()) {
+        if (!target.mayCopy()) {
             return Hindrance.UNAVAILABLE;
         }
         if (isSizeAwaited(partition)) {

@@ -107,6 +107,12 @@ final class Placement {
                 cluster.input.settings().mode().plans(Goal.LEADERS) && !rules.isExcluded(partition);
         ProjectedBroker leader = balancesLeaders ? leaderAfter(partition, source, target) : null;
         Copy copy = cluster.replace(partition, source, target);
+        if (target.lacksListener) {
+            leader =
+                    cluster.preferredLeader(partition).id == target.id
+                            ? leastBusyFollower(partition)
+                            : null;
+        }
         if (leader != null) {
             cluster.prefer(partition, leader);
         }

@@ -35,6 +35,7 @@ public final class Planner {
         }
         new DiskGoal(draft).plan();
         new RackGoal(draft).plan();
+        reportMissingListeners(draft);
         var hysteresis = new Hysteresis(draft);
         if (input.settings().mode().plans(Goal.LEADERS)) {
             // Replicas are searched first, so that the leaders can be evened out with other
@@ -56,6 +57,25 @@ public final class Planner {
         var draft = new Draft(input);
         new RebuildGoal(draft).plan();
         return draft;
+    }
+
+    private static void reportMissingListeners(Draft draft) {
+        for (ProjectedBroker broker :
+                draft.cluster.brokers(
+                        each -> each.lacksListener && each.isActive && !each.isDraining)) {
+            String explanation =
+                    "Broker %s lacks the listeners %s, so their clients could not reach it. It gets no leaderships, and replicas only for a rebuild. Add the listeners to it, or remove them from the other brokers."
+                            .formatted(
+                                    broker.id,
+                                    draft.cluster
+                                            .input
+                                            .conditions()
+                                            .missingListeners()
+                                            .get(broker.id));
+            draft.obstacles.add(
+                    new Obstacle(
+                            Goal.LEADERS, broker.id, broker.hostedReplicas, true, explanation));
+        }
     }
 
     private static PlannerMemory memory(Draft draft, Hysteresis hysteresis) {

@@ -36,6 +36,7 @@ final class ProjectedBroker {
     final boolean isStarting;
     final boolean isPaced;
     final boolean isCordoned;
+    final boolean lacksListener;
 
     /// See [StuckMoves#suspects()].
     final boolean isSuspect;
@@ -79,6 +80,7 @@ final class ProjectedBroker {
         isDraining = input.settings().drain().contains(id);
         isSlow = input.conditions().slow().contains(id);
         isSuspect = input.stuck().suspects().contains(id);
+        lacksListener = input.conditions().missingListeners().containsKey(id);
         isAwaited = input.conditions().awaited().contains(id);
         isStarting = input.conditions().starting().contains(id);
         isPaced = input.conditions().paced().contains(id);
@@ -99,12 +101,21 @@ final class ProjectedBroker {
         return registration != null && !isDead && !isDraining;
     }
 
-    boolean mayLead() {
+    private boolean isHealthy() {
         return isActive && !isDraining && !isSlow;
     }
 
+    boolean mayLead() {
+        return isHealthy() && !lacksListener;
+    }
+
+    /// Whether the broker can copy a new replica, though possibly not lead it.
+    boolean mayCopy() {
+        return isHealthy() && !isAwaited && !isCordoned;
+    }
+
     boolean mayReceive() {
-        return mayLead() && !isAwaited && !isCordoned;
+        return mayCopy() && mayLead();
     }
 
     /// Returns the sum of the penalties of [#replicaShares] after a change by these amounts.

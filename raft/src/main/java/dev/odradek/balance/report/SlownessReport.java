@@ -38,6 +38,9 @@ public record SlownessReport(
     /// The maximum size of [#stalledLeaders()], which then takes 40 kB.
     public static final int LEADERS_MAX = 2_000;
 
+    /// The timeout of a fetch, and the latency that a failed one counts as.
+    public static final int NO_RESPONSE_MS = 5_000;
+
     private static final int DIRECTORIES_MAX = 1_000;
 
     /// The recent latency of a small write and its flush.

@@ -13,11 +13,14 @@ import dev.odradek.controller.balance.directory.DirectoryMoveOrders;
 import dev.odradek.controller.balance.slow.SlowBrokers;
 import dev.odradek.controller.balance.slow.SlownessStatus;
 import dev.odradek.controller.decision.ClusterView;
+import dev.odradek.controller.decision.MissingListeners;
 import dev.odradek.controller.spi.BalancerConfig;
+import dev.odradek.controller.topic.Avoidance;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.raft.record.VersionedRecord;
-import java.util.LinkedHashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The balancer's place in the controller. It runs a [BalancerLoop] while this node is the active
@@ -124,28 +127,31 @@ public final class BalanceControl {
         onCommitted(committed);
     }
 
-    /// Returns the brokers that new partitions should avoid, the least unsuitable first: slow,
-    /// full, drained and dead ones. Empty unless the balancer acts.
-    public List<Integer> avoidedBrokers(ClusterView view) {
+    /// Returns the brokers that new partitions should avoid, each with the strongest reason. Empty
+    /// unless the balancer acts.
+    public Map<Integer, Avoidance> avoidedBrokers(ClusterView view) {
         BalancerSettings settings = view.balancer();
         if (!settings.mode().acts()) {
-            return List.of();
+            return Map.of();
         }
-        var avoided = new LinkedHashSet<>(observations.slow().brokers());
+        var avoided = new HashMap<Integer, Avoidance>();
+        observations.slow().brokers().forEach(id -> avoided.put(id, Avoidance.SLOW));
         status.brokers().stream()
                 .filter(BalancerStatus.Broker::isFull)
-                .forEach(broker -> avoided.addLast(broker.id()));
-        settings.drain().forEach(avoided::addLast);
+                .forEach(broker -> avoided.put(broker.id(), Avoidance.FULL));
+        MissingListeners.of(view).keySet().forEach(id -> avoided.put(id, Avoidance.LACKS_LISTENER));
+        observations.slow().unreachable().forEach(id -> avoided.put(id, Avoidance.UNREACHABLE));
+        settings.drain().forEach(id -> avoided.put(id, Avoidance.DRAINED));
         long nowMs = clock.monotonicMs();
         observations
                 .fenced()
                 .snapshot(view.image(), nowMs)
                 .forEach((id, sinceMs) -> {
-                    if (avoided.contains(id) || nowMs - sinceMs >= settings.deadMs()) {
-                        avoided.addLast(id);
+                    if (avoided.containsKey(id) || nowMs - sinceMs >= settings.deadMs()) {
+                        avoided.put(id, Avoidance.DOWN);
                     }
                 });
-        return List.copyOf(avoided);
+        return avoided;
     }
 
     private BalancerConfig currentConfig() {

@@ -271,6 +271,7 @@ final class BalancerLoop {
             ledger.countPlan();
             obstacles = new ArrayList<>(result.obstacles());
             obstacles.addAll(observations.directoryMoves().obstacles(nowMs));
+            obstacles.addAll(observations.slow().obstacles());
             obstacleLog.log(obstacles, nowMs);
         }
         stepAfter(0);

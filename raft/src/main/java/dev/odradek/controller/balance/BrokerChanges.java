@@ -49,6 +49,7 @@ final class BrokerChanges {
                 && was.fenced() == now.fenced()
                 && was.inControlledShutdown() == now.inControlledShutdown()
                 && Objects.equals(was.rack(), now.rack())
+                && was.endpoints().keySet().equals(now.endpoints().keySet())
                 && was.directories().equals(now.directories())
                 && Objects.equals(was.cordonedDirectories(), now.cordonedDirectories());
     }

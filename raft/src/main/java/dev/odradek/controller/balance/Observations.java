@@ -7,6 +7,7 @@ import dev.odradek.balance.StuckMoves;
 import dev.odradek.controller.balance.directory.DirectoryMoveOrders;
 import dev.odradek.controller.balance.slow.SlowBrokers;
 import dev.odradek.controller.decision.ClusterView;
+import dev.odradek.controller.decision.MissingListeners;
 
 /// The parts of the controller that know what the metadata image does not. They are owned by the
 /// controller's queue.
@@ -23,7 +24,8 @@ record Observations(
                         slow.brokers(),
                         loads.paced(image),
                         loads.awaited(image, nowMs),
-                        loads.starting(image, nowMs)),
+                        loads.starting(image, nowMs),
+                        MissingListeners.of(view)),
                 directoryMoves.running(image),
                 StuckMoves.NONE,
                 view.balancer(),

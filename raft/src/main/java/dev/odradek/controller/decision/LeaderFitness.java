@@ -11,8 +11,12 @@ public enum LeaderFitness {
     DOUBTFUL,
     /// The broker is slow at present.
     SLOW,
+    /// The broker [lacks a listener][MissingListeners].
+    LACKS_LISTENER,
     /// The replica's log directory or its broker's metadata directory is stalled.
-    STALLED;
+    STALLED,
+    /// No other broker can fetch from the broker.
+    UNREACHABLE;
 
     /// Rates the replicas of a cluster.
     @FunctionalInterface

@@ -4,10 +4,9 @@ import dev.odradek.metadata.BrokerRegistration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
 
 /// Chooses brokers for new partitions. Leaders are assigned round-robin across racks, and across
@@ -33,13 +32,11 @@ final class ReplicaPlacer {
     /// uncordoned log directory. A broker that has completed its shutdown is treated like any other
     /// fenced broker.
     ///
-    /// @param avoided the IDs of the brokers to use only if too few others remain, in this order
-    /// @param isDraining matches the avoided brokers to which even a fenced broker is preferred
+    /// @param avoided the brokers to use only if too few others remain, by ID
     /// @param replicationFactor the requested replication factor, which this method validates
     Placement place(
             Collection<BrokerRegistration> brokers,
-            List<Integer> avoided,
-            IntPredicate isDraining,
+            Map<Integer, Avoidance> avoided,
             int partitionCount,
             int replicationFactor) {
         var usable =
@@ -66,37 +63,13 @@ final class ReplicaPlacer {
                             + " broker(s) are registered or some brokers have all their log"
                             + " directories cordoned.");
         }
-        var racks = new Racks(avoiding(usable, avoided, isDraining, replicationFactor));
+        var candidates = new Candidates(usable, avoided, replicationFactor);
+        var racks = new Racks(candidates.brokers());
         var placed = new ArrayList<List<Integer>>(partitionCount);
         for (int i = 0; i < partitionCount; i++) {
-            placed.add(racks.next(replicationFactor));
+            placed.add(candidates.withFitLeader(racks.next(replicationFactor), random));
         }
         return new Placement.Placed(placed);
-    }
-
-    /// Returns `usable` without the avoided brokers, except those that are needed to reach the
-    /// replication factor. A slow or full broker is also used before a fenced one, which would
-    /// leave the new partition with a smaller ISR. A drained broker is used before a fenced one
-    /// only if there would be no leader.
-    private static List<BrokerRegistration> avoiding(
-            List<BrokerRegistration> usable,
-            List<Integer> avoided,
-            IntPredicate isDraining,
-            int replicationFactor) {
-        var chosen = new ArrayList<>(usable);
-        chosen.removeIf(broker -> avoided.contains(broker.id()));
-        var reserve = new ArrayList<>(usable);
-        reserve.removeIf(broker -> !avoided.contains(broker.id()));
-        reserve.sort(Comparator.comparingInt(broker -> avoided.indexOf(broker.id())));
-        for (var broker : reserve) {
-            long unfenced = chosen.stream().filter(each -> !each.fenced()).count();
-            int unfencedWanted = isDraining.test(broker.id()) ? 1 : replicationFactor;
-            if (chosen.size() < replicationFactor
-                    || (!broker.fenced() && unfenced < unfencedWanted)) {
-                chosen.add(broker);
-            }
-        }
-        return chosen;
     }
 
     /// A ring of brokers in which each round starts one position after the previous one.

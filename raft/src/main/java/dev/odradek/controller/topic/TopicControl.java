@@ -56,17 +56,17 @@ public final class TopicControl {
     private final ControllerSettings settings;
     private final ConfigControl configControl;
     private final MutationQuotas quotas;
-    private final Function<ClusterView, List<Integer>> avoidedBrokers;
+    private final Function<ClusterView, Map<Integer, Avoidance>> avoidedBrokers;
     private final ReplicaPlacer placer;
     private final Uuids uuids;
 
     /// @param avoidedBrokers returns the brokers on which partitions are placed only if too few
-    ///   others remain, in this order
+    ///   others remain
     public TopicControl(
             ControllerSettings settings,
             ConfigControl configControl,
             MutationQuotas quotas,
-            Function<ClusterView, List<Integer>> avoidedBrokers,
+            Function<ClusterView, Map<Integer, Avoidance>> avoidedBrokers,
             RandomGenerator random) {
         this.settings = settings;
         this.configControl = configControl;
@@ -568,10 +568,6 @@ public final class TopicControl {
 
     private ReplicaPlacer.Placement place(ClusterView view, int count, int factor) {
         return placer.place(
-                view.image().brokers().values(),
-                avoidedBrokers.apply(view),
-                view::isDraining,
-                count,
-                factor);
+                view.image().brokers().values(), avoidedBrokers.apply(view), count, factor);
     }
 }

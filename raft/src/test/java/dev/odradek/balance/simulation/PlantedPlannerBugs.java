@@ -68,7 +68,9 @@ final class PlantedPlannerBugs {
                             .describedAs("AutoMQ issue 1120: a slow broker attracts partitions")
                             .plantedBy(
                                     dropLoad(
-                                            "balance.planner.ProjectedBroker", "mayLead", "isSlow"))
+                                            "balance.planner.ProjectedBroker",
+                                            "isHealthy",
+                                            "isSlow"))
                             .foundBy(TARGETS_ARE_HEALTHY, 9, LONG),
                     bug(59, "LEADER_ORDER_UNCHANGED")
                             .describedAs(

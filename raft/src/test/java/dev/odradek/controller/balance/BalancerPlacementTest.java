@@ -46,6 +46,17 @@ class BalancerPlacementTest {
     }
 
     @Test
+    void spreadsOverAllFullBrokersIfOneIsNeeded() {
+        List.of(1, 2, 3)
+                .forEach(id ->
+                        cluster.foreignBytes.put(id, BalancedCluster.CAPACITY_BYTES * 9 / 10));
+
+        cluster.start("heal").base.create("t", 20, 2);
+
+        assertThat(cluster.alive).allMatch(id -> cluster.replicasOn(id) == 10);
+    }
+
+    @Test
     void avoidsASlowBrokerUnlessItIsNeeded() {
         var slow = new ReportingCluster(TestCluster.fresh(), 4, "heal");
         slow.slowDown(2);

@@ -61,6 +61,17 @@ final class ReportingCluster {
         report(brokerId, 1, false, List.of(directory), List.of(leaders));
     }
 
+    /// Makes the other brokers report that their fetches from one broker fail.
+    void cutOff(int brokerId) {
+        for (int reporter : alive) {
+            var fetchMs = new TreeMap<Integer, Integer>();
+            alive.forEach(
+                    id -> fetchMs.put(id, id == brokerId ? SlownessReport.NO_RESPONSE_MS : 1));
+            fetchMs.remove(reporter);
+            reports.put(reporter, new SlownessReport(fetchMs, null, false, List.of(), List.of()));
+        }
+    }
+
     void stallMetadata(int brokerId) {
         report(brokerId, 1, true, List.of(), List.of());
     }

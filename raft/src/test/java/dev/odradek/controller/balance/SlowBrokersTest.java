@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.balance.PartitionId;
 import dev.odradek.controller.TestCluster;
+import dev.odradek.controller.balance.slow.BrokerHealth;
 import dev.odradek.controller.balance.slow.LeaderHandover;
 import dev.odradek.controller.balance.slow.SlicedScan;
 import dev.odradek.controller.balance.slow.SlowBrokers;
@@ -111,6 +112,30 @@ class SlowBrokersTest {
         test.runFor(TestCluster.LEADER_IMBALANCE_CHECK_MS);
 
         assertThat(test.cluster.partition(TOPIC, 0).leaderEpoch()).isOne();
+    }
+
+    @Test
+    void unreachableBrokerLosesItsLeadershipsUntilItHasRecovered() {
+        var test = start(3, "heal");
+        test.cutOff(1);
+        test.runFor(5_000);
+        assertThat(test.led(1)).isZero();
+        assertThat(test.states()).containsExactly(State.UNREACHABLE);
+
+        test.alive.forEach(test::recover);
+        test.runFor(BrokerHealth.GOOD_AFTER_STALL_MS + RETURNED_MS);
+        assertThat(test.led(1)).isEqualTo(PARTITIONS);
+    }
+
+    @Test
+    void deadBrokerIsNotUnreachable() {
+        var test = start(3, "heal");
+        test.cutOff(1);
+        test.alive.remove(1);
+
+        test.runFor(SESSION_EXPIRED_MS);
+
+        assertThat(test.states()).isEmpty();
     }
 
     @Test

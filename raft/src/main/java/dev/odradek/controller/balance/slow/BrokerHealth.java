@@ -25,6 +25,8 @@ import org.slf4j.LoggerFactory;
 ///     +------------------------------ its leaderships have returned -----------------+
 /// ```
 ///
+/// Being unreachable is timed like a stall.
+///
 /// A broker may be fast only because it leads nothing. Each relapse within an hour therefore
 /// doubles the time that it has to be free of symptoms.
 public final class BrokerHealth {
@@ -35,6 +37,8 @@ public final class BrokerHealth {
 
     private static final Logger LOG = LoggerFactory.getLogger(BrokerHealth.class);
     private static final int DOUBLINGS_MAX = 3;
+    private static final long UNREACHABLE_AFTER_MS = 2_000;
+    private static final long NEVER = Long.MAX_VALUE;
 
     private enum Phase {
         WELL,
@@ -47,6 +51,8 @@ public final class BrokerHealth {
     private @Nullable String outlier;
     private long outlierSinceMs;
     private boolean isSlow;
+    private long unreachedSinceMs = NEVER;
+    private boolean isUnreachable;
     private boolean isMetadataStalled;
     private List<StalledDirectory> stalled = List.of();
     // The partitions that the broker has named because the metadata has no directory IDs.
@@ -91,6 +97,23 @@ public final class BrokerHealth {
         }
         reason = "Stalled log directories: " + String.join(", ", stalledPaths()) + ".";
         return added;
+    }
+
+    /// Notes whether the probes of all other brokers fail at present.
+    void onProbes(boolean haveFailed, long nowMs) {
+        unreachedSinceMs = haveFailed ? Math.min(unreachedSinceMs, nowMs) : NEVER;
+        isUnreachable &= haveFailed;
+    }
+
+    /// Only a heartbeat tells an unreachable broker from a dead or frozen one, which is fenced
+    /// instead.
+    void onHeartbeat(long nowMs) {
+        if (!isUnreachable && nowMs - UNREACHABLE_AFTER_MS >= unreachedSinceMs) {
+            LOG.warn("Broker {} sends heartbeats, but no other broker can fetch from it", brokerId);
+            isUnreachable = true;
+            reason = "No other broker can fetch from this broker.";
+            fallIll(unreachedSinceMs, GOOD_AFTER_STALL_MS, nowMs);
+        }
     }
 
     /// Advances the timers.
@@ -144,6 +167,10 @@ public final class BrokerHealth {
         return isSlow;
     }
 
+    boolean isUnreachable() {
+        return isUnreachable;
+    }
+
     boolean isIll() {
         return phase == Phase.ILL;
     }
@@ -156,9 +183,13 @@ public final class BrokerHealth {
         return phase == Phase.WELL;
     }
 
-    /// Whether the broker is an outlier or has a stall at present, however briefly.
+    /// Whether the broker is an outlier, fails its probes or has a stall at present, however
+    /// briefly.
     boolean hasSymptoms() {
-        return outlier != null || isMetadataStalled || hasStalledDirectory();
+        return outlier != null
+                || unreachedSinceMs != NEVER
+                || isMetadataStalled
+                || hasStalledDirectory();
     }
 
     boolean hasStalledDirectory() {
@@ -183,10 +214,13 @@ public final class BrokerHealth {
     }
 
     LeaderFitness fitness(Uuid topicId, int index, PartitionRegistration partition) {
+        if (isUnreachable) {
+            return LeaderFitness.UNREACHABLE;
+        }
         if (isMetadataStalled || isStalled(topicId, index, partition)) {
             return LeaderFitness.STALLED;
         }
-        if (outlier != null) {
+        if (outlier != null || unreachedSinceMs != NEVER) {
             return LeaderFitness.SLOW;
         }
         return isWell() ? LeaderFitness.HEALTHY : LeaderFitness.DOUBTFUL;
@@ -201,6 +235,9 @@ public final class BrokerHealth {
     private State state(boolean isDemoted) {
         if (isReturning()) {
             return State.RETURNING;
+        }
+        if (isUnreachable) {
+            return State.UNREACHABLE;
         }
         if (hasStalledDirectory()) {
             return State.STALLED;

@@ -35,9 +35,13 @@ final class LatencyOutliers {
             if (!isActive.test(reporter)) {
                 return;
             }
+            // A broker with wrong credentials, for example, gets no response from any partner.
+            boolean isCutOff =
+                    report.fetchMs().values().stream()
+                            .allMatch(ms -> ms >= SlownessReport.NO_RESPONSE_MS);
             report.fetchMs()
                     .forEach((partner, ms) -> {
-                        if (!partner.equals(reporter) && isActive.test(partner)) {
+                        if (!isCutOff && !partner.equals(reporter) && isActive.test(partner)) {
                             witnessed.computeIfAbsent(partner, _ -> new ArrayList<>()).add(ms);
                         }
                     });

@@ -2,10 +2,13 @@ package dev.odradek.controller.balance.slow;
 
 import dev.odradek.balance.PartitionId;
 import dev.odradek.controller.decision.ClusterView;
+import dev.odradek.controller.decision.LeaderFitness;
+import dev.odradek.controller.decision.PartitionChange;
 import dev.odradek.controller.decision.PartitionChange.Election;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.raft.record.VersionedRecord;
+import dev.odradek.wire.metadata.PartitionChangeRecord;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +16,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Moves the leaderships of one broker away while it is ill, and back when it has recovered. All
-/// elections are clean, and neither the replica lists nor the ISRs change.
+/// elections are clean, and the replica lists do not change.
 public final class LeaderHandover {
     /// The pause between scans. They repeat because a replica that can lead may join an ISR later.
     public static final long RESCAN_MS = 10_000;
@@ -101,12 +104,27 @@ public final class LeaderHandover {
     private Optional<VersionedRecord> takeAway(
             ClusterView view, TopicImage topic, int index, PartitionRegistration partition) {
         if (partition.leader() != brokerId
-                || partition.isr().size() < 2
                 || !(isDemoted || health.isStalled(topic.id(), index, partition))
                 || electedByOperator.contains(new PartitionId(topic.id(), index))) {
             return Optional.empty();
         }
-        return view.change(topic, index, partition).election(Election.FITTEST).record();
+        PartitionChange change = view.change(topic, index, partition).election(Election.FITTEST);
+        if (partition.isr().size() > 1) {
+            return change.record();
+        }
+        return health.isUnreachable() && !partition.elr().isEmpty()
+                ? electEligible(change)
+                : Optional.empty();
+    }
+
+    /// Replaces a leader that has removed its followers from the ISR because they cannot reach it.
+    /// As if it were fenced, it joins them in the ELR, whose members have all committed records.
+    private static Optional<VersionedRecord> electEligible(PartitionChange change) {
+        return change.isr(List.of())
+                .record()
+                .filter(record ->
+                        record.message() instanceof PartitionChangeRecord elected
+                                && elected.leader() >= 0);
     }
 
     /// Returns every n-th of the remaining leaderships, where n is the number of remaining steps.
@@ -123,9 +141,11 @@ public final class LeaderHandover {
                 topic,
                 index,
                 partition,
-                (now, _) ->
+                (now, state) ->
                         now.balancer().mode().acts()
                                 && !now.isDraining(brokerId)
-                                && !health.hasSymptoms());
+                                && !health.hasSymptoms()
+                                && now.ratings().of(brokerId, topic.id(), index, state)
+                                        != LeaderFitness.LACKS_LISTENER);
     }
 }

@@ -1,6 +1,8 @@
 package dev.odradek.controller.balance.slow;
 
 import dev.odradek.balance.BalancerMode;
+import dev.odradek.balance.Goal;
+import dev.odradek.balance.Obstacle;
 import dev.odradek.balance.PartitionId;
 import dev.odradek.balance.report.SlownessReport;
 import dev.odradek.base.check.OwnedBy;
@@ -8,6 +10,7 @@ import dev.odradek.controller.broker.HeartbeatHandler;
 import dev.odradek.controller.decision.ClusterView;
 import dev.odradek.controller.decision.Decision;
 import dev.odradek.controller.decision.LeaderFitness;
+import dev.odradek.controller.decision.MissingListeners;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.raft.record.VersionedRecord;
@@ -16,16 +19,19 @@ import dev.odradek.wire.message.BrokerHeartbeatRequest;
 import dev.odradek.wire.metadata.PartitionChangeRecord;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds slow brokers and stalled log directories in the brokers' reports, and keeps leaderships
-/// away from them. Nothing is stored: a new controller starts again from the next reports.
+/// Finds slow or unreachable brokers and stalled log directories in the brokers' reports, and keeps
+/// leaderships away from them and from brokers with [MissingListeners]. Nothing is stored: a new
+/// controller starts again from the next reports.
 @OwnedBy("the controller's queue")
 public final class SlowBrokers implements HeartbeatHandler, LeaderFitness.Ratings {
     /// The time that a new controller allows for the first reports.
@@ -41,6 +47,7 @@ public final class SlowBrokers implements HeartbeatHandler, LeaderFitness.Rating
     private final SortedMap<Integer, BrokerHealth> health = new TreeMap<>();
     // Only brokers that are not well, and only while the balancer acts.
     private final SortedMap<Integer, LeaderHandover> handovers = new TreeMap<>();
+    private Set<Integer> lackingListeners = Set.of();
     private BalancerMode mode = BalancerMode.OFF;
     private long informedAtMs;
     private boolean isInformed;
@@ -68,12 +75,29 @@ public final class SlowBrokers implements HeartbeatHandler, LeaderFitness.Rating
     }
 
     /// Returns an immutable snapshot of the brokers that must not receive replicas or leaderships.
-    /// They are slow, have a stalled log directory, or have not recovered fully. Such a broker has
-    /// little traffic, which would otherwise attract partitions.
+    /// They are slow or unreachable, have a stalled log directory, or have not recovered fully.
+    /// Such a broker has little traffic, which would otherwise attract partitions.
     public SortedSet<Integer> brokers() {
         var brokers = new TreeSet<Integer>();
         affected().forEach(broker -> brokers.add(broker.brokerId));
         return Collections.unmodifiableSortedSet(brokers);
+    }
+
+    /// Returns the brokers that send heartbeats, although no other broker can fetch from them.
+    public List<Integer> unreachable() {
+        return health.values().stream()
+                .filter(BrokerHealth::isUnreachable)
+                .map(broker -> broker.brokerId)
+                .toList();
+    }
+
+    /// Returns an obstacle for each unreachable broker.
+    public List<Obstacle> obstacles() {
+        String explanation =
+                "No other broker can fetch from broker %s. It keeps the leaderships for which no other replica is known to have all committed records. Check its advertised inter-broker listener, the network, and the brokers' certificates and credentials.";
+        return unreachable().stream()
+                .map(id -> new Obstacle(Goal.LEADERS, id, 0, true, explanation.formatted(id)))
+                .toList();
     }
 
     private List<BrokerHealth> affected() {
@@ -94,6 +118,10 @@ public final class SlowBrokers implements HeartbeatHandler, LeaderFitness.Rating
                 broker == null
                         ? LeaderFitness.HEALTHY
                         : broker.fitness(topicId, partitionId, partition);
+        if (lackingListeners.contains(brokerId)
+                && fitness.compareTo(LeaderFitness.LACKS_LISTENER) < 0) {
+            return LeaderFitness.LACKS_LISTENER;
+        }
         return fitness == LeaderFitness.HEALTHY && !isInformed ? LeaderFitness.DOUBTFUL : fitness;
     }
 
@@ -111,8 +139,9 @@ public final class SlowBrokers implements HeartbeatHandler, LeaderFitness.Rating
         SlownessReport report = field == null ? NO_REPORT : SlownessReport.read(field);
         reports.put(id, report);
         if (health.containsKey(id) || report.isMetadataStalled() || !report.stalled().isEmpty()) {
-            int added =
-                    health.computeIfAbsent(id, BrokerHealth::new).onStalls(image, report, nowMs);
+            BrokerHealth broker = health.computeIfAbsent(id, BrokerHealth::new);
+            broker.onHeartbeat(nowMs);
+            int added = broker.onStalls(image, report, nowMs);
             stalls += added;
             LeaderHandover handover = handovers.get(id);
             if (handover != null && added > 0) {
@@ -142,6 +171,7 @@ public final class SlowBrokers implements HeartbeatHandler, LeaderFitness.Rating
     /// whether more work remains.
     public Decision<Boolean> check(ClusterView view, long nowMs) {
         isInformed = nowMs >= informedAtMs;
+        lackingListeners = MissingListeners.of(view).keySet();
         judge(view, nowMs);
         if (!mode.acts()) {
             health.values().stream()
@@ -157,6 +187,16 @@ public final class SlowBrokers implements HeartbeatHandler, LeaderFitness.Rating
         reports.keySet().retainAll(view.image().brokers().keySet());
         health.keySet().retainAll(view.image().brokers().keySet());
         SortedMap<Integer, String> symptoms = LatencyOutliers.find(reports, view::isActive);
+        Set<Integer> unreached =
+                Reachability.findUnreachable(
+                        reports,
+                        view.image().brokers().keySet().stream()
+                                .filter(view::isActive)
+                                .collect(Collectors.toSet()));
+        unreached.forEach(id -> health.computeIfAbsent(id, BrokerHealth::new));
+        health.forEach((id, broker) -> broker.onProbes(unreached.contains(id), nowMs));
+        // An unreachable broker must not delay the demotion of a slow one.
+        symptoms.keySet().removeAll(unreached);
         symptoms.keySet().forEach(id -> health.computeIfAbsent(id, BrokerHealth::new));
         health.forEach((id, broker) -> broker.onCheck(symptoms.get(id), view.isActive(id), nowMs));
         health.values().removeIf(broker -> broker.isUnremarkable(nowMs));
@@ -190,7 +230,8 @@ public final class SlowBrokers implements HeartbeatHandler, LeaderFitness.Rating
             boolean isReturning = broker.isReturning();
             LeaderHandover handover =
                     handovers.computeIfAbsent(id, _ -> new LeaderHandover(broker));
-            List<VersionedRecord> records = handover.advance(view, id == demoted, nowMs);
+            List<VersionedRecord> records =
+                    handover.advance(view, id == demoted || broker.isUnreachable(), nowMs);
             if (isReturning) {
                 leadersReturned += records.size();
             } else {

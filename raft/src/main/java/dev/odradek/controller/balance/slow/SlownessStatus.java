@@ -30,6 +30,9 @@ public record SlownessStatus(
         DEMOTED,
         /// A log directory is stalled. Unless the mode is `advise`, its leaderships have moved.
         STALLED,
+        /// No other broker can fetch from the broker. Unless the mode is `advise`, it leads only
+        /// where no other replica can.
+        UNREACHABLE,
         /// The symptoms have ended, but not for long enough.
         RECOVERING,
         /// The broker is getting its leaderships back.

@@ -1,5 +1,6 @@
 package dev.odradek.broker.replica.slow;
 
+import dev.odradek.balance.report.SlownessReport;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
@@ -21,8 +22,14 @@ final class LatencyProbes<T extends Comparable<T>> {
 
     private final Clock clock;
     private final TaskQueue queue;
-    private final BiConsumer<T, Runnable> operation;
+    private final BiConsumer<T, Completion> operation;
     private final SortedMap<T, Target> targets = new TreeMap<>();
+
+    /// Ends an operation. May be called on any thread.
+    interface Completion {
+        /// @param hasResponded false counts as a timeout, however soon the operation failed
+        void onDone(boolean hasResponded);
+    }
 
     private static final class Target {
         final ArrayDeque<Integer> samplesMs = new ArrayDeque<>();
@@ -37,9 +44,8 @@ final class LatencyProbes<T extends Comparable<T>> {
         }
     }
 
-    /// @param operation must not block, and runs its second argument on any thread when it has
-    ///   succeeded or failed
-    LatencyProbes(Clock clock, TaskQueue queue, BiConsumer<T, Runnable> operation) {
+    /// @param operation must not block
+    LatencyProbes(Clock clock, TaskQueue queue, BiConsumer<T, Completion> operation) {
         this.clock = clock;
         this.queue = queue;
         this.operation = operation;
@@ -54,8 +60,11 @@ final class LatencyProbes<T extends Comparable<T>> {
                 long startMs = clock.monotonicMs();
                 operation.accept(
                         key,
-                        () -> {
-                            long latencyMs = clock.monotonicMs() - startMs;
+                        hasResponded -> {
+                            long latencyMs =
+                                    hasResponded
+                                            ? clock.monotonicMs() - startMs
+                                            : SlownessReport.NO_RESPONSE_MS;
                             queue.tryExecute(() -> target.onDone(latencyMs));
                         });
                 target.isInFlight = true;

@@ -13,6 +13,7 @@ import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.node.NodePart;
 import dev.odradek.broker.peer.ChannelNames;
 import dev.odradek.broker.peer.PeerChannel.RequestBuilder;
+import dev.odradek.broker.peer.PeerOutcome;
 import dev.odradek.broker.replica.ReplicationPart;
 import dev.odradek.log.node.LogDirectories;
 import dev.odradek.metadata.BrokerRegistration;
@@ -43,7 +44,6 @@ public final class SlownessPart implements NodePart, HeartbeatExtension {
     private static final Logger log = LoggerFactory.getLogger(SlownessPart.class);
     private static final BugLog bugs = new BugLog(log);
     private static final long PROBE_INTERVAL_MS = 2_000;
-    private static final int FETCH_TIMEOUT_MS = 5_000;
     private static final String PROBE_FILE = ".odradek-latency";
 
     private final NodeContext node;
@@ -151,12 +151,12 @@ public final class SlownessPart implements NodePart, HeartbeatExtension {
     }
 
     /// Fetches as a follower, so that no client quota applies.
-    private void fetch(int brokerId, Runnable onDone) {
+    private void fetch(int brokerId, LatencyProbes.Completion completion) {
         Optional<Endpoint> endpoint =
                 Optional.ofNullable(node.image().broker(brokerId))
                         .flatMap(broker -> broker.endpoint(node.interBrokerListener()));
         if (endpoint.isEmpty()) {
-            onDone.run();
+            completion.onDone(false);
             return;
         }
         var request = new FetchRequest().maxWaitMs(0);
@@ -166,14 +166,14 @@ public final class SlownessPart implements NodePart, HeartbeatExtension {
                 .send(
                         Apis.FETCH,
                         RequestBuilder.of(request, true),
-                        FETCH_TIMEOUT_MS,
-                        _ -> onDone.run());
+                        SlownessReport.NO_RESPONSE_MS,
+                        outcome -> completion.onDone(!(outcome instanceof PeerOutcome.Failed)));
     }
 
-    private void flush(Path directory, Runnable onDone) {
+    private void flush(Path directory, LatencyProbes.Completion completion) {
         flushers.tryExecute(() -> {
             DiskProbe.run(node.environment().disk(), directory, PROBE_FILE);
-            onDone.run();
+            completion.onDone(true);
         });
     }
 

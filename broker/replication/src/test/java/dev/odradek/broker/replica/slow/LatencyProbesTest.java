@@ -2,6 +2,7 @@ package dev.odradek.broker.replica.slow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.balance.report.SlownessReport;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import java.util.ArrayDeque;
@@ -18,7 +19,9 @@ class LatencyProbesTest {
     private final ArrayDeque<Runnable> inFlight = new ArrayDeque<>();
     private final LatencyProbes<String> probes =
             new LatencyProbes<>(
-                    clock, tasks.queue("lifecycle", 10), (_, onDone) -> inFlight.add(onDone));
+                    clock,
+                    tasks.queue("lifecycle", 10),
+                    (_, completion) -> inFlight.add(() -> completion.onDone(true)));
 
     @Test
     void reportsMedianOfLatestSamplesOnceThereAreThree() {
@@ -54,5 +57,21 @@ class LatencyProbesTest {
             inFlight.remove().run();
             tasks.runDue();
         }
+    }
+
+    @Test
+    void immediateFailureCountsAsATimeout() {
+        var failing =
+                new LatencyProbes<Integer>(
+                        clock,
+                        tasks.queue("failing", 10),
+                        (_, completion) -> completion.onDone(false));
+
+        for (int i = 0; i < 3; i++) {
+            failing.probe(List.of(1));
+            tasks.runDue();
+        }
+
+        assertThat(failing.latenciesMs()).containsEntry(1, SlownessReport.NO_RESPONSE_MS);
     }
 }
