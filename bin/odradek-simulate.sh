@@ -21,6 +21,8 @@
 #   bin/odradek-simulate.sh --compaction FROM COUNT small clusters with a compacted topic
 #   bin/odradek-simulate.sh --losses FROM COUNT     short runs with frequent faults, lost disks and damage
 #   bin/odradek-simulate.sh --tiering FROM COUNT    small clusters with tiered topics and a faulty object store
+#   bin/odradek-simulate.sh --impairments FROM COUNT
+#                                                   one lasting fault that the balancer must handle in time
 #   bin/odradek-simulate.sh --balancer FROM COUNT   small clusters with the balancer on, racks, finite disks, and
 #                                                   machines that join or never return
 #   bin/odradek-simulate.sh --quorum FROM COUNT     only the metadata quorum, which is faster
@@ -61,7 +63,7 @@ case ${1:-} in
         bugs=PlantedQuorumBugsTest
         shift
         ;;
-    --all | --transactions | --groups | --shares | --coordinators | --upgrades | --slow | --pipeline | --compaction | --losses | --tiering | --balancer)
+    --all | --transactions | --groups | --shares | --coordinators | --upgrades | --slow | --pipeline | --compaction | --losses | --tiering | --balancer | --impairments)
         SIMULATE_OPTS="-Dpreset=${1#--} ${SIMULATE_OPTS:-}"
         shift
         ;;

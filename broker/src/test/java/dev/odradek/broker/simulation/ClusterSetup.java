@@ -27,6 +27,9 @@ final class ClusterSetup {
     /// The settings of all nodes, beyond those of the layout.
     final Map<String, String> settings = new TreeMap<>();
 
+    /// Further settings of single nodes, by ID.
+    final Map<Integer, Map<String, String>> nodeSettings = new TreeMap<>();
+
     /// The feature levels that the nodes are formatted with.
     final Map<String, Short> levels = ReleaseLevels.defaultsOf(ReleaseProfile.REFERENCE);
 
@@ -85,6 +88,7 @@ final class ClusterSetup {
 
     BrokerConfig config(int id) {
         var values = new TreeMap<>(settings);
+        values.putAll(nodeSettings.getOrDefault(id, Map.of()));
         if (racks > 0) {
             values.put("broker.rack", "rack" + id % racks);
         }

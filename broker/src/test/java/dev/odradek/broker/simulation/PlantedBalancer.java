@@ -3,6 +3,7 @@ package dev.odradek.broker.simulation;
 import dev.odradek.balance.BalancerMode;
 import dev.odradek.balance.BalancerSettings;
 import dev.odradek.balance.Goal;
+import dev.odradek.broker.replica.local.StrayLog;
 import dev.odradek.controller.decision.ClusterView;
 import dev.odradek.controller.decision.LeaderFitness;
 import dev.odradek.controller.decision.PartitionChange;
@@ -39,5 +40,13 @@ public final class PlantedBalancer {
 
     public static LeaderFitness.Ratings allHealthy(ClusterView view) {
         return (_, _, _, _) -> LeaderFitness.HEALTHY;
+    }
+
+    public static boolean alwaysContinued(StrayLog stray, int epoch, long endOffset) {
+        return true;
+    }
+
+    public static List<Integer> noReplicas(PartitionRegistration partition) {
+        return List.of();
     }
 }

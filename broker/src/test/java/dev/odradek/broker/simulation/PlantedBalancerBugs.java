@@ -11,7 +11,7 @@ import static dev.odradek.sim.planted.PlantedBug.bug;
 import dev.odradek.sim.planted.PlantedBug;
 import java.util.List;
 
-/// Bugs in the balancer, for [BalancerWorkload].
+/// Bugs in the balancer, for [BalancerWorkload] and [ImpairmentWorkload].
 final class PlantedBalancerBugs {
     // The rows of sim/faults.md.
     private static final int HARM = 56;
@@ -139,7 +139,7 @@ final class PlantedBalancerBugs {
                             .plantedBy(
                                     dropLoad(
                                             "balance.planner.ProjectedBroker",
-                                            "mayReceive",
+                                            "mayCopy",
                                             "isAwaited"))
                             .foundBy(DiskChecks.MOVES_FIT_DISKS, 417, SEARCH),
                     bug(DISOBEDIENCE, "ADVICE_FENCES_EARLY")
@@ -191,6 +191,71 @@ final class PlantedBalancerBugs {
                                             "isLost",
                                             "isInOfflineDirectory"))
                             .foundBy(HealedBalance.HEALED_OR_EXPLAINED, 135, LONG));
+
+    static final List<PlantedBug> UNDER_IMPAIRMENTS =
+            List.of(
+                    bug(NO_END, "PROGRESS_NOT_WATCHED")
+                            .describedAs("a move that copies nothing is not reported")
+                            .plantedBy(
+                                    dropCall(
+                                            "controller.balance.MoveProgress",
+                                            "judge",
+                                            "measuredMs"))
+                            .foundBy(ImpairmentWorkload.STUCK_MOVES_REPORTED, 1, LONG),
+                    bug(NO_END, "STUCK_MOVE_KEPT")
+                            .describedAs("a stuck move keeps its partition from being rebuilt")
+                            .plantedBy(
+                                    dropCall(
+                                            "balance.planner.RebuildGoal",
+                                            "objection",
+                                            "holdsUpRebuild"))
+                            .foundBy(ImpairmentWorkload.REBUILDS_NOT_BLOCKED, 1, LONG),
+                    bug(NO_END, "LONE_LEADER_KEPT")
+                            .describedAs("an unreachable leader stays once it has shrunk its ISR")
+                            .plantedBy(
+                                    dropCall(
+                                            "controller.balance.slow.LeaderHandover",
+                                            "takeAway",
+                                            "isUnreachable"))
+                            .foundBy(ImpairmentWorkload.UNREACHABLE_LEADER_REPLACED, 1, LONG),
+                    bug(HARM, "LISTENERS_IGNORED")
+                            .describedAs("a broker without a client listener gets leaderships")
+                            .plantedBy(
+                                    dropCall("controller.decision.MissingListeners", "of", "put"))
+                            .foundBy(ImpairmentWorkload.LEADERS_HAVE_LISTENERS, 1, LONG),
+                    bug(HARM, "FEWEST_FULL_BROKERS_USED")
+                            .describedAs("a new topic lands on as few full brokers as possible")
+                            .plantedBy(dropCall("controller.topic.Candidates", "<init>", "addFull"))
+                            .foundBy(ImpairmentWorkload.NEW_TOPICS_SPREAD, 1, LONG),
+                    bug(NO_END, "REPLACED_LOGS_KEPT")
+                            .describedAs(
+                                    "a broker that returns after a rebuild never frees its disk")
+                            .plantedBy(
+                                    dropCall(
+                                            "broker.replica.local.ReplacedLogs",
+                                            "decide",
+                                            "deleteStray"))
+                            .foundBy(ImpairmentWorkload.REPLACED_LOGS_DELETED, 1, LONG),
+                    bug(HARM, "STRAY_DELETED_UNCONFIRMED")
+                            .describedAs(
+                                    "a stray log is deleted although the leader lacks its records")
+                            .plantedBy(
+                                    replaceCall(
+                                            "broker.replica.local.ReplacedLogs",
+                                            "decide",
+                                            "isContinuedBy",
+                                            REPLACEMENTS + "alwaysContinued"))
+                            .foundBy(ImpairmentWorkload.ONLY_COPY_SURVIVES, 1, LONG),
+                    bug(HARM, "COPY_COUNTS_FOR_MIN_ISR")
+                            .describedAs(
+                                    "a partition with one replica rejects acks=all while it moves")
+                            .plantedBy(
+                                    replaceCall(
+                                            "broker.partition.PartitionLeader",
+                                            "establishedReplicas",
+                                            "addingReplicas",
+                                            REPLACEMENTS + "noReplicas"))
+                            .foundBy(ImpairmentWorkload.MOVES_KEEP_WRITES, 1, LONG));
 
     private PlantedBalancerBugs() {}
 }

@@ -55,6 +55,7 @@ class PlantedClusterBugsTest extends PlantedBugSuite {
                         _ -> new EvacuationSpeedTest().drainKeepsAllTargetsBusy(),
                         1,
                         PlantedBalancerBugs.IN_DRAIN),
+                cluster(Preset.IMPAIRMENTS, PlantedBalancerBugs.UNDER_IMPAIRMENTS),
                 cluster(Preset.BALANCER, PlantedBalancerBugs.ALL),
                 cluster(Preset.BALANCER, PlantedBalancerBugs.WITH_TWO_LOG_DIRS, Trait.TWO_LOG_DIRS),
                 cluster(Preset.BALANCER, PlantedBalancerBugs.IN_CALM_CLUSTERS, Trait.CALM));

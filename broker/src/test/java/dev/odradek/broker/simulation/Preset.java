@@ -77,6 +77,7 @@ enum Preset {
                     entry(Trait.TWO_REPLICAS, 55),
                     entry(Trait.TOPIC_CHANGES, 0),
                     entry(Trait.CALM, 50))),
+    IMPAIRMENTS(0, Map.of(Trait.IMPAIRMENT, 100, Trait.TWO_REPLICAS, 50)),
     ALL(
             30_000,
             Map.ofEntries(
@@ -91,6 +92,7 @@ enum Preset {
                     entry(Trait.QUOTAS, 20),
                     entry(Trait.STALE_FOLLOWERS, 25),
                     entry(Trait.SLOWDOWN, 4),
+                    entry(Trait.IMPAIRMENT, 4),
                     entry(Trait.SHORT_TIMEOUTS, 45),
                     entry(Trait.TOPIC_CHANGES, 70),
                     entry(Trait.CALM, 6)));

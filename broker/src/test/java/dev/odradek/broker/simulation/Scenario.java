@@ -29,12 +29,15 @@ record Scenario(Set<Trait> traits, ClusterPlan layout, Preset preset) {
                     Map.entry("metadata.log.max.record.bytes.between.snapshots", "1024"),
                     Map.entry("metadata.max.retention.bytes", "2048"));
 
-    /// @param maxBrokers at least 1; the balancer and the slowdown choose their own number
+    /// @param maxBrokers at least 1; some workloads choose their own number
     static Scenario draw(Preset preset, int maxBrokers, SplittableRandom random) {
         Set<Trait> traits = preset.drawTraits(random);
         int brokers = drawBrokers(traits, maxBrokers, random);
         boolean isCombined =
-                maxBrokers == 1 || traits.contains(Trait.SLOWDOWN) || random.nextBoolean();
+                !traits.contains(Trait.IMPAIRMENT)
+                        && (maxBrokers == 1
+                                || traits.contains(Trait.SLOWDOWN)
+                                || random.nextBoolean());
         int controllers =
                 traits.contains(Trait.ONE_CONTROLLER)
                         ? 1
@@ -75,6 +78,9 @@ record Scenario(Set<Trait> traits, ClusterPlan layout, Preset preset) {
     }
 
     private static int drawBrokers(Set<Trait> traits, int maxBrokers, SplittableRandom random) {
+        if (traits.contains(Trait.IMPAIRMENT)) {
+            return ImpairedCluster.BROKERS.size();
+        }
         if (traits.contains(Trait.BALANCER)) {
             return random.nextInt(3, 6);
         }
@@ -110,7 +116,8 @@ record Scenario(Set<Trait> traits, ClusterPlan layout, Preset preset) {
                                 Trait.UNCLEAN_ELECTIONS,
                                 Trait.UPGRADE,
                                 Trait.BALANCER,
-                                Trait.TIERING)
+                                Trait.TIERING,
+                                Trait.IMPAIRMENT)
                         .noneMatch(other -> other != workload && has(other));
     }
 
@@ -165,6 +172,7 @@ record Scenario(Set<Trait> traits, ClusterPlan layout, Preset preset) {
                 case BALANCER -> workloads.add(BalancerWorkload.plan(this, setup, random.split()));
                 case TIERING -> workloads.add(TierWorkload.plan(this, setup, random.split()));
                 case SLOWDOWN -> workloads.add(SlowWorkload.plan(this, setup, random.split()));
+                case IMPAIRMENT -> workloads.add(ImpairmentWorkload.plan(setup, random.split()));
                 default -> {}
             }
         }

@@ -49,7 +49,11 @@ final class Topics implements Workload {
         this.partitionCounts = drawPartitionCounts();
         // Other workloads make each record expensive, or write records of their own.
         this.writeGapMs =
-                scenario.hasAny(Trait.TRANSACTIONS, Trait.BALANCER, Trait.COMPACTION)
+                scenario.hasAny(
+                                Trait.TRANSACTIONS,
+                                Trait.BALANCER,
+                                Trait.COMPACTION,
+                                Trait.IMPAIRMENT)
                         ? 300
                         : random.nextLong(
                                 scenario.hasAny(Trait.TIERING, Trait.SLOWDOWN) ? 80 : 5, 200);

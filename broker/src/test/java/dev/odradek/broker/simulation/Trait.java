@@ -50,7 +50,10 @@ enum Trait {
     /// A follower misses a leader change, and gets a late response from the old leader.
     STALE_FOLLOWERS(0),
     /// A slow disk, follower or client in an otherwise undisturbed cluster.
-    SLOWDOWN(0);
+    SLOWDOWN(0),
+    /// One lasting fault that the balancer must handle in time, in an otherwise undisturbed
+    /// cluster.
+    IMPAIRMENT(0);
 
     /// The share of seeds that draw this trait, unless their [Preset] has another one.
     final int defaultPercent;
@@ -63,6 +66,7 @@ enum Trait {
     Set<Trait> implied() {
         return switch (this) {
             case DEAD_LETTERS -> Set.of(SHARE_GROUPS);
+            case IMPAIRMENT -> Set.of(CALM, METADATA_DIR, ONE_CONTROLLER);
             case BALANCER, TIERING -> Set.of(METADATA_DIR);
             case SLOWDOWN ->
                     Set.of(
@@ -82,6 +86,18 @@ enum Trait {
 
             // No older release has share.version 2.
             case DEAD_LETTERS -> Set.of(UPGRADE);
+            // Its deadlines hold only while nothing else moves replicas or cuts links.
+            case IMPAIRMENT ->
+                    Set.of(
+                            TOPIC_CHANGES,
+                            DATA_LOSS,
+                            QUOTAS,
+                            STALE_FOLLOWERS,
+                            UNCLEAN_ELECTIONS,
+                            UPGRADE,
+                            BALANCER,
+                            TIERING,
+                            SLOWDOWN);
             // Its bounds on latency hold only while no leader changes.
             case SLOWDOWN ->
                     Set.of(
