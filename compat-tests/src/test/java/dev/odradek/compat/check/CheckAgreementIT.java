@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.compat.harness.Child;
 import dev.odradek.compat.harness.Home;
 import dev.odradek.compat.harness.Node;
+import dev.odradek.compat.harness.Page;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -129,6 +130,18 @@ class CheckAgreementIT {
             assertThat(check.report().path("noEffect").findValues("settings").toString())
                     .contains("background.threads");
         }
+    }
+
+    /// Only a daemon needs a writable `LOG_DIR`, so a check with other arguments proves too little.
+    @Test
+    void replacementGuideChecksTheStartThatItRuns() throws IOException {
+        Page page = Page.read("operating/replacing.md");
+        String start = page.blocks("Replace one node").getLast().strip();
+
+        assertThat(page.blocks("Before you stop anything"))
+                .isNotEmpty()
+                .allMatch(check ->
+                        check.startsWith(start.replace("kafka-server-start", "odradek-check")));
     }
 
     @Test
