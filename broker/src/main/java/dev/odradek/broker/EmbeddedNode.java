@@ -18,6 +18,7 @@ import dev.odradek.controller.balance.BalancerStatus;
 import dev.odradek.groups.sharestate.ShareStates;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.VersionRange;
+import dev.odradek.raft.core.VoterSet;
 import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.message.CreateTopicsRequest;
 import dev.odradek.wire.message.CreateTopicsResponse;
@@ -118,6 +119,11 @@ public final class EmbeddedNode {
     /// Whether the node is the only voter of its quorum, and so can start without other nodes.
     public boolean isSoleVoter() {
         return server.isSoleVoter();
+    }
+
+    /// Returns the voters that the node knows from its metadata log or its settings.
+    public VoterSet voters() {
+        return server.voters();
     }
 
     /// See [Server#start].

@@ -37,6 +37,7 @@ import dev.odradek.controller.balance.BalancerStatus;
 import dev.odradek.groups.sharestate.ShareStates;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ZkMigration;
+import dev.odradek.raft.core.VoterSet;
 import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.message.CreateTopicsRequest;
 import dev.odradek.wire.message.CreateTopicsResponse;
@@ -270,6 +271,11 @@ final class Server {
     /// Whether this node is the only voter of its quorum.
     boolean isSoleVoter() {
         return node.metadata().isSoleVoter();
+    }
+
+    /// See [EmbeddedNode#voters].
+    VoterSet voters() {
+        return node.metadata().quorum().voters();
     }
 
     /// Returns the last metadata image that this node has applied.

@@ -1,5 +1,6 @@
 package dev.odradek.broker.check;
 
+import dev.odradek.base.net.PeerAddress;
 import dev.odradek.base.task.Tasks;
 import dev.odradek.base.task.ThreadTasks;
 import dev.odradek.base.time.Clock;
@@ -10,12 +11,14 @@ import dev.odradek.broker.config.file.ServerProperties;
 import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.logging.NodeLog;
 import dev.odradek.broker.net.NettySettings;
+import dev.odradek.broker.net.listener.BindFailedException;
 import dev.odradek.broker.plugin.ClusterClient;
 import dev.odradek.broker.plugin.PluginGuard;
 import dev.odradek.broker.plugin.Plugins;
 import dev.odradek.broker.storage.NodeDirectories;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ConfigResource;
+import dev.odradek.raft.core.VoterSet;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -112,18 +115,7 @@ public final class NodeCheck {
                     "Listeners, their security, directories and the cluster, because the settings"
                             + " that define them are invalid");
         } else {
-            var host = HostProcesses.read(NodeDirectories.of(config), command.file());
-            var storage = new StorageCheck(config, host, findings);
-            String clusterId = storage.checkDirectories(command.file());
-            new PortCheck(host, findings).run(config, AgentPort.ofThisProcess());
-            if (findings.hasProblem(Area.STORAGE)) {
-                start.checkWithoutDirectories();
-            } else {
-                start.check();
-            }
-            storage.checkLocks();
-            checkMetadata(config, storage, host);
-            checkCluster(config, clusterId, host);
+            checkNode(config, start);
         }
         new RemoteStoreCheck(rehearsal.environment(), findings).run(config, plugins);
         List<String> ignored = config.ignoredSettingWarnings();
@@ -157,22 +149,72 @@ public final class NodeCheck {
         System.clearProperty("log4j.configuration");
     }
 
-    private void checkMetadata(BrokerConfig config, StorageCheck storage, HostProcesses host) {
+    private void checkNode(BrokerConfig config, StartCheck start) {
+        var host = HostProcesses.read(NodeDirectories.of(config), command.file());
+        var storage = new StorageCheck(config, host, findings);
+        NodeDirectories directories = storage.checkDirectories(command.file());
+        new PortCheck(host, findings).run(config, AgentPort.ofThisProcess());
+        Rehearsal.Result result = null;
+        if (findings.hasProblem(Area.STORAGE)) {
+            start.checkWithoutDirectories();
+        } else {
+            result = start.check();
+        }
+        storage.checkLocks();
+        ClusterImage image = checkMetadata(config, storage, host);
+        if (image == null || result == null || result.failure() != null) {
+            findings.unchecked(
+                    Area.CLUSTER, "Joining the cluster, because the node does not start");
+        } else if (!result.started()) {
+            checkJoining(start.config(), directories, result.voters(), image, host);
+        }
+        checkCluster(config, directories.clusterId(), host);
+    }
+
+    /// @return the node's copy of the metadata, or null if it cannot be read
+    private @Nullable ClusterImage checkMetadata(
+            BrokerConfig config, StorageCheck storage, HostProcesses host) {
         if (findings.hasProblem(Area.STORAGE)) {
             findings.unchecked(
                     Area.STORAGE,
                     "The rest of the directories' content, because of their problems");
-            return;
+            return null;
         }
         ClusterImage image = storage.checkMetadata(rehearsal);
         if (image != null) {
-            ControllerReachability.check(config, image, findings);
             checkStoredSettings(
                     config,
                     host,
                     new ClusterClient.StoredSettings(
                             image.configs().of(ConfigResource.ALL_BROKERS),
                             image.configs().of(ConfigResource.broker(config.nodeId()))));
+        }
+        return image;
+    }
+
+    private void checkJoining(
+            BrokerConfig config,
+            NodeDirectories directories,
+            VoterSet voters,
+            ClusterImage image,
+            HostProcesses host) {
+        String clusterId = directories.requireClusterId();
+        try (PeerProbe probe = rehearsal.openProbe(config, clusterId, plugins)) {
+            PeerAddress leader =
+                    new QuorumCheck(config, clusterId, voters, probe)
+                            .run(command.hasCluster(), findings);
+            if (leader == null) {
+                findings.unchecked(
+                        Area.CLUSTER, "The node's registration, which needs the active controller");
+            } else if (config.isBroker()) {
+                boolean isRunningHere =
+                        !(host.lockHolder(config.metadataLogDir())
+                                instanceof HostProcesses.Holder.None);
+                new RegistrationCheck(config, directories, image, probe, findings)
+                        .run(leader, isRunningHere);
+            }
+        } catch (BindFailedException | InvalidSettingException e) {
+            findings.problem(Area.NETWORK, e);
         }
     }
 

@@ -14,10 +14,13 @@ import dev.odradek.broker.config.table.QuorumSettings;
 import dev.odradek.broker.logging.NodeLog;
 import dev.odradek.broker.metadata.StoredImage;
 import dev.odradek.broker.net.DryRunNetwork;
+import dev.odradek.broker.net.listener.BindFailedException;
 import dev.odradek.broker.node.StartFailedException;
+import dev.odradek.broker.plugin.Plugins;
 import dev.odradek.broker.storage.StorageFormat;
 import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.metadata.ClusterImage;
+import dev.odradek.raft.core.VoterSet;
 import dev.odradek.raft.store.PartitionMetadataLog;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -55,13 +58,19 @@ final class Rehearsal {
     private final Tasks tasks;
     private final RandomGenerator random;
 
-    /// Receives the logged warnings while a node is being opened.
+    /// Receives the logged warnings while a node is being opened, or for a [PeerProbe].
     private volatile @Nullable List<String> logged;
 
     /// @param failure null if there was none
     /// @param started false if the node failed, or was only opened because it needs other nodes
+    /// @param voters those that the node knows; empty if it failed
     /// @param warnings those that the node logged while it was opened
-    record Result(@Nullable Throwable failure, boolean started, List<String> warnings) {
+    record Result(
+            @Nullable Throwable failure, boolean started, VoterSet voters, List<String> warnings) {
+        static Result failed(@Nullable Throwable failure, List<String> warnings) {
+            return new Result(failure, false, VoterSet.EMPTY, warnings);
+        }
+
         /// Returns the warnings and the failure's message.
         Set<String> messages() {
             var messages = new HashSet<>(warnings);
@@ -176,16 +185,16 @@ final class Rehearsal {
                 CompletableFuture.anyOf(node.start(), outcome)
                         .get(START_TIMEOUT_SECONDS, TimeUnit.SECONDS);
             }
-            return new Result(null, node.isSoleVoter(), warnings);
+            return new Result(null, node.isSoleVoter(), node.voters(), warnings);
         } catch (ExecutionException e) {
-            return new Result(e.getCause(), false, warnings);
+            return Result.failed(e.getCause(), warnings);
         } catch (TimeoutException _) {
             String message =
                     "The node did not start within %d s; look for a plug-in that blocks"
                             .formatted(START_TIMEOUT_SECONDS);
-            return new Result(new StartFailedException(message), false, warnings);
+            return Result.failed(new StartFailedException(message), warnings);
         } catch (Exception | Error e) {
-            return new Result(e, false, warnings);
+            return Result.failed(e, warnings);
         } finally {
             logged = null;
             if (node != null) {
@@ -211,6 +220,14 @@ final class Rehearsal {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /// Opens real connections to other nodes, which a rehearsed node does not have.
+    PeerProbe openProbe(BrokerConfig config, String clusterId, Plugins plugins)
+            throws BindFailedException {
+        List<String> warnings = new CopyOnWriteArrayList<>();
+        logged = warnings;
+        return new PeerProbe(config, clusterId, environment(), plugins, warnings);
     }
 
     /// Returns an environment whose writes to files stay in memory.

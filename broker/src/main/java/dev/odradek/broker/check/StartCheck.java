@@ -34,7 +34,13 @@ final class StartCheck {
         this.findings = findings;
     }
 
-    void check() {
+    /// Returns the settings without the plug-ins that were skipped or have failed.
+    BrokerConfig config() {
+        return settings.config();
+    }
+
+    /// @return the result with all settings but those of skipped plug-ins
+    Rehearsal.Result check() {
         Rehearsal.Result first = rehearsal.run(settings.values());
         // A skipped plug-in is no reason to take the rest of the configuration apart.
         while (first.failure() instanceof PluginGuard.SkippedException skipped
@@ -43,17 +49,11 @@ final class StartCheck {
             settings = rest;
             first = rehearsal.run(settings.values());
         }
-        if (report(first)) {
-            if (!first.started()) {
-                findings.unchecked(
-                        Area.CLUSTER, "Authenticating to the controllers, and joining the cluster");
-            }
-            return;
-        }
-        Map<String, String> working = workingSettings();
+        Map<String, String> working = report(first) ? null : workingSettings();
         if (working != null) {
             var _ = report(rehearsal.run(working));
         }
+        return first;
     }
 
     /// Checks the plug-ins and the security of a node whose directories cannot be used.

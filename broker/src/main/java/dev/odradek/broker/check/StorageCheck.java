@@ -28,8 +28,7 @@ final class StorageCheck {
         this.findings = findings;
     }
 
-    /// @return the cluster ID of the directories, or null if they have none
-    @Nullable String checkDirectories(Path properties) {
+    NodeDirectories checkDirectories(Path properties) {
         NodeDirectories directories =
                 NodeDirectories.check(
                         new DryRunDisk(_ -> false, _ -> false),
@@ -37,7 +36,7 @@ final class StorageCheck {
                         Installation.formatCommand(properties),
                         problem -> findings.problem(Area.STORAGE, problem));
         directories.formatted().keySet().forEach(this::checkOwner);
-        return directories.clusterId();
+        return directories;
     }
 
     private void checkOwner(Path directory) {

@@ -9,7 +9,8 @@
 /// ```
 ///
 /// Only what cannot be rehearsed is predicted: agents (`AgentCheck`), ports and locks
-/// (`HostProcesses`), and the cluster's response (`ClusterCheck`).
+/// (`HostProcesses`), and the cluster's response (`QuorumCheck`, `RegistrationCheck`,
+/// `ClusterCheck`).
 @NullMarked
 package dev.odradek.broker.check;
 
