@@ -26,7 +26,8 @@ balancer:
   # with kafka-configs.sh or in the console takes precedence.
   mode: "off"
 
-# Further lines of server.properties, for all nodes. They are stored in a ConfigMap, so pass secrets in extraEnv.
+# Further lines of server.properties, for all nodes. Those that look like secrets go into a Secret, the others into a ConfigMap.
+# To keep a secret out of the values, use extraEnv.
 settings: {}
 
 brokers:
@@ -89,7 +90,7 @@ tls:
   secretName: ""
   # A cert-manager issuer, such as {name: ca, kind: Issuer}. If set, the chart creates the Certificate for that Secret.
   issuerRef: {}
-  # Further names for that Certificate.
+  # Further names or IP addresses for that Certificate.
   extraDnsNames: []
 
 auth:
@@ -106,18 +107,35 @@ auth:
   superUsers: [admin]
 
 external:
-  # How clients outside Kubernetes connect: none, NodePort or LoadBalancer. Each broker gets its own Service.
+  # How clients outside Kubernetes connect: none, NodePort, LoadBalancer, or ClusterIP behind an ingress controller or proxy.
+  # Each broker gets its own Service.
   type: none
-  # The advertised host, in which {id} stands for the node ID. Required for LoadBalancer. The default for NodePort is the
-  # address of the pod's node.
+  # The advertised name or IP address, in which {id} stands for the node ID. Only NodePort has a default: the address of the
+  # pod's node.
   host: ""
+  # The port of the Services.
+  port: 9094
+  # The port that all brokers advertise. 0 means the Service's port or node port, or 443 with an Ingress.
+  advertisedPort: 0
+  # Instead, for a proxy with one port per broker: its bootstrap port. Broker 0 advertises the next port, and so on.
+  firstAdvertisedPort: 0
   # For NodePort: the bootstrap port. Broker 0 gets the next port, and so on.
   firstNodePort: 31090
   # For LoadBalancer: the CIDR blocks that may connect.
   sourceRanges: []
+  # For LoadBalancer: the implementation. It cannot change while the Services exist.
+  loadBalancerClass: ""
+  # For NodePort and LoadBalancer: Cluster or Local. Local preserves client addresses, but only the pod's node accepts connections.
+  externalTrafficPolicy: ""
   # Annotations of the brokers' Services, in which {id} is replaced too, and of the bootstrap Service.
   annotations: {}
   bootstrapAnnotations: {}
+  # For ClusterIP with TLS: an Ingress that routes by server name. Its annotations must enable the controller's TLS passthrough.
+  ingress:
+    enabled: false
+    className: ""
+    bootstrapHost: ""
+    annotations: {}
 
 networkPolicy:
   # Restricts the controller and replication ports to the cluster's own pods.
@@ -130,12 +148,19 @@ disruptionBudget:
   enabled: true
 
 rollout:
-  # The pause between a pod getting in sync and the next one being stopped. It lets DNS caches forget the previous pod's address.
+  # How long the other pods must have been in sync before a pod stops. It lets DNS caches forget the previous pod's address.
   minReadySeconds: 40
   # How long a pod that is in sync postpones its shutdown while another one is not.
   peerWaitSeconds: 300
   # The time for the controlled shutdown.
   shutdownSeconds: 120
+
+scaleDown:
+  # When a hook verifies that an update removes no broker with replicas:
+  #   auto    when Helm sees that brokers.count is lowered
+  #   always  before every update; for Argo CD, which renders without access to the cluster
+  #   never
+  check: auto
 
 monitoring:
   podMonitor:
@@ -152,7 +177,9 @@ monitoring:
 serviceAccount:
   annotations: {}
 
-# The defaults meet the restricted Pod Security Standard. On OpenShift, set the three IDs to null.
+# Whether to omit the three default IDs below, so that OpenShift assigns them: true, false, or auto to detect OpenShift.
+openShift: auto
+# The defaults meet the restricted Pod Security Standard.
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 1000

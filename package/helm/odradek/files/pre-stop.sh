@@ -1,11 +1,13 @@
 #!/usr/bin/env bash
-# pre-stop.sh <seconds>: postpones the shutdown, for at most that long, until the other pods of this StatefulSet are in sync.
+# pre-stop.sh <wait> <pause>: postpones the shutdown until the other pods of this StatefulSet have been in sync for <pause> seconds,
+# but for at most <wait> + <pause> seconds.
 #
 # A StatefulSet with parallel pods waits only for the pods that it has already updated, and would stop a second node while one
-# with a lower ordinal is down. The wait is bounded so that a degraded cluster can still be updated. The node keeps serving
-# meanwhile.
+# with a lower ordinal is down. Some Kubernetes releases, such as 1.33, also ignore its minReadySeconds. The wait is bounded so
+# that a degraded cluster can still be updated. The node keeps serving meanwhile.
 set -o nounset
-deadline=$((SECONDS + $1))
+pause=$2
+deadline=$((SECONDS + $1 + pause))
 ordinal=${POD_NAME##*-}
 
 is_synced() {
@@ -13,11 +15,15 @@ is_synced() {
 }
 
 # Lower ordinals must exist. A higher one exists if its name resolves.
+exists() {
+  [ "$1" -le "$ordinal" ] || getent hosts "${POD_NAME%-*}-$1.$POD_DOMAIN." >/dev/null
+}
+
 find_unsynced_peer() {
   local i
   for ((i = 0; ; i++)); do
     peer=${POD_NAME%-*}-$i
-    [ $i -le "$ordinal" ] || getent hosts "$peer.$POD_DOMAIN." >/dev/null || return 1
+    exists $i || return 1
     [ $i = "$ordinal" ] || is_synced "$peer.$POD_DOMAIN." || return 0
   done
 }
@@ -28,11 +34,24 @@ is_needed() {
   is_synced localhost && getent hosts "$POD_DOMAIN." >/dev/null
 }
 
-reported=
-while [ $SECONDS -lt $deadline ] && is_needed && find_unsynced_peer; do
-  # Kubernetes discards the output of a hook, so this goes to the node's log.
-  [ "$peer" = "$reported" ] || echo "Postponing the shutdown for up to $((deadline - SECONDS)) s, until $peer is in sync" >/proc/1/fd/1
-  reported=$peer
+# Kubernetes discards the output of a hook, so this goes to the node's log.
+report() {
+  [ "$1" = "${reported:-}" ] || echo "Postponing the shutdown for up to $((deadline - SECONDS)) s, until $1" >/proc/1/fd/1
+  reported=$1
+}
+
+# A single pod needs no pause. The voters count too, because DNS may not list a restarted peer yet.
+[[ $KAFKA_CONTROLLER_QUORUM_VOTERS == *,* ]] || exists 1 || pause=0
+
+synced_since=
+while [ $SECONDS -lt $deadline ] && is_needed; do
+  if find_unsynced_peer; then
+    synced_since=
+    report "$peer is in sync"
+  else
+    [ $((SECONDS - ${synced_since:=$SECONDS})) -lt "$pause" ] || break
+    report "the other pods have been in sync for $pause s"
+  fi
   sleep 2
 done
 

@@ -33,10 +33,9 @@ configure_roles() {
 }
 
 configure_external_listener() {
-  local host=${EXTERNAL_HOST//'{id}'/$KAFKA_NODE_ID} port=9094
+  local host=${EXTERNAL_HOST//'{id}'/$KAFKA_NODE_ID}
   [[ $host != *:* ]] || host=[$host]
-  [ -z "${FIRST_NODE_PORT:-}" ] || port=$((FIRST_NODE_PORT + 1 + ordinal))
-  listen EXTERNAL 9094 "$host:$port"
+  listen EXTERNAL 9094 "$host:${EXTERNAL_PORT:-$((FIRST_EXTERNAL_PORT + 1 + ordinal))}"
 }
 
 configure_rack() {
@@ -66,6 +65,14 @@ check_passwords() {
   done
 }
 
+# The secret settings come first, so that variables override them like all others.
+write_properties() {
+  local secret=/etc/odradek/secret-config/server.properties
+  [ -e $secret ] || secret=/dev/null
+  /etc/kafka/docker/configure $run/configured.properties
+  cat $secret $run/configured.properties >$properties
+}
+
 # The image formats only if all directories are new, and creates no users. Passwords reach the tool through a pipe.
 format_new_volumes() {
   local volume user
@@ -89,6 +96,6 @@ if [ -d /etc/odradek/tls ]; then
   update_key_store
   while sleep 10; do update_key_store || true; done &
 fi
-/etc/kafka/docker/configure $properties
+write_properties
 format_new_volumes
 exec /etc/kafka/docker/launch $properties

@@ -42,10 +42,38 @@
 {{- fail "Metrics require authentication: set monitoring.podMonitor.user to one of auth.users" -}}
 {{- end -}}
 {{- end -}}
+{{- end }}
 
+{{- define "odradek.checkExternal" -}}
+{{- $firstPort := include "odradek.firstAdvertisedPort" . -}}
 {{- with .Values.external -}}
-{{- if and (eq .type "LoadBalancer") (not (contains "{id}" .host)) -}}
-{{- fail "Each broker's load balancer needs its own name: set external.host to a pattern such as kafka-{id}.example.com" -}}
+{{- if and .advertisedPort .firstAdvertisedPort -}}
+{{- fail "external.advertisedPort and external.firstAdvertisedPort exclude each other: remove one" -}}
+{{- end -}}
+{{- if and (ne .type "none") (not $firstPort) (not (contains "{id}" .host)) -}}
+{{- fail "Each broker needs its own external address: set external.host to a pattern such as kafka-{id}.example.com, or set external.firstAdvertisedPort" -}}
+{{- end -}}
+{{- if and (has .type (list "ClusterIP" "LoadBalancer")) (not .host) -}}
+{{- fail (printf "The type %s has no default host: set external.host" .type) -}}
+{{- end -}}
+{{- if gt (add $firstPort $.Values.brokers.count) 65535 -}}
+{{- fail (printf "The brokers' external ports after %s exceed 65535: choose a lower first port" $firstPort) -}}
+{{- end -}}
+{{- if and .loadBalancerClass (has .type (list "ClusterIP" "NodePort")) -}}
+{{- fail "external.loadBalancerClass requires external.type LoadBalancer" -}}
+{{- end -}}
+{{- if and .externalTrafficPolicy (eq .type "ClusterIP") -}}
+{{- fail "external.externalTrafficPolicy requires external.type NodePort or LoadBalancer" -}}
+{{- end -}}
+{{- if and (.ingress).enabled (not (and (eq .type "ClusterIP") $.Values.tls.secretName .ingress.bootstrapHost (not $firstPort))) -}}
+{{- fail "An Ingress routes by the TLS server name: set external.type to ClusterIP, set tls.secretName and external.ingress.bootstrapHost, and do not set external.firstAdvertisedPort" -}}
+{{- end -}}
+{{- if eq .type "LoadBalancer" -}}
+{{- $service := lookup "v1" "Service" $.Release.Namespace (print (include "odradek.name" $) "-external") -}}
+{{- /* Without a class in the values, an admission webhook may have set one. */ -}}
+{{- if and .loadBalancerClass (eq (dig "spec" "type" "" $service) .type) (ne (dig "spec" "loadBalancerClass" "" $service) .loadBalancerClass) -}}
+{{- fail "Kubernetes cannot change external.loadBalancerClass in place: delete the external Services, which releases their addresses, and upgrade again" -}}
+{{- end -}}
 {{- end -}}
 {{- if and (eq .type "NodePort") $.Values.tls.issuerRef (not .host) -}}
 {{- fail "The certificate cannot name the addresses of Kubernetes nodes: set external.host" -}}
@@ -70,10 +98,6 @@
 {{- /* Helm has already rounded an integer of more than 53 bits. */ -}}
 {{- if and (kindIs "float64" $value) (ge (maxf $value (mulf $value -1)) 9007199254740992.0) -}}
 {{- fail (printf "Helm cannot represent the number in the setting %s exactly: put it in quotes, or use --set-string" $name) -}}
-{{- end -}}
-{{- $isSecret := or (regexMatch `\.(password|secret|secret\.key|secret\.access\.key|keystore\.key)$` $name) (regexMatch `(?i)(password|secret|user_\S+)="` (toString $value)) -}}
-{{- if and $isSecret (not (contains "${" (toString $value))) -}}
-{{- fail (printf "The setting %s would put a secret into a ConfigMap: set %s from a Secret in extraEnv" $name (include "odradek.variable" $name)) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}
@@ -136,7 +160,7 @@ controllers.count={{ .Values.controllers.count }} controllers.separate={{ .Value
 {{- define "odradek.checkUpgrade" -}}
 {{- $root := .root -}}
 {{- $name := print (include "odradek.name" $root) "-" .role -}}
-{{- $set := lookup "apps/v1" "StatefulSet" $root.Release.Namespace $name -}}
+{{- $set := include "odradek.installedSet" . | fromJson -}}
 
 {{- /* Claims inherit the annotation, and outlive an uninstallation. */ -}}
 {{- $claim := lookup "v1" "PersistentVolumeClaim" $root.Release.Namespace (print "metadata-" $name "-0") -}}
@@ -157,5 +181,17 @@ controllers.count={{ .Values.controllers.count }} controllers.separate={{ .Value
 {{- $installed = dig "metadata" "annotations" "odradek.dev/storage" $storage $set -}}
 {{- if ne $installed $storage -}}
 {{- fail (printf "Kubernetes cannot change %ss.storage from %s in place: resize the existing claims or move the replicas off the volumes to be removed, run `kubectl delete statefulset %s --cascade=orphan`, and upgrade again" .role $installed $name) -}}
+{{- end -}}
+{{- end }}
+
+{{/* Under another name, Helm would delete the nodes and start an empty cluster. */}}
+{{- define "odradek.checkName" -}}
+{{- $pool := dict "root" . "role" "broker" -}}
+{{- if not (include "odradek.installedSet" $pool | fromJson) -}}
+{{- range (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items -}}
+{{- if deepEqual .spec.selector.matchLabels (include "odradek.poolSelector" $pool | fromYaml) -}}
+{{- fail (printf "The release's volumes are named after %s, which cannot change to %s: restore fullnameOverride" (trimSuffix "-broker" .metadata.name) (include "odradek.name" $)) -}}
+{{- end -}}
+{{- end -}}
 {{- end -}}
 {{- end }}

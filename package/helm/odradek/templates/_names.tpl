@@ -61,3 +61,28 @@ namespace: {{ $root.Release.Namespace | quote }}
 labels:
   {{- include "odradek.labels" $root | nindent 2 }}
 {{- end }}
+
+{{/* Takes a pool. Returns its StatefulSet in the cluster as JSON, which is an empty object under `helm template`. */}}
+{{- define "odradek.installedSet" -}}
+{{ lookup "apps/v1" "StatefulSet" .root.Release.Namespace (print (include "odradek.name" .root) "-" .role) | toJson }}
+{{- end }}
+
+{{/* The port of the external Services. An upgrade with --reuse-values may lack the value. */}}
+{{- define "odradek.externalPort" -}}
+{{ .Values.external.port | default 9094 | int }}
+{{- end }}
+
+{{/* The external port that all brokers advertise, unless odradek.firstAdvertisedPort is set. */}}
+{{- define "odradek.advertisedPort" -}}
+{{- $default := (.Values.external.ingress).enabled | empty | ternary (include "odradek.externalPort" .) 443 -}}
+{{ .Values.external.advertisedPort | default $default | int }}
+{{- end }}
+
+{{/* The external bootstrap port if each broker advertises its own port, otherwise nothing. */}}
+{{- define "odradek.firstAdvertisedPort" -}}
+{{- with .Values.external -}}
+{{- if .firstAdvertisedPort }}{{ int .firstAdvertisedPort }}
+{{- else if and (eq .type "NodePort") (not .advertisedPort) }}{{ int .firstNodePort }}
+{{- end -}}
+{{- end -}}
+{{- end }}

@@ -1,5 +1,27 @@
 {{/* The parts of a pod's specification. Each takes a pool. */}}
 
+{{/* The fields that the pods of nodes and hooks share. */}}
+{{- define "odradek.commonPodFields" -}}
+{{- $values := .root.Values -}}
+{{- $pool := get $values (print .role "s") -}}
+automountServiceAccountToken: false
+{{- /* A Service named kafka would define variables such as KAFKA_PORT, which the image reads as settings. */}}
+enableServiceLinks: false
+securityContext: {{- include "odradek.podSecurityContext" . | nindent 2 }}
+{{- with $values.image.pullSecrets }}
+imagePullSecrets:
+  {{- range . }}
+  - name: {{ quote . }}
+  {{- end }}
+{{- end }}
+{{- with $pool.nodeSelector }}
+nodeSelector: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- with $pool.tolerations }}
+tolerations: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- end }}
+
 {{- define "odradek.nodeContainer" -}}
 {{- $values := .root.Values -}}
 {{- $pool := get $values (print .role "s") -}}
@@ -44,7 +66,7 @@ livenessProbe:
   failureThreshold: 6
 lifecycle:
   preStop:
-    exec: {command: [bash, /mnt/shared/config/pre-stop.sh, "{{ int $values.rollout.peerWaitSeconds }}"]}
+    exec: {command: [bash, /mnt/shared/config/pre-stop.sh, "{{ int $values.rollout.peerWaitSeconds }}", "{{ int $values.rollout.minReadySeconds }}"]}
 terminationMessagePolicy: FallbackToLogsOnError
 resources: {{- toYaml $pool.resources | nindent 2 }}
 securityContext: {{- toYaml $values.securityContext | nindent 2 }}
@@ -53,6 +75,9 @@ volumeMounts:
   - {name: {{ $name }}, mountPath: /var/lib/odradek/{{ $name }}}
   {{- end }}
   - {name: config, mountPath: /mnt/shared/config, readOnly: true}
+  {{- if (include "odradek.config" . | fromJson).Secret }}
+  - {name: secret-config, mountPath: /etc/odradek/secret-config, readOnly: true}
+  {{- end }}
   - {name: run, mountPath: /run/odradek}
   - {name: tmp, mountPath: /tmp}
   {{- if $values.tls.secretName }}
@@ -64,7 +89,6 @@ volumeMounts:
   {{- with $values.extraVolumeMounts }}{{ toYaml . | nindent 2 }}{{ end }}
 {{- end }}
 
-{{/* The voters are here and not in the ConfigMap, so that an update that the API server rejects cannot change them. */}}
 {{- define "odradek.env" -}}
 {{- $values := .root.Values -}}
 {{- $isBroker := eq .role "broker" -}}
@@ -81,8 +105,13 @@ volumeMounts:
 - {name: FIRST_NODE_ID, value: "{{ $isBroker | ternary 0 $firstVoter }}"}
 - {name: CLUSTER_ID, value: {{ include "odradek.clusterId" .root | quote }}}
 - {name: KAFKA_CONTROLLER_QUORUM_VOTERS, value: {{ join "," $voters | quote }}}
+{{- $jvmOptions := $values.jvmOptions | default "" }}
+{{- if hasKey (include "odradek.config" . | fromJson).Secret "jvm-options" }}
+{{- $jvmOptions = "$(SECRET_JVM_OPTIONS)" }}
+- {name: SECRET_JVM_OPTIONS, valueFrom: {secretKeyRef: {name: {{ include "odradek.configName" . }}, key: jvm-options}}}
+{{- end }}
 {{- /* A restarted pod has a new address, which the JVM would otherwise miss for 30 seconds. */}}
-- {name: KAFKA_OPTS, value: {{ print "-Dsun.net.inetaddr.ttl=2 -Dsun.net.inetaddr.negative.ttl=1 " ($values.jvmOptions | default "") | trim | quote }}}
+- {name: KAFKA_OPTS, value: {{ print "-Dsun.net.inetaddr.ttl=2 -Dsun.net.inetaddr.negative.ttl=1 " $jvmOptions | trim | quote }}}
 {{- with (get $values (print .role "s")).heapOptions }}
 - {name: KAFKA_HEAP_OPTS, value: {{ quote . }}}
 {{- end }}
@@ -98,8 +127,10 @@ volumeMounts:
 {{- else }}
 - {name: EXTERNAL_HOST, valueFrom: {fieldRef: {fieldPath: status.hostIP}}}
 {{- end }}
-{{- if eq $values.external.type "NodePort" }}
-- {name: FIRST_NODE_PORT, value: "{{ int $values.external.firstNodePort }}"}
+{{- with include "odradek.firstAdvertisedPort" .root }}
+- {name: FIRST_EXTERNAL_PORT, value: {{ quote . }}}
+{{- else }}
+- {name: EXTERNAL_PORT, value: {{ include "odradek.advertisedPort" .root | quote }}}
 {{- end }}
 {{- end }}
 {{- end }}
@@ -134,7 +165,10 @@ data-{{ . }}: {{ $storage.size }}
 
 {{- define "odradek.volumes" -}}
 {{- $values := .root.Values -}}
-- {name: config, configMap: {name: {{ include "odradek.name" .root }}-{{ .role }}}}
+- {name: config, configMap: {name: {{ include "odradek.configName" . }}}}
+{{- if (include "odradek.config" . | fromJson).Secret }}
+- {name: secret-config, secret: {secretName: {{ include "odradek.configName" . }}, defaultMode: 0440}}
+{{- end }}
 - {name: run, emptyDir: {medium: Memory, sizeLimit: 16Mi}}
 - {name: tmp, emptyDir: {}}
 {{- with $values.tls.secretName }}

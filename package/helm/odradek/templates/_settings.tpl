@@ -94,21 +94,26 @@ odradek.http.console.anonymous: true
 {{- end }}
 {{- end }}
 
-{{/* Takes a pool. Returns its server.properties. */}}
+{{/* Takes a pool. Returns the `public` and the `secret` lines of its server.properties, as JSON. */}}
 {{- define "odradek.properties" -}}
 {{- $values := .root.Values -}}
 {{- $settings := include "odradek.defaultSettings" .root | fromYaml -}}
 {{- $pool := get $values (print .role "s") -}}
-{{- range list $values.settings $pool.settings (include "odradek.managedSettings" . | fromYaml) -}}
+{{- $managed := include "odradek.managedSettings" . | fromYaml -}}
+{{- range list $values.settings $pool.settings $managed -}}
 {{- range $name, $value := . }}{{ $_ := set $settings $name $value }}{{ end -}}
 {{- end -}}
 {{- if $values.auth.secretName -}}
 {{- $_ := set $settings "config.providers" (list "passwords" (get $settings "config.providers") | compact | join ",") -}}
 {{- end -}}
-{{- range $name, $value := $settings }}
+{{- $lines := dict -}}
+{{- range $name, $value := $settings -}}
 {{- /* Helm reads numbers as floats, and would print a large one with an exponent. */ -}}
-{{ $name }}={{ kindIs "string" $value | ternary (toString $value) (toJson $value) | include "odradek.escape" }}
-{{ end -}}
+{{- $line := print $name "=" (kindIs "string" $value | ternary (toString $value) (toJson $value) | include "odradek.escape") -}}
+{{- $part := or (hasKey $managed $name) (not (include "odradek.hasSecret" $line)) | ternary "public" "secret" -}}
+{{- $_ := set $lines $part (print (get $lines $part) $line "\n") -}}
+{{- end -}}
+{{ toJson $lines }}
 {{- end }}
 
 {{/* Escapes a value for a properties file, which is read as ISO 8859-1. Go's ASCII string literals use the same escapes. */}}

@@ -26,9 +26,15 @@ spec:
   {{- if and (eq $external.type "LoadBalancer") $external.sourceRanges }}
   loadBalancerSourceRanges: {{ toJson $external.sourceRanges }}
   {{- end }}
+  {{- with $external.loadBalancerClass }}
+  loadBalancerClass: {{ quote . }}
+  {{- end }}
+  {{- with $external.externalTrafficPolicy }}
+  externalTrafficPolicy: {{ . }}
+  {{- end }}
   ports:
     - name: tcp-external
-      port: 9094
+      port: {{ include "odradek.externalPort" $ }}
       targetPort: external
       {{- if eq $external.type "NodePort" }}
       nodePort: {{ add $external.firstNodePort 1 $id }}

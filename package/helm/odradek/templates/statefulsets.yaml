@@ -1,14 +1,7 @@
 {{- range $role := splitList " " (include "odradek.roles" .) }}
 {{- $pool := dict "root" $ "role" $role }}
 {{- $values := get $.Values (print $role "s") }}
-{{- $config := dict "server.properties" (include "odradek.properties" $pool) | merge (($.Files.Glob "files/*.sh").AsConfig | fromYaml) }}
 {{- $readsNodeLabel := and (eq $role "broker") (eq $.Values.rack.source "nodeLabel") }}
----
-apiVersion: v1
-kind: ConfigMap
-metadata:
-  {{- include "odradek.metadata" (list $ (print "-" $role)) | nindent 2 }}
-data: {{- toYaml $config | nindent 2 }}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -17,6 +10,10 @@ metadata:
   annotations:
     odradek.dev/protocol: {{ include "odradek.protocol" $ }}
     odradek.dev/storage: {{ toJson $values.storage | quote }}
+    {{- if eq $role "controller" }}
+    {{- /* Turning controllers.separate off is rejected for the brokers, and must not delete their quorum. */}}
+    {{- include "odradek.neverPrune" $ | nindent 4 }}
+    {{- end }}
 spec:
   replicas: {{ $values.count }}
   serviceName: {{ include "odradek.name" $ }}-nodes
@@ -28,29 +25,16 @@ spec:
   template:
     metadata:
       labels: {{- merge (include "odradek.poolSelector" $pool | fromYaml) ($.Values.podLabels | default dict) | toYaml | nindent 8 }}
-      annotations: {{- merge (dict "odradek.dev/config" (toJson $config | sha256sum)) ($.Values.podAnnotations | default dict) | toYaml | nindent 8 }}
+      annotations: {{- merge (dict "odradek.dev/config" (include "odradek.configName" $pool)) ($.Values.podAnnotations | default dict) | toYaml | nindent 8 }}
     spec:
       serviceAccountName: {{ include "odradek.name" $ }}
-      automountServiceAccountToken: false
-      {{- /* A Service named kafka would define variables such as KAFKA_PORT, which the image reads as settings. */}}
-      enableServiceLinks: false
-      {{- /* The 10 seconds cover the last check and the pause in pre-stop.sh. */}}
-      terminationGracePeriodSeconds: {{ add $.Values.rollout.peerWaitSeconds 10 $.Values.rollout.shutdownSeconds }}
-      securityContext: {{- toYaml $.Values.podSecurityContext | nindent 8 }}
+      {{- include "odradek.commonPodFields" $pool | nindent 6 }}
+      {{- with $.Values.rollout }}
+      {{- /* The 10 seconds cover the last check and the final sleep in pre-stop.sh. */}}
+      terminationGracePeriodSeconds: {{ add .peerWaitSeconds .minReadySeconds 10 .shutdownSeconds }}
+      {{- end }}
       {{- with $.Values.priorityClassName }}
       priorityClassName: {{ quote . }}
-      {{- end }}
-      {{- with $.Values.image.pullSecrets }}
-      imagePullSecrets:
-        {{- range . }}
-        - name: {{ quote . }}
-        {{- end }}
-      {{- end }}
-      {{- with $values.nodeSelector }}
-      nodeSelector: {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- with $values.tolerations }}
-      tolerations: {{- toYaml . | nindent 8 }}
       {{- end }}
       affinity: {{- $values.affinity | default (include "odradek.affinity" $pool | fromYaml) | toYaml | nindent 8 }}
       {{- if ne $.Values.spread.zones "none" }}

@@ -22,9 +22,12 @@ auth: {secretName: passwords, users: [admin, prometheus], nodeUsers: [node, node
 external:
   type: LoadBalancer
   host: kafka-{id}.example.com
+  loadBalancerClass: example.com/internal
+  externalTrafficPolicy: Local
   sourceRanges: [192.0.2.0/24]
   annotations: {example.com/hostname: "kafka-{id}.example.com"}
   bootstrapAnnotations: {example.com/hostname: kafka.example.com}
+scaleDown: {check: always}
 networkPolicy:
   clients: [{podSelector: {}}]
   http: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}]

@@ -1,23 +1,28 @@
 package dev.odradek.compat.kubernetes;
 
+import static dev.odradek.compat.kubernetes.Chart.helm;
+import static dev.odradek.compat.kubernetes.Chart.render;
+import static dev.odradek.compat.kubernetes.Chart.run;
+import static dev.odradek.compat.kubernetes.Chart.succeeded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Child;
 import dev.odradek.compat.harness.Home;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Checks what the chart renders without a cluster. `KubernetesPageIT` runs it.
 class ChartTest {
-    private static final Path CHART = Home.checkout().resolve("package/helm/odradek");
     private static final Path VALUES =
             Home.checkout().resolve("compat-tests/src/test/resources/kubernetes");
     private static final String EVERYTHING = "--values=" + VALUES.resolve("everything.yaml");
@@ -125,6 +130,116 @@ class ChartTest {
                 .doesNotContain("kafka-4.example.com", "kafka--1");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "brokers.storage.volumes=2",
+                "tls.secretName=a",
+                "settings.a=b",
+                "settings.token=a"
+            })
+    void updateRewritesNoConfigurationOfExistingPods(String values) {
+        String mounted = find("configMap: \\{name: (.*?)}", render());
+
+        assertThat(render("--set=" + values)).doesNotContain(mounted);
+    }
+
+    @Test
+    void secretsAppearOnlyInASecret(@TempDir Path directory) throws IOException {
+        String settings =
+                """
+                  delegation.token.secret.key: hunter2
+                  listener.name.client.plain.sasl.jaas.config: Module required user_a='hunter2' user_b="${env:B}";
+                  odradek.http.console.schema.registry.basic.auth.user.info: a:hunter2
+                  odradek.http.console.schema.registry.bearer.auth.token: hunter2
+                  odradek.http.console.schema.registry.url: https://a:hunter2@registry.example.com
+                  plugin.url: jdbc:postgresql://db.example.com/a?password=hunter2
+                  rsm.config.storage.aws.secret.access.key: hunter2
+                  rsm.config.storage.azure.connection.string: hunter2
+                  rsm.config.storage.gcs.credentials.json: hunter2
+                  sasl.oauthbearer.assertion.private.key.passphrase: hunter2
+                  sasl.oauthbearer.client.credentials.client.secret: hunter2
+                  ssl.key.password: hunter2${
+                  ssl.keystore.key: hunter2
+                """;
+        Path values =
+                Files.writeString(
+                        directory.resolve("values.yaml"),
+                        "jvmOptions: -Djavax.net.ssl.keyStorePassword=hunter2\nsettings:\n"
+                                + settings);
+
+        String objects = render("--values=" + values);
+
+        assertThat(objects).doesNotContain("hunter2").contains("$(SECRET_JVM_OPTIONS)");
+        assertThat(find("server.properties: (\\w\\S+)", objects))
+                .asBase64Decoded()
+                .asString(StandardCharsets.UTF_8)
+                .isEqualTo(settings.indent(-2).replace(": ", "="));
+    }
+
+    @Test
+    void certificateSeparatesAddressesFromNames() {
+        assertThat(
+                        render(
+                                EVERYTHING,
+                                "--show-only=templates/certificate.yaml",
+                                "--set=brokers.count=3,external.host=192.0.2.1{id},tls.extraDnsNames={2001:db8::1,1.example.com}"))
+                .contains(
+                        "ipAddresses: [\"192.0.2.10\",\"192.0.2.11\",\"192.0.2.12\",\"2001:db8::1\"]",
+                        "- 1.example.com")
+                .containsOnlyOnce("192.0.2.10");
+    }
+
+    @Test
+    void configuresEveryLoadBalancer() {
+        assertThat(
+                        findAll(
+                                "(loadBalancerClass: .*\\s+externalTrafficPolicy: Local)",
+                                render(EVERYTHING)))
+                .hasSize(5);
+    }
+
+    @Test
+    void ingressRoutesEachHostToItsService() {
+        String objects =
+                render(
+                        "--set=tls.secretName=a,tls.issuerRef.name=a,external.type=ClusterIP,external.host=k{id}",
+                        "--set=external.ingress.enabled=true,external.ingress.bootstrapHost=k");
+
+        assertThat(findAll("- host: \"(.*)\"", objects)).containsExactly("k", "k0", "k1", "k2");
+        assertThat(findAll("backend: .*-external(.*?),", objects))
+                .containsExactly("", "-0", "-1", "-2");
+        assertThat(objects).contains("EXTERNAL_PORT, value: \"443\"", "- k\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"--set=odradek.openShift=true", "--api-versions=security.openshift.io/v1"})
+    void subchartLetsOpenShiftAssignIds(String option, @TempDir Path parent) throws IOException {
+        Files.writeString(
+                parent.resolve("Chart.yaml"), "{apiVersion: v2, name: parent, version: 1.0.0}");
+        Files.createSymbolicLink(
+                Files.createDirectory(parent.resolve("charts")).resolve("odradek"),
+                Chart.DIRECTORY);
+        var command = List.of("env", "helm", "template", parent.toString(), option);
+
+        assertThat(succeeded(Child.run(Home.work(), Tools.require("helm"), command)))
+                .contains("runAsNonRoot: true")
+                .doesNotContain("runAsUser", "runAsGroup", "fsGroup:");
+    }
+
+    /// An upgrade with `--reuse-values` lacks the defaults of newer values.
+    @Test
+    void needsNoValueThatTheFirstReleaseLacks() {
+        String external = "--set=external.type=LoadBalancer,external.host=k{id}";
+        String missing =
+                "--set=openShift=null,scaleDown=null,external.port=null,external.ingress=null"
+                        + ",external.advertisedPort=null,external.firstAdvertisedPort=null"
+                        + ",external.loadBalancerClass=null,external.externalTrafficPolicy=null";
+
+        assertThat(render(external, missing)).isEqualTo(render(external));
+    }
+
     @Test
     void offersEveryAlert() throws IOException {
         String alerts = Files.readString(Home.checkout().resolve("package/monitoring/alerts.yml"));
@@ -162,10 +277,17 @@ class ChartTest {
                     extraEnv[0].name=KAFKA_LOG_DIRS          => manages the variable KAFKA_LOG_DIRS
                     extraEnv[0].name=KAFKA_OPTS              => remove it from extraEnv, and set jvmOptions
                     external.type=LoadBalancer               => set external.host
+                    external.type=ClusterIP,external.host=a  => needs its own external address
+                    external.type=ClusterIP,external.firstAdvertisedPort=1 => has no default host
+                    external.advertisedPort=1,external.firstAdvertisedPort=1 => exclude each other
+                    external.firstAdvertisedPort=65533       => exceed 65535
+                    external.type=NodePort,external.host=a:1 => external/host
+                    external.type=NodePort,external.loadBalancerClass=a => requires external.type LoadBalancer
+                    external.type=ClusterIP,external.host=a{id},external.externalTrafficPolicy=Local => NodePort or LoadBalancer
+                    external.ingress.enabled=true            => routes by the TLS server name
                     settings.listeners=a                     => manages the setting listeners
                     brokers.settings.log\\.dirs=a            => manages the setting log.dirs
                     settings.default\\.replication\\.factor=4 => brokers.count is only 3
-                    settings.ssl\\.key\\.password=a          => set KAFKA_SSL_KEY_PASSWORD from a Secret
                     tls.secretName=a,tls.issuerRef.name=a,external.type=NodePort => set external.host
                     tls.secretName=a,auth.secretName=a,monitoring.podMonitor.enabled=true => set monitoring.podMonitor.user
                     """)
@@ -196,24 +318,5 @@ class ChartTest {
 
     private static List<String> findAll(String regex, String text) {
         return Pattern.compile(regex).matcher(text).results().map(each -> each.group(1)).toList();
-    }
-
-    private static String render(String... options) {
-        return succeeded(helm("template", options));
-    }
-
-    private static String succeeded(Child.Ended ended) {
-        assertThat(ended.status()).as(ended.err() + ended.out()).isZero();
-        return ended.out();
-    }
-
-    private static Child.Ended helm(String action, String... options) {
-        return run("helm", action, options);
-    }
-
-    private static Child.Ended run(String helm, String action, String... options) {
-        var command = new ArrayList<>(List.of("env", helm, action, CHART.toString()));
-        command.addAll(List.of(options));
-        return Child.run(Home.work(), Tools.require(helm), command);
     }
 }

@@ -159,6 +159,8 @@ class KubernetesPageIT {
     private void removesBrokerWithoutLoss() {
         awaitRollout("broker");
         String before = kubernetes.output(OFFSETS + " 2>/dev/null");
+        assertFails(UPGRADE + "--set brokers.count=3", "odradek-check-drained");
+        kubernetes.await("kubectl logs job/odradek-check-drained", "Replicas on broker 3");
         follow(SHRINK);
 
         assertThat(podIds()).hasLineCount(3);
