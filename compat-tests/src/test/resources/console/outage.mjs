@@ -21,7 +21,14 @@ export async function oneNodeDown(page, driver) {
   await driver.goto('')
   await expectSummary('Brokers online', '2 of 3')
   await expectText('1 move stuck')
+  const onOverview = await diskPercentages(page, 'Log directories')
+  await driver.goto('#/balancer')
+  const all = [...onOverview, ...(await diskPercentages(page, 'Brokers'))]
+  assert.ok(all.length === 4 && Math.max(...all) - Math.min(...all) <= 2, `the usage of one disk is shown as ${all}`)
 }
+
+const diskPercentages = async (page, name) =>
+  (await page.getByRole('table', { name }).innerText()).match(/\d+(?=%)/g).map(Number)
 
 /** Node 2 is down too, and no controller is left to fence it. */
 export async function quorumLost(page, driver) {
