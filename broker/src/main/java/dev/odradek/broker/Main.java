@@ -169,6 +169,8 @@ public final class Main {
         releaseStartScript(disk);
         closesOnExit = true;
         server.start().join();
+        KafkaStartupLines.log(config, server, clock.wallMs());
+        // Scripts written for earlier releases may match this whole line.
         log.info("Kafka Server started");
         log.info(
                 "Ready on {}: Odradek {}, started in {} ms; try: {}{}",

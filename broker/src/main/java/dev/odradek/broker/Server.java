@@ -328,6 +328,12 @@ final class Server {
         return AdvertisedListeners.resolve(advertised, node.listeners()).getFirst().address();
     }
 
+    /// Returns the listeners that were bound at startup, unless a dynamic config has removed them.
+    List<Listener> initialListeners() {
+        List<Listener> current = node.live().current().servedListeners();
+        return node.config().servedListeners().stream().filter(current::contains).toList();
+    }
+
     /// Returns the port that a listener is bound to.
     int port(String listener) {
         return node.listeners().port(listener);

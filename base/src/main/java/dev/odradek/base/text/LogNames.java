@@ -13,5 +13,8 @@ public final class LogNames {
     /// Logs all requests, or only slow ones.
     public static final String REQUESTS = "kafka.request.logger";
 
+    /// The logger of the startup lines that test fixtures wait for.
+    public static final String STARTUP = "kafka.server.KafkaRaftServer";
+
     private LogNames() {}
 }

@@ -72,6 +72,11 @@ class LogFilesIT {
             assertThat(logs.resolve("server.log"))
                     .content()
                     .contains("Kafka Server started", "Created topic orders with 2 partitions")
+                    .contains(
+                            "Awaiting socket connections on " + node.bootstrap() + ".",
+                            "[BrokerServer id=1] Transition from STARTING to STARTED",
+                            "Kafka startTimeMs: ",
+                            "[KafkaRaftServer nodeId=1] Kafka Server started (kafka.server.KafkaRaftServer)")
                     .endsWith("INFO Stopped (dev.odradek.broker.Main)\n");
             assertThat(logs.resolve("controller.log")).content().contains("Unfenced broker 1");
             assertThat(logs)
@@ -115,6 +120,23 @@ class LogFilesIT {
                     .doesNotContain("Unfenced broker");
             assertThat(node.logs()).isDirectoryNotContaining("glob:**/server.log");
             assertThat(node.process().err()).isEmpty();
+        }
+    }
+
+    @Test
+    void appliesLog4j1FileWithOnlyARootLogger() throws Exception {
+        try (Node node = Node.create("log-configuration-root", Map.of())) {
+            Path file = node.directory().resolve("log4j.properties");
+            Files.writeString(
+                    file,
+                    LOG4J_1.substring(0, LOG4J_1.indexOf("log4j.logger."))
+                            .replace("WARN", "DEBUG"));
+            node.format(Node.Kind.ODRADEK)
+                    .environment("KAFKA_LOG4J_OPTS", "-Dlog4j.configuration=file:" + file)
+                    .start(Node.Kind.ODRADEK);
+            node.stop();
+
+            assertThat(lines(node, "all.log")).anyMatch(line -> line.startsWith("DEBUG|"));
         }
     }
 

@@ -10,6 +10,7 @@ import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.ImageDelta;
 import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.metadata.ScramMechanism;
 import dev.odradek.metadata.TopicChange;
 import dev.odradek.metadata.TopicImage;
 import java.util.ArrayList;
@@ -25,12 +26,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Logs metadata changes for the operator: topics, configs, and the leaders and ISRs of this node's
-/// partitions. The initial image is not logged.
+/// partitions. Of the initial image, only SCRAM users are logged.
 @OwnedBy("the metadata queue")
 public final class MetadataChangeLogger implements MetadataPublisher.Subscriber {
     private static final int NAMES_MAX = 5;
 
     private final int nodeId;
+    private final Logger log;
+    private final RateLimitedLog users;
     private final RateLimitedLog topics;
     private final RateLimitedLog settings;
     private final RateLimitedLog leaders;
@@ -49,6 +52,8 @@ public final class MetadataChangeLogger implements MetadataPublisher.Subscriber 
     /// @param states the state change logger, which receives leader changes
     MetadataChangeLogger(int nodeId, TaskQueue queue, Logger log, Logger states) {
         this.nodeId = nodeId;
+        this.log = log;
+        this.users = RateLimitedLog.forBursts(log, queue::schedule, "new SCRAM credentials");
         this.topics =
                 RateLimitedLog.forBursts(
                         log, queue::schedule, "created, deleted or expanded topics");
@@ -59,13 +64,13 @@ public final class MetadataChangeLogger implements MetadataPublisher.Subscriber 
 
     @Override
     public void onImage(ImageDelta delta, ClusterImage image) {
+        onCredentials(delta);
         if (!isStarted) {
             isStarted = true;
             return;
         }
-        delta.topics()
-                .deleted()
-                .forEach(deleted -> topics.info(() -> "Deleted topic " + deleted.name()));
+        // A deletion destroys data, so it is never reduced to a count.
+        delta.topics().deleted().forEach(deleted -> log.info("Deleted topic " + deleted.name()));
         delta.topics().changed().forEach(change -> onTopic(change, image));
         onPartitions(delta.topics().changed());
         for (ConfigResource resource : delta.configs().keySet()) {
@@ -76,6 +81,23 @@ public final class MetadataChangeLogger implements MetadataPublisher.Subscriber 
                         image.configs().of(resource));
             }
         }
+    }
+
+    /// Uses Kafka's wording, because kafka-python's test fixture waits for it.
+    private void onCredentials(ImageDelta delta) {
+        delta.scram()
+                .forEach((key, credential) -> {
+                    ScramMechanism mechanism = ScramMechanism.of(key.mechanism());
+                    if (mechanism != null
+                            && credential.isPresent()
+                            && !delta.before().scram().containsKey(key)) {
+                        users.info(() ->
+                                "Replayed UserScramCredentialRecord creating new entry for %s with mechanism %s."
+                                        .formatted(
+                                                LogText.line(key.user()),
+                                                mechanism.mechanismName()));
+                    }
+                });
     }
 
     /// Whether the resource is a topic that was just created or deleted, which is logged

@@ -16,6 +16,7 @@ import dev.odradek.wire.metadata.PartitionChangeRecord;
 import dev.odradek.wire.metadata.PartitionRecord;
 import dev.odradek.wire.metadata.RemoveTopicRecord;
 import dev.odradek.wire.metadata.TopicRecord;
+import dev.odradek.wire.metadata.UserScramCredentialRecord;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.IntStream;
@@ -72,6 +73,27 @@ class MetadataChangeLoggerTest {
                 .containsExactly("log: Increased the partition count of topic orders from 2 to 3");
         assertThat(apply(new RemoveTopicRecord().topicId(ORDERS)))
                 .containsExactly("log: Deleted topic orders");
+    }
+
+    @Test
+    void logsEveryDeletionOfABurst() {
+        apply();
+        for (int i = 0; i < 30; i++) {
+            apply(topic());
+            assertThat(apply(new RemoveTopicRecord().topicId(ORDERS)))
+                    .containsExactly("log: Deleted topic orders");
+        }
+    }
+
+    @Test
+    void logsNewScramUsersAlsoInInitialImage() {
+        var credential = new UserScramCredentialRecord().name("alice").mechanism((byte) 1);
+
+        assertThat(apply(credential))
+                .containsExactly(
+                        "log: Replayed UserScramCredentialRecord creating new entry for alice"
+                                + " with mechanism SCRAM-SHA-256.");
+        assertThat(apply(credential.iterations(8_192))).isEmpty();
     }
 
     @Test

@@ -95,6 +95,7 @@ public final class KafkaLoggers {
                                     LogNames.REQUESTS,
                                     "kafka.network.RequestChannel$",
                                     "org.apache.kafka.network.RequestChannel"),
+                            alias(LogNames.STARTUP, LogNames.STARTUP),
                             alias(LogNames.STATE_CHANGES, LogNames.STATE_CHANGES)));
 
     private KafkaLoggers() {}

@@ -36,6 +36,8 @@ public final class NodeLog {
                     Level.WARNING,
                     "dev.odradek",
                     Level.INFO,
+                    LogNames.STARTUP,
+                    Level.INFO,
                     LogNames.STATE_CHANGES,
                     Level.INFO,
                     LogNames.AUTHORIZER,

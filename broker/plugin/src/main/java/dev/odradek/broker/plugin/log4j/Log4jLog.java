@@ -46,7 +46,7 @@ final class Log4jLog implements ConfiguredLog {
 
     @Override
     public Map<String, String> levels() {
-        Map<String, LoggerConfig> configured = context.getConfiguration().getLoggers();
+        Map<String, LoggerConfig> configured = loggersOf(context.getConfiguration());
         var levels = new TreeMap<String, String>();
         configured.forEach((name, logger) -> levels.put(name, standard(logger.getLevel())));
         for (String odradekName : KafkaLoggers.mappedLoggers()) {
@@ -58,6 +58,14 @@ final class Log4jLog implements ConfiguredLog {
             }
         }
         return levels;
+    }
+
+    /// Returns the configured loggers by name, including the root logger, which a log4j 1
+    /// configuration does not list.
+    static Map<String, LoggerConfig> loggersOf(Configuration configuration) {
+        var loggers = new TreeMap<>(configuration.getLoggers());
+        loggers.put("", configuration.getRootLogger());
+        return loggers;
     }
 
     private static String standard(Level level) {

@@ -49,7 +49,7 @@ public final class Log4jOpener implements ConfiguredLog.Opener {
     /// Whether log4j fell back to its default configuration, which writes only errors, to standard
     /// output.
     private static boolean isFallback(Configuration configuration) {
-        return configuration.getLoggers().values().stream()
+        return Log4jLog.loggersOf(configuration).values().stream()
                 .flatMap(logger -> logger.getAppenders().keySet().stream())
                 .allMatch(appender -> appender.startsWith(DEFAULT_APPENDER_PREFIX));
     }
