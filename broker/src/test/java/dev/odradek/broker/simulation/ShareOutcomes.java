@@ -1,6 +1,7 @@
 package dev.odradek.broker.simulation;
 
 import dev.odradek.broker.share.DeadLetterHistory;
+import dev.odradek.sim.Exemption;
 import dev.odradek.sim.ViolationException;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -88,6 +89,13 @@ final class ShareOutcomes {
                 name,
                 offset,
                 deliveries);
+        ViolationException.check(
+                !isMarker(offset)
+                        || Exemption.DELETED_BEFORE_DEAD_LETTER.appliesIf(mayBeDeleted(offset)),
+                DeadLetterHistory.NO_GAP,
+                "%s: the transaction marker at offset %d is in the dead-letter topic",
+                name,
+                offset);
         deadLetters.add(offset);
         open.remove(offset);
     }

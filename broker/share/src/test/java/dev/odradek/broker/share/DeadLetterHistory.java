@@ -20,6 +20,10 @@ public final class DeadLetterHistory {
     public static final NamedInvariant NOT_ACCEPTED =
             NamedInvariant.of("AcceptedNeverDeadLettered");
 
+    /// Neither a transaction marker nor an offset that was compacted before its delivery has a
+    /// dead-letter record.
+    public static final NamedInvariant NO_GAP = NamedInvariant.of("NoDeadLetterForGap");
+
     /// A record reaches the dead-letter topic only after ARCHIVING was stored for it.
     static final NamedInvariant STORED_FIRST = NamedInvariant.of("ArchivingStoredFirst");
 

@@ -9,6 +9,7 @@ import static dev.odradek.sim.planted.PlantedBug.bug;
 
 import dev.odradek.broker.config.ShareFetchConfig;
 import dev.odradek.broker.share.ShareHistory.ShareInvariant;
+import dev.odradek.broker.share.deadletter.DeadLetterChainSchedule;
 import dev.odradek.broker.share.deadletter.DeadLetterRoute.Destination;
 import dev.odradek.broker.share.deadletter.DeadLetterTopics;
 import dev.odradek.groups.sharestate.ShareStates;
@@ -21,8 +22,10 @@ import io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Bugs in share partitions, for [ShareGroupSchedule].
+/// Bugs in share partitions, for [ShareGroupSchedule] and [DeadLetterChainSchedule].
 public final class PlantedSharePartitionBugs {
+    private static final String FILLER = "broker.share.deadletter.DeadLetterBatch$Filler";
+
     static final List<PlantedBug> ALL =
             List.of(
                     bug(46, "HANDED_OUT_WHILE_IT_IS_HELD")
@@ -112,6 +115,21 @@ public final class PlantedSharePartitionBugs {
                                             "usesDeadLetterTopic",
                                             "broker.share.PlantedSharePartitionBugs#alwaysEnabled"))
                             .foundBy(DeadLetterHistory.VERSION_KEPT, 2, BUILD));
+
+    static final List<PlantedBug> IN_CHAINS =
+            List.of(
+                    bug(46, "DEAD_LETTER_FOR_GAP")
+                            .describedAs("compacted offsets and markers get dead-letter records")
+                            .plantedBy(dropCall(FILLER, "add", "isGap"))
+                            .foundBy(DeadLetterHistory.NO_GAP, 1, BUILD),
+                    bug(46, "DEAD_LETTER_FOR_ITSELF")
+                            .describedAs("a group writes to the dead-letter topic that it consumes")
+                            .plantedBy(dropCall(FILLER, "isLoop", "equals"))
+                            .foundBy(DeadLetterChainSchedule.NO_LOOP, 1, BUILD),
+                    bug(46, "DEAD_LETTER_TRAIL_LOST")
+                            .describedAs("records circle through three or more dead-letter topics")
+                            .plantedBy(dropCall(FILLER, "add", "addAll"))
+                            .foundBy(DeadLetterChainSchedule.NO_LOOP, 1, BUILD));
 
     /// Replaces [DeadLetterTopics#produce] and reports every result as a success.
     public static void ignoreError(

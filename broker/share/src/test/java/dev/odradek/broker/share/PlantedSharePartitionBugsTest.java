@@ -1,5 +1,6 @@
 package dev.odradek.broker.share;
 
+import dev.odradek.broker.share.deadletter.DeadLetterChainSchedule;
 import dev.odradek.sim.planted.PlantedBugSuite;
 import dev.odradek.sim.planted.Simulation;
 import java.io.IOException;
@@ -16,7 +17,11 @@ class PlantedSharePartitionBugsTest extends PlantedBugSuite {
                 new Simulation(
                         PlantedSharePartitionBugsTest::runSchedule,
                         SEEDS_MAX,
-                        PlantedSharePartitionBugs.ALL));
+                        PlantedSharePartitionBugs.ALL),
+                new Simulation(
+                        seed -> new DeadLetterChainSchedule(seed).run(),
+                        SEEDS_MAX,
+                        PlantedSharePartitionBugs.IN_CHAINS));
     }
 
     /// The suite deletes the temporary directory of the JVM that runs this method.

@@ -1,6 +1,7 @@
 package dev.odradek.broker.share.deadletter;
 
 import dev.odradek.base.task.QueueClosedException;
+import dev.odradek.broker.config.TopicConfig;
 import dev.odradek.broker.config.table.TopicSettings;
 import dev.odradek.broker.node.ControllerClient;
 import dev.odradek.broker.node.NodeContext;
@@ -62,6 +63,12 @@ public final class ClusterDeadLetterTopics implements DeadLetterTopics {
     @Override
     public DeadLetterRoute route(String groupId, int sourcePartition) {
         return DeadLetterRoute.find(node.image(), node.live().current(), groupId, sourcePartition);
+    }
+
+    @Override
+    public boolean isDeadLetterTopic(String topic) {
+        return TopicConfig.of(node.live().current(), node.image().configs().ofTopic(topic))
+                .get(TopicSettings.DLQ_GROUP_ENABLE);
     }
 
     @Override

@@ -133,16 +133,18 @@ final class DeadLetterJob {
             return;
         }
         var slot = new Slot(destination.leaderId());
-        var limits =
-                new DeadLetterBatch.Limits(
+        var target =
+                new DeadLetterBatch.Target(
+                        destination.partition().topic(),
                         destination.batchBytesMax(),
                         omitsCopy ? 1 : recordsMax,
-                        destination.copiesRecords() && !omitsCopy);
+                        destination.copiesRecords() && !omitsCopy,
+                        context.topics().isDeadLetterTopic(source.topic()));
         List<DeadLetterRange> ranges = List.copyOf(remaining);
         try {
             context.workers()
                     .of(source.partition())
-                    .execute(() -> buildAndSend(destination, ranges, limits, slot));
+                    .execute(() -> buildAndSend(destination, ranges, target, slot));
         } catch (QueueClosedException e) {
             // The node is shutting down, and the next leader takes over.
             slot.end(() -> {});
@@ -153,7 +155,7 @@ final class DeadLetterJob {
     private void buildAndSend(
             Destination destination,
             List<DeadLetterRange> ranges,
-            DeadLetterBatch.Limits limits,
+            DeadLetterBatch.Target target,
             Slot slot) {
         if (slot.hasEnded) {
             return;
@@ -161,7 +163,7 @@ final class DeadLetterJob {
         try {
             var batch =
                     DeadLetterBatch.build(
-                            source, ranges, limits, context.clock().wallMs() + clockCorrectionMs);
+                            source, ranges, target, context.clock().wallMs() + clockCorrectionMs);
             if (!source.isActive().getAsBoolean()) {
                 // The log may have been truncated during the read.
                 slot.end(() -> {});
@@ -172,14 +174,14 @@ final class DeadLetterJob {
                 return;
             }
             int sizeBytes = batch.bytes().readableBytes();
-            if (sizeBytes > limits.bytesMax()) {
+            if (sizeBytes > target.bytesMax()) {
                 // The leader would not even respond to a request above its own size limit.
                 String problem =
                         "The batch has %d bytes, but max.message.bytes of topic %s is %d"
                                 .formatted(
                                         sizeBytes,
                                         destination.partition().topic(),
-                                        limits.bytesMax());
+                                        target.bytesMax());
                 slot.end(() -> onRejected(batch, problem));
                 return;
             }
@@ -237,7 +239,18 @@ final class DeadLetterJob {
     }
 
     private void continueAfter(DeadLetterBatch batch) {
-        take(batch.offsetCount());
+        List<DeadLetterRange> done = take(batch.offsetCount());
+        if (batch.loopCount() > 0) {
+            meters.failures().mark(1);
+            context.log()
+                    .warn(
+                            "loop " + source.groupId(),
+                            () ->
+                                    ("Stopped a dead-letter loop: %d records among offsets %s of %s have been in the"
+                                                    + " group's dead-letter topic before, and are archived without"
+                                                    + " dead-letter records. Give the group a dead-letter topic of its own")
+                                            .formatted(batch.loopCount(), done, source));
+        }
         attempt();
     }
 

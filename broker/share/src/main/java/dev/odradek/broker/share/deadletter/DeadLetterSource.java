@@ -8,6 +8,10 @@ import java.util.function.BooleanSupplier;
 ///
 /// @param isActive whether this broker is still responsible for it; called on any thread
 public record DeadLetterSource(String groupId, Partition partition, BooleanSupplier isActive) {
+    String topic() {
+        return partition.topicPartition().topic();
+    }
+
     @Override
     public String toString() {
         return partition.topicPartition() + " for share group " + LogText.line(groupId);

@@ -15,6 +15,9 @@ public interface DeadLetterTopics {
     /// Returns the current route for one partition of a topic that a group consumes.
     DeadLetterRoute route(String groupId, int sourcePartition);
 
+    /// Whether groups may write dead-letter records to a topic.
+    boolean isDeadLetterTopic(String topic);
+
     /// Creates a dead-letter topic.
     void create(String topic, Callback callback);
 

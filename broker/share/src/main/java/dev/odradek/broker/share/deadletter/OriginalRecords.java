@@ -48,6 +48,8 @@ final class OriginalRecords implements AutoCloseable {
     /// Whether the most recent read returned a batch that could be decoded so far.
     private boolean isIntact;
 
+    private boolean isControl;
+
     OriginalRecords(DeadLetterSource source) {
         MessageConfig limits = source.partition().log().config().messages();
         this.source = source;
@@ -90,7 +92,13 @@ final class OriginalRecords implements AutoCloseable {
         return find(offset) == null && isIntact;
     }
 
+    /// Whether the log shows that an offset is a transaction marker.
+    boolean isMarker(long offset) throws IOException {
+        return isGap(offset) && isControl && offset == readUntil;
+    }
+
     private void read(long offset) throws IOException {
+        isControl = false;
         isIntact = false;
         cursorOffset = EXHAUSTED;
         readUntil = offset;
@@ -150,6 +158,7 @@ final class OriginalRecords implements AutoCloseable {
             LegacyBatches.upConvert(batch, decompressedBytesMax, converted);
             cursor.open(new RecordBatchView().wrap(converted, 0));
         } else if (batch.isControl()) {
+            isControl = true;
             return;
         } else {
             cursor.open(batch);

@@ -13,6 +13,7 @@ import dev.odradek.broker.share.deadletter.DeadLetterRange.Cause;
 import dev.odradek.broker.share.deadletter.FakeDeadLetterTopics.Letter;
 import dev.odradek.log.AppendOutcome;
 import dev.odradek.log.producer.AppendOrigin;
+import dev.odradek.sim.Seeds;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import dev.odradek.wire.ErrorCode;
@@ -20,6 +21,8 @@ import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.compress.Codec;
 import dev.odradek.wire.compress.Compression;
 import dev.odradek.wire.record.BatchLayout;
+import dev.odradek.wire.record.ControlRecords;
+import dev.odradek.wire.record.EndTxnMarker;
 import dev.odradek.wire.record.RecordBatchBuilder;
 import dev.odradek.wire.record.RecordBatchView;
 import io.netty.buffer.ByteBuf;
@@ -202,6 +205,40 @@ class DeadLetterWriterTest {
 
         assertThat(topics.offsets()).containsExactly(0L, 4L, 6L);
         assertThat(completions).isEqualTo(2);
+    }
+
+    @Test
+    void writesNothingForRejectedMarker() {
+        append("a");
+        partition.append(
+                ControlRecords.markerBatch(7, (short) 0, 1_000, new EndTxnMarker(true, 0)),
+                AppendOrigin.COORDINATOR,
+                true);
+        append("c");
+
+        write(rejected(0, 2));
+
+        assertThat(topics.offsets()).containsExactly(0L, 2L);
+    }
+
+    @Test
+    void reportsGroupThatConsumesItsOwnDeadLetterTopic() {
+        topics.route =
+                new DeadLetterRoute.Destination(
+                        partition.topicPartition(), TestLogs.TOPIC_ID, 1, 10_000, true);
+        append("a", "b");
+
+        write(rejected(0, 1));
+
+        assertThat(topics.stored).isEmpty();
+        assertThat(completions).isOne();
+        assertThat(meters().failures().count()).isOne();
+        assertThat(log.lines()).singleElement().asString().contains("dead-letter loop", "[0-1]");
+    }
+
+    @Test
+    void invariantsHoldForRandomChains() {
+        Seeds.forEach(20, seed -> new DeadLetterChainSchedule(seed).run());
     }
 
     @Test

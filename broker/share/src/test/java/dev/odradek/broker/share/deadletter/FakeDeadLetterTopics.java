@@ -94,6 +94,11 @@ public final class FakeDeadLetterTopics implements DeadLetterTopics {
     }
 
     @Override
+    public boolean isDeadLetterTopic(String topic) {
+        return topic.startsWith("dlq.");
+    }
+
+    @Override
     public void create(String topic, Callback callback) {
         controller.accept(topic, callback);
     }
