@@ -136,7 +136,7 @@ final class Server {
                         core.connections(),
                         core.authentication(),
                         authorizer.authorization());
-        var quotas = new QuotasPart(node, plugins);
+        var quotas = new QuotasPart(node, authorizer.authorization(), plugins);
         this.controller =
                 config.isController() ? new ControllerServer(node, quotas.quotas(), plugins) : null;
         ControllerChannels channels =

@@ -34,12 +34,35 @@ public final class RateLimiter {
         return Math.min(ms, NANOS_MAX / NANOS_PER_MS) * NANOS_PER_MS;
     }
 
-    /// Counts `amount` even if it exceeds the rate.
+    /// Counts `amount` even if it exceeds the rate. A negative amount is a refund.
     ///
     /// @param perSecond the current rate limit
     /// @param nowNanos [Clock#nanoTime]
     public void count(double amount, double perSecond, long nowNanos) {
         var _ = countWithin(Long.MAX_VALUE, nanos(amount, perSecond), nowNanos);
+    }
+
+    /// Counts `amount`, however large, if the debt is at most `debtMs`, and returns whether it did.
+    public boolean countIfDebtAtMost(long debtMs, double amount, double perSecond, long nowNanos) {
+        long costNanos = nanos(amount, perSecond);
+        return countWithin(nanos(debtMs) + costNanos, costNanos, nowNanos);
+    }
+
+    /// Converts the amount that is not paid off yet to a new rate.
+    ///
+    /// @param debtMs the debt beyond which a lower rate does not prolong the wait
+    public void changeRate(double fromPerSecond, double toPerSecond, long debtMs, long nowNanos) {
+        paidOffNanos.updateAndGet(paidOff -> {
+            long aheadNanos = aheadNanos(paidOff, nowNanos);
+            double amount = (aheadNanos + burstNanos) / NANOS_PER_SECOND * fromPerSecond;
+            long aheadNanosMax = Math.max(aheadNanos, Math.min(nanos(debtMs), debtNanosMax));
+            return nowNanos + Math.min(nanos(amount, toPerSecond) - burstNanos, aheadNanosMax);
+        });
+    }
+
+    /// Forgets everything that was counted.
+    public void reset() {
+        paidOffNanos.set(NOTHING_COUNTED);
     }
 
     /// Counts `amount` if the rate allows it now, and returns whether it did.

@@ -3,6 +3,7 @@ package dev.odradek.broker.simulation;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.CloseReason;
 import dev.odradek.broker.dispatch.ConnectionState;
+import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.OutgoingResponse;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.pipeline.PendingResponse;
@@ -16,6 +17,7 @@ import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /// The invariants of the request pipeline, checked on every connection of every node.
 final class PipelineChecks implements PipelineObserver<PipelineChecks.Request> {
@@ -30,6 +32,9 @@ final class PipelineChecks implements PipelineObserver<PipelineChecks.Request> {
     /// No request of an open connection starts within the throttle time of an earlier response.
     static final NamedInvariant THROTTLED_CLIENTS_WAIT = NamedInvariant.of("ThrottledClientsWait");
 
+    /// No client quota applies to a request between brokers.
+    static final NamedInvariant BROKERS_NOT_THROTTLED = NamedInvariant.of("BrokersNotThrottled");
+
     static final NamedInvariant OUTSTANDING_BOUNDED =
             NamedInvariant.of("OutstandingRequestsBounded");
 
@@ -39,6 +44,10 @@ final class PipelineChecks implements PipelineObserver<PipelineChecks.Request> {
     /// A client that has kept up with its responses may disconnect after its last request, as a
     /// producer with acks=0 does.
     static final NamedInvariant RECEIVED_REQUESTS_READ = NamedInvariant.of("ReceivedRequestsRead");
+
+    /// Simulated clients have the number 0. The clients of the remote log metadata, to which quotas
+    /// apply as in Kafka, do not end with a number.
+    private static final Pattern BROKER_CLIENT_ID = Pattern.compile(".*-[1-9][0-9]*");
 
     private static final int CORRELATION_ID_AT = 2 * Short.BYTES;
 
@@ -71,6 +80,7 @@ final class PipelineChecks implements PipelineObserver<PipelineChecks.Request> {
     final class Request extends PendingResponse {
         private final ByteBuf frame;
         private final int correlationId;
+        private String clientId = "";
 
         private Request(
                 RequestPipeline<Request> pipeline,
@@ -85,6 +95,7 @@ final class PipelineChecks implements PipelineObserver<PipelineChecks.Request> {
         @Override
         public void onRequestStart(RequestContext context, Message request) {
             if (!context.connection().isForwarded()) {
+                clientId = context.clientId();
                 checkStart(this);
                 frames.hold(this, frame, request);
             }
@@ -146,6 +157,11 @@ final class PipelineChecks implements PipelineObserver<PipelineChecks.Request> {
                 respondedNanos + TimeUnit.MILLISECONDS.toNanos(response.body().throttleTimeMs());
         if (untilNanos - throttledUntilNanos > 0) {
             throttledUntilNanos = untilNanos;
+        }
+        if (response.body().throttleTimeMs() > 0
+                && connection.role() == ListenerRole.BROKER
+                && BROKER_CLIENT_ID.matcher(request.clientId).matches()) {
+            report(BROKERS_NOT_THROTTLED, request + " of " + request.clientId + " is throttled");
         }
         onEncoded.accept(response);
     }

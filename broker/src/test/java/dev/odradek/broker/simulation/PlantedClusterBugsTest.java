@@ -37,6 +37,12 @@ class PlantedClusterBugsTest extends PlantedBugSuite {
                         Trait.CALM),
                 cluster(Preset.UPGRADES, PlantedUpgradeBugs.ALL),
                 cluster(Preset.PIPELINE, PlantedPipelineBugs.ALL),
+                cluster(
+                        Preset.ALL,
+                        PlantedPipelineBugs.WITH_DEAD_LETTERS,
+                        Trait.QUOTAS,
+                        Trait.SHARE_GROUPS,
+                        Trait.DEAD_LETTERS),
                 cluster(Preset.SLOW, PlantedSlowBugs.ALL),
                 cluster(Preset.SLOW, PlantedSlowBugs.WITH_ONE_REPLICA, Trait.ONE_REPLICA),
                 cluster(Preset.COMPACTION, PlantedCompactionBugs.ALL),

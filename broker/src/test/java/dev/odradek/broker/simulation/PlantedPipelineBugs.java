@@ -70,14 +70,23 @@ final class PlantedPipelineBugs {
                             .plantedBy(dropCall(PIPELINE, "throttle", "hold"))
                             .foundBy(PipelineChecks.THROTTLED_CLIENTS_WAIT, 1, BUILD),
                     bug(119, "QUOTA_CHANGE_RESETS_USAGE")
-                            .describedAs("A change of any quota gives all clients a new burst")
+                            .describedAs("A changed limit gives its clients a new burst")
                             .plantedBy(
                                     replaceCall(
-                                            "broker.security.quota.QuotaUsageTracker",
-                                            "evictIdle",
-                                            "isIdle",
-                                            PLANTED + "alwaysIdle"))
-                            .foundBy(ProduceRateProbe.PRODUCE_QUOTA_HOLDS, 1, LONG),
+                                            "broker.security.quota.QuotaUsage",
+                                            "changeLimit",
+                                            "changeRate",
+                                            PLANTED + "resetUsage"))
+                            .foundBy(ProduceRateProbe.PRODUCE_QUOTA_HOLDS, 3, LONG),
+                    bug(119, "EVERY_FETCH_ADMITTED")
+                            .describedAs(
+                                    "Each new consumer gets a batch although the quota is exhausted")
+                            .plantedBy(
+                                    dropCall(
+                                            "broker.security.quota.ClientQuotas",
+                                            "begin",
+                                            "beginFetch"))
+                            .foundBy(FetchRateProbe.FETCH_QUOTA_HOLDS, 1, LONG),
                     bug(119, "THROTTLED_REQUESTS_DISCARDED")
                             .describedAs(
                                     "The last requests of a throttled client are lost when it disconnects")
@@ -88,6 +97,17 @@ final class PlantedPipelineBugs {
                                             "lift",
                                             PLANTED + "liftUnlessThrottled"))
                             .foundBy(PipelineChecks.RECEIVED_REQUESTS_READ, 1, LONG));
+
+    static final List<PlantedBug> WITH_DEAD_LETTERS =
+            List.of(
+                    bug(119, "BROKER_THROTTLED_AS_CLIENT")
+                            .describedAs("Dead-letter records count toward a client quota")
+                            .plantedBy(
+                                    dropCall(
+                                            "broker.security.quota.InterNodeTraffic",
+                                            "includes",
+                                            "claimsToBeBroker"))
+                            .foundBy(PipelineChecks.BROKERS_NOT_THROTTLED, 31, LONG));
 
     private PlantedPipelineBugs() {}
 }

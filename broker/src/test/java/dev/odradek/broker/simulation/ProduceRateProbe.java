@@ -4,10 +4,10 @@ import dev.odradek.base.time.Clock;
 import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 
-/// Produces one request at a time, as fast as the broker responds, under a quota that never
-/// changes.
+/// Produces one request at a time, as fast as the broker responds, under a quota of at most
+/// [#BYTES_PER_SECOND].
 final class ProduceRateProbe {
-    /// A client gets no more than its quota and one burst, however the quotas of others change.
+    /// A client gets no more than its quota and one burst, however often quotas change.
     static final NamedInvariant PRODUCE_QUOTA_HOLDS = NamedInvariant.of("ProduceQuotaHolds");
 
     static final String CLIENT_ID = "steady-0";

@@ -1,5 +1,6 @@
 package dev.odradek.broker.simulation;
 
+import dev.odradek.broker.peer.ChannelNames;
 import dev.odradek.broker.peer.PeerOutcome;
 import dev.odradek.broker.pipeline.RequestBudget;
 import dev.odradek.broker.pipeline.RequestPipeline;
@@ -12,6 +13,7 @@ import dev.odradek.wire.message.AlterClientQuotasRequest;
 import dev.odradek.wire.message.AlterClientQuotasResponse;
 import dev.odradek.wire.message.Apis;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -19,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Sets, changes and removes quotas of all kinds, while greedy clients send bursts that exceed them
 /// and the limits of the pipeline. In half of the runs, default quotas also throttle the clients of
-/// all other workloads. [PipelineChecks] and [ProduceRateProbe] have the invariants.
+/// all other workloads. [PipelineChecks], [ProduceRateProbe] and [FetchRateProbe] have the
+/// invariants.
 final class QuotaWorkload implements Workload {
     private static final long GAP_MS_MAX = 2_000;
     private static final long SESSION_MS = 5_000;
@@ -28,13 +31,7 @@ final class QuotaWorkload implements Workload {
     private static final int BURST_MAX = 12;
     private static final int FETCH_BYTES_MAX = 4_000;
     private static final int FETCH_WAIT_MS_MAX = 500;
-    private static final QuotaEntity DEFAULT =
-            new QuotaEntity(List.of(new QuotaEntity.Part(QuotaEntity.CLIENT_ID, null)));
-    private static final QuotaEntity PROBED =
-            new QuotaEntity(
-                    List.of(
-                            new QuotaEntity.Part(
-                                    QuotaEntity.CLIENT_ID, ProduceRateProbe.CLIENT_ID)));
+    private static final QuotaEntity DEFAULT = entity(null);
 
     private final SimCluster cluster;
     private final SplittableRandom random;
@@ -62,16 +59,38 @@ final class QuotaWorkload implements Workload {
     @Override
     public void begin() {
         admin.createTopic(GreedyRequests.PARTITION.topic(), 1);
-        alter(
-                ProduceRateProbe.CLIENT_ID,
-                DrawnQuota.PRODUCE,
-                (double) ProduceRateProbe.BYTES_PER_SECOND);
+        changeProbedQuotas();
+        limitBrokers();
         for (DrawnQuota quota : DrawnQuota.values()) {
             alter(quota.clientId(), quota, quota.draw(random));
         }
         repeat(GAP_MS_MAX, this::changeQuota);
         repeat(GAP_MS_MAX, this::sendBurst);
-        repeat(2 * SESSION_MS, this::probeRate);
+        repeat(SESSION_MS, this::changeProbedQuotas);
+        repeat(2 * SESSION_MS, this::probeProduceRate);
+        repeat(2 * SESSION_MS, this::probeFetchRate);
+    }
+
+    /// @param clientId null for the default
+    private static QuotaEntity entity(@Nullable String clientId) {
+        return new QuotaEntity(List.of(new QuotaEntity.Part(QuotaEntity.CLIENT_ID, clientId)));
+    }
+
+    private void changeProbedQuotas() {
+        double less = random.nextInt(5);
+        alter(
+                ProduceRateProbe.CLIENT_ID,
+                DrawnQuota.PRODUCE,
+                ProduceRateProbe.BYTES_PER_SECOND - less);
+        alter(FetchRateProbe.CLIENT_ID, DrawnQuota.FETCH, FetchRateProbe.BYTES_PER_SECOND - less);
+    }
+
+    /// Sets quotas that any record between brokers would exceed.
+    private void limitBrokers() {
+        for (int id : cluster.setup.initialBrokerIds()) {
+            alter(ChannelNames.DEAD_LETTERS + "-" + id, DrawnQuota.PRODUCE, 1.0);
+            alter(ChannelNames.REPLICA_FETCHER + "-" + id, DrawnQuota.FETCH, 1.0);
+        }
     }
 
     private void repeat(long gapMsMax, Runnable action) {
@@ -133,13 +152,34 @@ final class QuotaWorkload implements Workload {
                 });
     }
 
-    private void probeRate() {
+    private static boolean knowsQuota(ClusterNode broker, String clientId) {
+        return broker.image().clientQuotas().containsKey(entity(clientId));
+    }
+
+    private void probeFetchRate() {
+        ClusterNode leader = leader();
+        var opened = new ArrayList<RawConnection>();
+        for (int i = 0; i < FetchRateProbe.CONSUMERS; i++) {
+            connect(
+                    leader,
+                    FetchRateProbe.CLIENT_ID,
+                    connection -> {
+                        opened.add(connection);
+                        if (opened.size() == FetchRateProbe.CONSUMERS
+                                && knowsQuota(leader, FetchRateProbe.CLIENT_ID)) {
+                            new FetchRateProbe(client, random).fetch(opened);
+                        }
+                    });
+        }
+    }
+
+    private void probeProduceRate() {
         ClusterNode broker = anyBroker();
         connect(
                 broker,
                 ProduceRateProbe.CLIENT_ID,
                 connection -> {
-                    if (broker.image().clientQuotas().containsKey(PROBED)) {
+                    if (knowsQuota(broker, ProduceRateProbe.CLIENT_ID)) {
                         new ProduceRateProbe(client, connection).send();
                     }
                 });

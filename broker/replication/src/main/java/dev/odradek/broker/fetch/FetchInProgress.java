@@ -267,21 +267,32 @@ final class FetchInProgress implements PartitionListener {
                 isReadOffloaded = false;
                 wake();
             });
-        } else if (reads.isRemote()
-                ? canCompleteRemote(reads)
-                : isOverTime() || canComplete(reads)) {
-            FetchResponse response = context.buildResponse(reads.reads(), params.bound());
-            if (response.errorCode() == 0) {
-                context.countFetch();
-                meters.onResponse(reads.reads(), params.fetcher());
-            }
-            finish(response);
+        } else if (reads.isDenied()
+                || (reads.isRemote()
+                        ? canCompleteRemote(reads)
+                        : isOverTime() || canComplete(reads))) {
+            respond(reads);
         } else {
             park(reads.reads(), reads.bytes());
             if (reads.isRemote()) {
                 awaitRemote(RemoteWaits.of(reads.reads()));
             }
         }
+    }
+
+    private void respond(PartitionReads reads) {
+        if (!params.admission().tryCharge(reads.bytes())) {
+            // Other fetches have used up the quota during this pass. The next one reads no records.
+            reads.release();
+            read();
+            return;
+        }
+        FetchResponse response = context.buildResponse(reads.reads(), params.bound());
+        if (response.errorCode() == 0) {
+            context.countFetch();
+            meters.onResponse(reads.reads(), params.fetcher());
+        }
+        finish(response);
     }
 
     private boolean isOverTime() {

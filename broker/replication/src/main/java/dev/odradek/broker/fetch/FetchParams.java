@@ -1,5 +1,6 @@
 package dev.odradek.broker.fetch;
 
+import dev.odradek.broker.dispatch.FetchAdmission;
 import dev.odradek.broker.dispatch.FetchAuthorization;
 import dev.odradek.log.ReadBound;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @param waitMsMax the maximum wait; 0 for no wait
 /// @param byTopicId whether topics are identified by topic ID
 /// @param authorization authorizes the partitions for the fetcher
+/// @param admission applies the fetcher's quota
 /// @param selection null unless a custom class selects the preferred read replicas
 record FetchParams(
         Fetcher fetcher,
@@ -21,4 +23,5 @@ record FetchParams(
         long waitMsMax,
         boolean byTopicId,
         FetchAuthorization authorization,
+        FetchAdmission admission,
         @Nullable ReplicaSelection selection) {}

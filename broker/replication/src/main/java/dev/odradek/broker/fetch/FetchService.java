@@ -3,6 +3,7 @@ package dev.odradek.broker.fetch;
 import dev.odradek.base.disk.ColdReads;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
+import dev.odradek.broker.dispatch.FetchAdmission;
 import dev.odradek.broker.dispatch.FetchAuthorization;
 import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.broker.partition.ReplicationThrottle;
@@ -70,14 +71,15 @@ public final class FetchService {
         return sessions;
     }
 
-    /// Starts serving a fetch without a custom replica selector.
+    /// Starts serving a fetch without a quota or a custom replica selector.
     public @Nullable Runnable fetch(
             FetchRequest request,
             short version,
             FetchAuthorization authorization,
             TaskQueue loop,
             Consumer<FetchResponse> onResponse) {
-        return fetch(request, version, authorization, null, loop, onResponse);
+        return fetch(
+                request, version, authorization, FetchAdmission.UNLIMITED, null, loop, onResponse);
     }
 
     /// Starts serving a fetch.
@@ -93,6 +95,7 @@ public final class FetchService {
             FetchRequest request,
             short version,
             FetchAuthorization authorization,
+            FetchAdmission admission,
             @Nullable ReplicaSelection selection,
             TaskQueue loop,
             Consumer<FetchResponse> onResponse) {
@@ -128,6 +131,7 @@ public final class FetchService {
                         Math.clamp(request.maxWaitMs(), 0, limits.waitMsMax()),
                         byTopicId,
                         authorization,
+                        admission,
                         selection);
         var fetch =
                 new FetchInProgress(context, params, reader, coldReads, meters, loop, onResponse);

@@ -18,6 +18,7 @@ final class PartitionReads implements Runnable {
     private final PartitionReader reader;
     private final Predicate<Path> isSlow;
     private final boolean omitsPartitions;
+    private final boolean isDenied;
     private final List<PartitionRead> reads;
     private int bytes;
     private boolean isRemote;
@@ -48,6 +49,7 @@ final class PartitionReads implements Runnable {
         this.requested = requested;
         this.omitsPartitions = omitsPartitions;
         this.params = params;
+        this.isDenied = params.admission().isDenied();
         this.reader = reader;
         this.isSlow = isSlow;
         this.reads = new ArrayList<>(requested.size());
@@ -64,9 +66,27 @@ final class PartitionReads implements Runnable {
     public void run() {
         Predicate<Path> isSkipped = this::isSkipped;
         while (!isComplete()) {
-            int remaining = params.bytesMax() - bytes;
-            add(reader.read(requested.get(reads.size()), params, remaining, bytes == 0, isSkipped));
+            add(
+                    reader.read(
+                            requested.get(reads.size()),
+                            params,
+                            remainingBytes(),
+                            needsBatch(),
+                            isSkipped));
         }
+    }
+
+    private int remainingBytes() {
+        return isDenied ? 0 : params.bytesMax() - bytes;
+    }
+
+    private boolean needsBatch() {
+        return !isDenied && bytes == 0;
+    }
+
+    /// Whether the pass reads only offsets and errors, because the fetcher's quota is exhausted.
+    boolean isDenied() {
+        return isDenied;
     }
 
     boolean isComplete() {
@@ -75,7 +95,7 @@ final class PartitionReads implements Runnable {
 
     /// Returns the next read. The pass must not be complete.
     Step next() {
-        return new Step(requested.get(reads.size()), params.bytesMax() - bytes, bytes == 0);
+        return new Step(requested.get(reads.size()), remainingBytes(), needsBatch());
     }
 
     /// The directory of the step's partition. Thread-safe.

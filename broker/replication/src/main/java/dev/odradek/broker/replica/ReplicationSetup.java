@@ -9,11 +9,11 @@ import dev.odradek.broker.node.MembershipPart;
 import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.partition.Partitions;
 import dev.odradek.broker.partition.RemoteTier;
+import dev.odradek.broker.peer.ChannelNames;
 import dev.odradek.broker.peer.VersionCap;
 
 /// Sets up replication from a broker's configuration, including dynamic updates.
 final class ReplicationSetup {
-    private static final String PURPOSE = "replica-fetcher";
 
     private ReplicationSetup() {}
 
@@ -35,7 +35,12 @@ final class ReplicationSetup {
                         node.metadata()::tryBetweenImages,
                         partitions,
                         config.listeners().interBroker(),
-                        address -> node.peers().open(PURPOSE, address, VersionCap.STABLE),
+                        address ->
+                                node.peers()
+                                        .open(
+                                                ChannelNames.REPLICA_FETCHER,
+                                                address,
+                                                VersionCap.STABLE),
                         membership.controller()::alterPartitions,
                         membership::brokerEpoch,
                         remote);

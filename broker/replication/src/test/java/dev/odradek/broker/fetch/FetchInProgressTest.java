@@ -11,6 +11,7 @@ import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.ThreadTasks;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.dispatch.FetchAuthorization;
+import dev.odradek.broker.dispatch.ScriptedAdmission;
 import dev.odradek.broker.partition.BrokerMeters;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
@@ -39,6 +40,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @SuppressWarnings("NullAway.Init") // initialized in open()
 class FetchInProgressTest {
@@ -49,6 +52,7 @@ class FetchInProgressTest {
     private final TaskQueue loop = tasks.queue("loop", 100);
     private final List<FetchResponse> responses = new ArrayList<>();
     private final List<FileChannel> files = new ArrayList<>();
+    private final ScriptedAdmission quota = new ScriptedAdmission();
     private @Nullable Runnable cancel;
     private TestLogs logs;
     private Partition partition;
@@ -131,6 +135,8 @@ class FetchInProgressTest {
                                 request,
                                 VERSION,
                                 FetchAuthorization.ALLOW_ALL,
+                                quota,
+                                null,
                                 loop,
                                 responses::add));
         tasks.runDue();
@@ -177,6 +183,24 @@ class FetchInProgressTest {
         assertThat(bytes(responses.getFirst())).isPositive();
         assertThat(data(responses.getFirst()).highWatermark()).isEqualTo(1);
         assertThat(data(responses.getFirst()).abortedTransactions()).isNull();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"EXHAUSTED", "EXHAUSTED_DURING_READ"})
+    void sessionReturnsRecordsOnceQuotaAllowsThem(ScriptedAdmission.State exhausted) {
+        fetch(requestFor(0).maxWaitMs(0).sessionEpoch(0));
+        FetchRequest incremental = requestFor().sessionId(responses.getLast().sessionId());
+        fetch(incremental.sessionEpoch(1));
+
+        quota.state = exhausted;
+        append("a");
+        tasks.runDue();
+        assertThat(bytes(responses.getLast())).isZero();
+        assertThat(data(responses.getLast()).highWatermark()).isOne();
+
+        quota.state = ScriptedAdmission.State.AVAILABLE;
+        fetch(incremental.sessionEpoch(2));
+        assertThat(bytes(responses.getLast())).isPositive().isEqualTo(quota.chargedBytes);
     }
 
     @Test

@@ -160,6 +160,7 @@ class CustomReplicaSelectorTest {
                             request,
                             VERSION,
                             FetchAuthorization.ALLOW_ALL,
+                            context.fetchAdmission(),
                             selector.begin(context, ""),
                             node.loop,
                             this::onResponse);

@@ -17,13 +17,15 @@ import org.jspecify.annotations.Nullable;
 /// @param connection the connection on which the request arrived
 /// @param authorizedImage the metadata against which the request was authorized; null without an
 ///   authorizer
+/// @param fetchAdmission applies the client's quota to a Fetch or ShareFetch request
 public record RequestContext(
         short apiVersion,
         int correlationId,
         String clientId,
         long receivedNanos,
         ConnectionState connection,
-        @Nullable ClusterImage authorizedImage) {
+        @Nullable ClusterImage authorizedImage,
+        FetchAdmission fetchAdmission) {
 
     /// The context of a request that has not been authorized.
     public RequestContext(
@@ -32,13 +34,40 @@ public record RequestContext(
             String clientId,
             long receivedNanos,
             ConnectionState connection) {
-        this(apiVersion, correlationId, clientId, receivedNanos, connection, null);
+        this(
+                apiVersion,
+                correlationId,
+                clientId,
+                receivedNanos,
+                connection,
+                null,
+                FetchAdmission.UNLIMITED);
     }
 
     /// The context of the same request after it was authorized against `image`.
     public RequestContext authorizedAgainst(ClusterImage image) {
         return new RequestContext(
-                apiVersion, correlationId, clientId, receivedNanos, connection, image);
+                apiVersion,
+                correlationId,
+                clientId,
+                receivedNanos,
+                connection,
+                image,
+                fetchAdmission);
+    }
+
+    /// The context of the same request under a fetch quota.
+    public RequestContext admittedBy(FetchAdmission admission) {
+        return admission.equals(fetchAdmission)
+                ? this
+                : new RequestContext(
+                        apiVersion,
+                        correlationId,
+                        clientId,
+                        receivedNanos,
+                        connection,
+                        authorizedImage,
+                        admission);
     }
 
     /// Returns the metadata image in which a handler must look up topics: the image that the

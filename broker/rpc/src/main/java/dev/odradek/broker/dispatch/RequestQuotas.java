@@ -4,7 +4,7 @@ import dev.odradek.wire.codec.Message;
 import org.jspecify.annotations.Nullable;
 
 /// Enforces client quotas. Sees each request before its handler does and each response before it is
-/// sent, so handlers need not know about quotas.
+/// sent, so handlers need not know about quotas, apart from [FetchAdmission].
 public interface RequestQuotas {
     /// Enforces no quotas.
     RequestQuotas NONE = (_, _, _) -> Charge.NONE;
@@ -28,6 +28,11 @@ public interface RequestQuotas {
                         return 0;
                     }
                 };
+
+        /// Returns the admission that the handler of a fetch must consult.
+        default FetchAdmission fetchAdmission() {
+            return FetchAdmission.UNLIMITED;
+        }
 
         /// Called when the handler has returned, which may be before the response is ready.
         void handled();

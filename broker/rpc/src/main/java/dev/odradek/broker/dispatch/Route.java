@@ -95,7 +95,7 @@ final class Route<Q extends Message, R extends Message> {
         RequestQuotas.Charge charge = quotas.begin(context, request, sizeBytes);
         var responder = new SingleUseResponder<>(this, context, slot, charge);
         try {
-            handler.handle(context, request, responder);
+            handler.handle(context.admittedBy(charge.fetchAdmission()), request, responder);
             charge.handled();
         } catch (MalformedMessageException e) {
             if (responder.tryClaim()) {

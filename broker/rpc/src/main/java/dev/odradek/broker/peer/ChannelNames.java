@@ -15,6 +15,9 @@ public final class ChannelNames {
     /// All other requests to the active controller.
     public static final String FORWARDING = "forwarding";
 
+    /// Fetches and offset lookups of followers.
+    public static final String REPLICA_FETCHER = "replica-fetcher";
+
     /// Transaction markers from coordinators to partition leaders.
     public static final String TRANSACTION_MARKERS = "transaction-markers";
 
@@ -59,6 +62,27 @@ public final class ChannelNames {
     /// Whether a fetch with this client ID comes from the console of this or another node.
     public static boolean isConsoleFetch(String clientId) {
         return clientId.equals(LOCAL_CONSOLE_CLIENT_ID) || clientId.startsWith(CONSOLE_FETCH);
+    }
+
+    /// Whether this is the client ID of a channel between brokers. The remote log metadata is not
+    /// among them, because it has Kafka's client IDs.
+    public static boolean isInterBroker(String clientId) {
+        return switch (clientId.substring(0, Math.max(0, clientId.lastIndexOf('-')))) {
+            case REPLICA_FETCHER,
+                    TRANSACTION_MARKERS,
+                    TRANSACTIONS,
+                    SHARE_STATE,
+                    DEAD_LETTERS,
+                    END_OFFSETS,
+                    CONSUMER_LAG,
+                    LATENCY_PROBE,
+                    LOAD,
+                    CONSOLE,
+                    CONSOLE_USAGE,
+                    CONSOLE_FETCH ->
+                    true;
+            default -> false;
+        };
     }
 
     /// Whether channels with this name connect to controllers, and therefore run on

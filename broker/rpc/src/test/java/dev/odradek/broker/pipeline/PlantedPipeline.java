@@ -15,8 +15,13 @@ public final class PlantedPipeline {
         return true;
     }
 
-    public static boolean alwaysIdle(RateLimiter limiter, long nowNanos) {
-        return true;
+    public static void resetUsage(
+            RateLimiter limiter,
+            double fromPerSecond,
+            double toPerSecond,
+            long debtMs,
+            long nowNanos) {
+        limiter.reset();
     }
 
     static void liftUnlessThrottled(ReadGate gate, ReadGate.Hold hold) {

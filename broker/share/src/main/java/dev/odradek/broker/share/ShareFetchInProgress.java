@@ -5,6 +5,7 @@ import dev.odradek.base.disk.ColdReads;
 import dev.odradek.base.disk.ResidentReads;
 import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.base.task.TaskQueue;
+import dev.odradek.broker.dispatch.FetchAdmission;
 import dev.odradek.broker.partition.DelayedRequestCounter;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.RemoteWait;
@@ -67,13 +68,15 @@ final class ShareFetchInProgress implements ShareReader {
     /// @param bytesMax the maximum size of all records, except that the first batch may be larger
     /// @param bytesMin the size below which the fetch waits for more records
     /// @param waitMsMax the maximum wait, or 0 for none
+    /// @param admission applies the member's quota
     record Limits(
             String groupId,
             String member,
             AcquireLimits acquireLimits,
             int bytesMax,
             int bytesMin,
-            long waitMsMax) {}
+            long waitMsMax,
+            FetchAdmission admission) {}
 
     /// @param callback receives the completed reads on `loop`, or an empty list after [#cancel]
     ShareFetchInProgress(
@@ -144,7 +147,17 @@ final class ShareFetchInProgress implements ShareReader {
         next = 0;
         foundRecords = 0;
         foundBytes = 0;
-        readResident();
+        if (limits.admission().isDenied()) {
+            completeWithoutRecords();
+        } else {
+            readResident();
+        }
+    }
+
+    /// Acquires nothing, so that an exhausted quota does not use up the deliveries of records.
+    private void completeWithoutRecords() {
+        leave();
+        complete();
     }
 
     /// Reads the data in the page cache, and hands the first read that needs the disk to a worker.
@@ -239,10 +252,12 @@ final class ShareFetchInProgress implements ShareReader {
     private void onRead() {
         if (completed) {
             leave();
-        } else if (canComplete()) {
+        } else if (!canComplete()) {
+            await();
+        } else if (limits.admission().tryCharge(foundBytes)) {
             acquireAndComplete();
         } else {
-            await();
+            completeWithoutRecords();
         }
     }
 
@@ -265,6 +280,7 @@ final class ShareFetchInProgress implements ShareReader {
     private void acquireAndComplete() {
         int left = limits.acquireLimits().recordsMax();
         boolean acquiredNothing = foundBytes > 0;
+        int unusedBytes = foundBytes;
         for (SharePartitionRead each : reads) {
             each.acquire(
                     this,
@@ -274,14 +290,20 @@ final class ShareFetchInProgress implements ShareReader {
                             limits.acquireLimits().batchSize(),
                             limits.acquireLimits().isRecordLimit()));
             left -= each.acquiredCount();
+            unusedBytes -= each.acquiredBytes();
             acquiredNothing &= each.acquiredCount() == 0 && each.error() == ErrorCode.NONE;
         }
+        limits.admission().refund(unusedBytes);
         if (acquiredNothing && !timedOut && limits.waitMsMax() > 0) {
             // All records that were read are archived, so none was acquired. Keep waiting, because
             // later records may be deliverable.
             await();
             return;
         }
+        complete();
+    }
+
+    private void complete() {
         completed = true;
         recordMetrics();
         boolean hasWaited = timer != null;

@@ -231,7 +231,8 @@ public final class ShareFetchService {
                                     request.shareAcquireMode() == RECORD_LIMIT),
                             bytesMax,
                             Math.min(request.minBytes(), bytesMax),
-                            Math.clamp(request.maxWaitMs(), 0, limits.waitMsMax()));
+                            Math.clamp(request.maxWaitMs(), 0, limits.waitMsMax()),
+                            client.fetchAdmission());
             List<SharePartitionRead> reads =
                     read.stream()
                             .map(each -> toRead(groupId, each, unreported.contains(each), access))

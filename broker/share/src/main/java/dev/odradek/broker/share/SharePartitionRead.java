@@ -111,6 +111,14 @@ final class SharePartitionRead {
                 : Math.max(0, batches.lastOffset() - turn.offset() + 1);
     }
 
+    /// Returns the size of the batches that contain the acquired records.
+    int acquiredBytes() {
+        return acquired.isEmpty()
+                ? 0
+                : batches.endOfBytes(acquired.getLast().lastOffset())
+                        - batches.startOfBytes(acquired.getFirst().firstOffset());
+    }
+
     int acquiredCount() {
         long count = 0;
         for (AcquiredRecords each : acquired) {
@@ -345,16 +353,16 @@ final class SharePartitionRead {
         }
         slice = null;
         int from = batches.startOfBytes(acquired.getFirst().firstOffset());
-        int until = batches.endOfBytes(acquired.getLast().lastOffset());
+        int sizeBytes = acquiredBytes();
         if (source != null) {
-            source.partition().meters().markNow(Traffic.BYTES_OUT, until - from);
-            source.partition().traffic().onConsumerRead(until - from);
+            source.partition().meters().markNow(Traffic.BYTES_OUT, sizeBytes);
+            source.partition().traffic().onConsumerRead(sizeBytes);
             source.partition().meters().markNow(Traffic.FETCH_REQUESTS, 1);
         }
         ReleasableRecords part =
                 found instanceof RemoteRecords downloaded
-                        ? downloaded.narrow(from, until - from)
-                        : new AcquiredSlice((LogSlice) found, from, until - from);
+                        ? downloaded.narrow(from, sizeBytes)
+                        : new AcquiredSlice((LogSlice) found, from, sizeBytes);
         return data.records(part).acquiredRecords(acquired);
     }
 }

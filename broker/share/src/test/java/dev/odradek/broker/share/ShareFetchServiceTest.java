@@ -15,6 +15,7 @@ import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.config.ShareFetchConfig;
 import dev.odradek.broker.dispatch.FetchAuthorization;
 import dev.odradek.broker.dispatch.FetchKey;
+import dev.odradek.broker.dispatch.ScriptedAdmission;
 import dev.odradek.broker.fetch.FetchService;
 import dev.odradek.broker.fixture.MetricReader;
 import dev.odradek.broker.partition.DirectoryPools;
@@ -48,6 +49,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @SuppressWarnings("NullAway.Init") // initialized in open()
 class ShareFetchServiceTest {
@@ -141,6 +143,37 @@ class ShareFetchServiceTest {
 
     private static String topicMetric(String name) {
         return "kafka.server:type=BrokerTopicMetrics,topic=orders,name=" + name + "RequestsPerSec";
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"EXHAUSTED", "EXHAUSTED_DURING_READ"})
+    void exhaustedQuotaLeavesRecordsToOtherMembers(ScriptedAdmission.State exhausted) {
+        ShareMember throttled = member("m1");
+        var denied = throttled.fetch(fetchRequest(10, 500));
+        tasks.runDue();
+        var other = member("m2").fetch(fetchRequest(10, 500));
+        tasks.runDue();
+
+        throttled.quota.state = exhausted;
+        append(batch("a", "b"));
+
+        assertThat(acquired(denied.response())).isEmpty();
+        assertThat(acquired(other.response())).containsExactly("0-1/1");
+    }
+
+    @Test
+    void chargesOnlyAcquiredBatchesAndAcknowledgesDespiteQuota() {
+        append(batch("a"));
+        append(batch("b"));
+        ShareMember member = member("m1");
+        complete(member.fetch(fetchRequest(1, 500)));
+        assertThat(member.quota.chargedBytes).isEqualTo(batch("a").readableBytes());
+
+        member.quota.state = ScriptedAdmission.State.EXHAUSTED;
+        complete(member.fetch(fetchRequest(1, 500), ShareMember.batch(0, 0, RELEASE)));
+
+        assertThat(acquired(complete(member("m2").fetch(fetchRequest(1, 500)))))
+                .containsExactly("0-0/2");
     }
 
     @Test

@@ -7,6 +7,7 @@ import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.dispatch.FetchAuthorization;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.RequestContext;
+import dev.odradek.broker.dispatch.ScriptedAdmission;
 import dev.odradek.log.ReleasableRecords;
 import dev.odradek.wire.message.ShareAcknowledgeRequest;
 import dev.odradek.wire.message.ShareAcknowledgeResponse;
@@ -22,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// A member of the share group `g` that reads one partition over its own connection.
 final class ShareMember {
     static final String GROUP = "g";
+
+    final ScriptedAdmission quota = new ScriptedAdmission();
 
     private final String id;
     private final ShareFetchService service;
@@ -153,7 +156,7 @@ final class ShareMember {
     }
 
     private RequestContext context() {
-        return new RequestContext((short) 2, 1, id, 0, connection);
+        return new RequestContext((short) 2, 1, id, 0, connection).admittedBy(quota);
     }
 
     /// Releases the records, as the network layer does after sending them.

@@ -84,6 +84,7 @@ public final class FetchHandler implements RequestHandler<FetchRequest, FetchRes
                             request,
                             context.apiVersion(),
                             permissions.apply(context, request),
+                            context.fetchAdmission(),
                             selector == null ? null : selector.begin(context, request.rackId()),
                             context.loop(),
                             this::onResponse);

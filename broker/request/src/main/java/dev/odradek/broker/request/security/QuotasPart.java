@@ -8,6 +8,7 @@ import dev.odradek.broker.forward.ControllerChannel;
 import dev.odradek.broker.metadata.MetadataPublisher;
 import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.node.NodePart;
+import dev.odradek.broker.security.acl.Authorization;
 import dev.odradek.broker.security.assembly.SecurityPlugins;
 import dev.odradek.broker.security.quota.ClientQuotas;
 import dev.odradek.broker.security.quota.QuotaCallbackCache;
@@ -22,9 +23,10 @@ public final class QuotasPart implements NodePart {
 
     /// @throws dev.odradek.broker.config.setting.InvalidSettingException if the callback cannot be
     ///   used
-    public QuotasPart(NodeContext node, SecurityPlugins plugins) {
+    public QuotasPart(NodeContext node, Authorization authorization, SecurityPlugins plugins) {
         this.clock = node.clock();
-        this.quotas = new ClientQuotas(clock, node.config(), callback(node, plugins));
+        this.quotas =
+                new ClientQuotas(clock, node.config(), authorization, callback(node, plugins));
     }
 
     private static @Nullable QuotaCallbackCache callback(

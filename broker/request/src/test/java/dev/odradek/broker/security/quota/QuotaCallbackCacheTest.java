@@ -10,6 +10,7 @@ import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestQuotas.Charge;
 import dev.odradek.broker.dispatch.TestConnection;
 import dev.odradek.broker.forward.ForwardedHandler;
+import dev.odradek.broker.security.acl.Authorization;
 import dev.odradek.controller.spi.MutationQuota;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ImageDelta;
@@ -40,6 +41,7 @@ class QuotaCallbackCacheTest {
             new ClientQuotas(
                     clock,
                     BrokerConfig.of(QuickStart.properties(Path.of("data"), List.of())),
+                    Authorization.NONE,
                     cache);
     private final TestConnection broker = new TestConnection(tasks, ListenerRole.BROKER);
 

@@ -1,6 +1,7 @@
 package dev.odradek.broker.security.quota;
 
 import dev.odradek.base.time.Clock;
+import dev.odradek.broker.dispatch.FetchAdmission;
 import dev.odradek.broker.dispatch.RequestQuotas;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.codec.RecordBytes;
@@ -17,15 +18,27 @@ final class ClientCharge implements RequestQuotas.Charge {
     private final Clock clock;
     private final Map<QuotaKind, Allowance> allowances;
     private final int producedBytes;
+    private final @Nullable FetchCharge fetch;
     private final long startedNanos;
     private volatile long handlerNanos = UNSET;
 
     /// @param producedBytes the size of a Produce request; 0 for other requests
-    ClientCharge(Clock clock, Map<QuotaKind, Allowance> allowances, int producedBytes) {
+    /// @param fetch null unless the request is a fetch whose quota is known
+    ClientCharge(
+            Clock clock,
+            Map<QuotaKind, Allowance> allowances,
+            int producedBytes,
+            @Nullable FetchCharge fetch) {
         this.clock = clock;
         this.allowances = allowances;
         this.producedBytes = producedBytes;
+        this.fetch = fetch;
         this.startedNanos = clock.nanoTime();
+    }
+
+    @Override
+    public FetchAdmission fetchAdmission() {
+        return fetch == null ? FetchAdmission.UNLIMITED : fetch;
     }
 
     @Override
@@ -51,12 +64,18 @@ final class ClientCharge implements RequestQuotas.Charge {
         int requestThrottleMs = count(QuotaKind.REQUEST, nanos * PERCENT_PER_NANO, now);
         int bandwidthThrottleMs =
                 switch (response) {
-                    case FetchResponse fetched -> count(QuotaKind.FETCH, recordBytes(fetched), now);
-                    case ShareFetchResponse fetched ->
-                            count(QuotaKind.FETCH, recordBytes(fetched), now);
+                    case FetchResponse fetched -> countFetched(recordBytes(fetched), now);
+                    case ShareFetchResponse fetched -> countFetched(recordBytes(fetched), now);
                     default -> count(QuotaKind.PRODUCE, producedBytes, now);
                 };
         return Math.max(requestThrottleMs, bandwidthThrottleMs);
+    }
+
+    private int countFetched(long sizeBytes, long nowNanos) {
+        // A quota callback may have returned a quota since the request began.
+        return fetch == null
+                ? count(QuotaKind.FETCH, sizeBytes, nowNanos)
+                : fetch.completed(sizeBytes, nowNanos);
     }
 
     /// Records `amount` against the client's quota of this kind, and returns the throttle time in

@@ -5,9 +5,9 @@ import static java.util.Objects.requireNonNull;
 import dev.odradek.base.cache.BoundedCache;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
-import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestQuotas;
+import dev.odradek.broker.security.acl.Authorization;
 import dev.odradek.controller.spi.ControllerContext;
 import dev.odradek.controller.spi.MutationQuota;
 import dev.odradek.controller.spi.MutationQuotas;
@@ -17,7 +17,6 @@ import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.message.FetchRequest;
 import dev.odradek.wire.message.ProduceRequest;
 import dev.odradek.wire.message.ShareFetchRequest;
-import dev.odradek.wire.message.WriteTxnMarkersRequest;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +42,7 @@ public final class ClientQuotas implements RequestQuotas, MutationQuotas, AutoCl
     private final Clock clock;
     private final @Nullable QuotaCallbackCache callbackCache;
     private final QuotaUsageTracker usage;
+    private final InterNodeTraffic interNode;
 
     /// Null while no quota is configured.
     private volatile @Nullable Quotas quotas;
@@ -56,14 +56,14 @@ public final class ClientQuotas implements RequestQuotas, MutationQuotas, AutoCl
 
     private record Client(String user, String id) {}
 
-    public ClientQuotas(Clock clock, BrokerConfig config) {
-        this(clock, config, null);
-    }
-
     /// @param callbackCache the custom quota callback that replaces the quotas in the cluster
     ///   metadata; null if there is none
     public ClientQuotas(
-            Clock clock, BrokerConfig config, @Nullable QuotaCallbackCache callbackCache) {
+            Clock clock,
+            BrokerConfig config,
+            Authorization authorization,
+            @Nullable QuotaCallbackCache callbackCache) {
+        this.interNode = new InterNodeTraffic(authorization);
         this.callbackCache = callbackCache;
         this.clock = clock;
         this.usage = new QuotaUsageTracker(clock, config);
@@ -86,15 +86,21 @@ public final class ClientQuotas implements RequestQuotas, MutationQuotas, AutoCl
             }
         }
         quotas = limits.isEmpty() ? null : new Quotas(limits, new BoundedCache<>(MAX_CLIENTS));
-        usage.evictIdle();
+        // Waiting fetches still refer to the usage of the quotas that remain.
+        usage.evictIdle(key -> !isConfigured(key, limits.get(key.kind())));
+    }
+
+    private static boolean isConfigured(SharedQuota.Key key, @Nullable QuotaLimits limits) {
+        SharedQuota quota = limits == null ? null : limits.of(key.user(), key.clientId());
+        return quota != null && quota.key().equals(key);
     }
 
     @Override
     public Charge begin(RequestContext context, Message request, int sizeBytes) {
         Quotas now = quotas;
         if ((now == null && callbackCache == null)
-                || isInterNode(context, request)
-                || context.connection().awaitsAuthentication()) {
+                || context.connection().awaitsAuthentication()
+                || interNode.includes(context, request)) {
             return Charge.NONE;
         }
         Map<QuotaKind, Allowance> allowances;
@@ -115,19 +121,28 @@ public final class ClientQuotas implements RequestQuotas, MutationQuotas, AutoCl
             }
         }
         Allowance fetch = allowances.get(QuotaKind.FETCH);
-        if (fetch != null) {
-            if (request instanceof FetchRequest fetchRequest) {
-                fetchRequest.maxBytes(Math.min(fetchRequest.maxBytes(), maxFetchBytes(fetch)));
-            } else if (request instanceof ShareFetchRequest fetchRequest) {
-                fetchRequest.maxBytes(Math.min(fetchRequest.maxBytes(), maxFetchBytes(fetch)));
-            }
-        }
         return new ClientCharge(
-                clock, allowances, request instanceof ProduceRequest ? sizeBytes : 0);
+                clock,
+                allowances,
+                request instanceof ProduceRequest ? sizeBytes : 0,
+                fetch == null ? null : beginFetch(context, request, fetch));
+    }
+
+    /// Limits the size of a fetch. Returns null for other requests.
+    private @Nullable FetchCharge beginFetch(
+            RequestContext context, Message request, Allowance allowance) {
+        if (request instanceof FetchRequest fetch) {
+            fetch.maxBytes(Math.min(fetch.maxBytes(), maxFetchBytes(allowance)));
+        } else if (request instanceof ShareFetchRequest fetch) {
+            fetch.maxBytes(Math.min(fetch.maxBytes(), maxFetchBytes(allowance)));
+        } else {
+            return null;
+        }
+        return new FetchCharge(clock, allowance, context.connection(), usage.windowMs());
     }
 
     /// Returns the maximum size of a fetch under the client's quota, in bytes. Even if this limit
-    /// is tiny, the fetch still returns at least one batch.
+    /// is tiny, an admitted fetch returns at least one batch.
     private int maxFetchBytes(Allowance fetch) {
         return (int)
                 Math.max(
@@ -180,14 +195,6 @@ public final class ClientQuotas implements RequestQuotas, MutationQuotas, AutoCl
         if (callbackCache != null) {
             callbackCache.close();
         }
-    }
-
-    /// Whether the request is inter-node traffic, which must not be throttled by client quotas.
-    private static boolean isInterNode(RequestContext context, Message request) {
-        return context.role() == ListenerRole.CONTROLLER
-                || request instanceof WriteTxnMarkersRequest
-                || (request instanceof FetchRequest fetch
-                        && (fetch.replicaId() >= 0 || fetch.replicaState().replicaId() >= 0));
     }
 
     /// Resolves and caches a client's quotas. Very long client IDs are not cached, to bound memory

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
 /// Tracks the usage of each quota. Thread-safe.
 final class QuotaUsageTracker {
@@ -23,7 +24,7 @@ final class QuotaUsageTracker {
     private final long windowMs;
     private final long historyMs;
     private final long mutationHistoryMs;
-    private final Map<SharedQuota, QuotaUsage> limiters = new ConcurrentHashMap<>();
+    private final Map<SharedQuota.Key, QuotaUsage> limiters = new ConcurrentHashMap<>();
 
     /// The size that triggers the next eviction. Grows with the number of active quotas, to avoid
     /// repeated scans.
@@ -55,7 +56,8 @@ final class QuotaUsageTracker {
         return new Allowance(
                 quota.perSecond(),
                 limiters.computeIfAbsent(
-                        quota, _ -> new QuotaUsage(quota.kind(), limiter(quota.kind()), clock)));
+                        quota.key(),
+                        _ -> new QuotaUsage(quota, limiter(quota.kind()), historyMs, clock)));
     }
 
     /// Returns the usage of each recently used quota of the given kind.
@@ -69,7 +71,7 @@ final class QuotaUsageTracker {
                                 quota.user(),
                                 quota.clientId(),
                                 usage.perSecond(),
-                                usage.limiter().waitMs(0, quota.perSecond(), nowNanos)));
+                                usage.throttleTimeMs(nowNanos)));
             }
         });
         return snapshots;
@@ -97,10 +99,15 @@ final class QuotaUsageTracker {
     /// cached an [Allowance] for an evicted quota must look it up again. Otherwise, its usage would
     /// be counted separately from that of the other clients that share the quota.
     Set<QuotaUsage> evictIdle() {
+        return evictIdle(_ -> true);
+    }
+
+    /// Like [#evictIdle()], for some of the quotas.
+    Set<QuotaUsage> evictIdle(Predicate<SharedQuota.Key> mayEvict) {
         long now = clock.nanoTime();
         Set<QuotaUsage> evicted = new HashSet<>();
         limiters.forEach((quota, usage) -> {
-            if (usage.limiter().isIdle(now) && limiters.remove(quota, usage)) {
+            if (usage.isIdle(now) && mayEvict.test(quota) && limiters.remove(quota, usage)) {
                 evicted.add(usage);
             }
         });

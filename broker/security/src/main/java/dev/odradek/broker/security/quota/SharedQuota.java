@@ -9,4 +9,11 @@ record SharedQuota(QuotaKind kind, String user, String clientId, double perSecon
         user = ShortName.of(user);
         clientId = ShortName.of(clientId);
     }
+
+    /// Identifies the usage of a quota, which outlasts changes of its limit.
+    record Key(QuotaKind kind, String user, String clientId) {}
+
+    Key key() {
+        return new Key(kind, user, clientId);
+    }
 }

@@ -13,6 +13,7 @@ import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestQuotas.Charge;
 import dev.odradek.broker.dispatch.TestConnection;
 import dev.odradek.broker.fixture.MetricReader;
+import dev.odradek.broker.security.acl.Authorization;
 import dev.odradek.controller.spi.ControllerContext;
 import dev.odradek.controller.spi.MutationQuota;
 import dev.odradek.sim.SimClock;
@@ -29,11 +30,12 @@ import dev.odradek.wire.message.ProduceRequest;
 import dev.odradek.wire.message.ProduceResponse;
 import dev.odradek.wire.message.ShareFetchRequest;
 import dev.odradek.wire.message.ShareFetchResponse;
-import dev.odradek.wire.message.WriteTxnMarkersRequest;
 import io.netty.buffer.Unpooled;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.IntSupplier;
 import org.apache.kafka.common.utils.internals.Sanitizer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -52,7 +54,10 @@ class ClientQuotasTest {
     private final TaskQueue clients = tasks.queue("clients", 1000);
     private final ClientQuotas quotas =
             new ClientQuotas(
-                    clock, BrokerConfig.of(QuickStart.properties(Path.of("data"), List.of())));
+                    clock,
+                    BrokerConfig.of(QuickStart.properties(Path.of("data"), List.of())),
+                    Authorization.NONE,
+                    null);
     private final TestQuotas set = new TestQuotas(quotas::onImage);
     private final TestConnection broker = new TestConnection(tasks, ListenerRole.BROKER);
     private long bytes;
@@ -77,14 +82,44 @@ class ClientQuotasTest {
                 () -> produceContinuously(clientId));
     }
 
-    private void fetchContinuously(String clientId, int batchBytes) {
-        var request = new FetchRequest().maxBytes(50_000_000);
-        Charge charge = begin(clientId, request, 100);
-        int found = Math.max(1, request.maxBytes() / batchBytes) * batchBytes;
-        bytes += found;
-        clients.schedule(
-                ROUND_TRIP_MS + charge.completed(fetched(found)),
-                () -> fetchContinuously(clientId, batchBytes));
+    /// A consumer of a backlog, with its own connection.
+    private final class Consumer {
+        private final RequestContext context =
+                new RequestContext(
+                        (short) 12,
+                        1,
+                        "app",
+                        0,
+                        new TestConnection(tasks, ListenerRole.BROKER).state());
+        private final int batchBytes;
+        private int batches;
+
+        Consumer(int batchBytes) {
+            this.batchBytes = batchBytes;
+        }
+
+        /// Begins a fetch. The result completes it, and returns its throttle time.
+        IntSupplier beginFetch() {
+            var request = new FetchRequest().maxBytes(50_000_000);
+            Charge charge = quotas.begin(context, request, 100);
+            boolean isDenied = charge.fetchAdmission().isDenied();
+            return () -> {
+                int found =
+                        isDenied ? 0 : Math.max(1, request.maxBytes() / batchBytes) * batchBytes;
+                int sent = charge.fetchAdmission().tryCharge(found) ? found : 0;
+                bytes += sent;
+                batches += sent / batchBytes;
+                return charge.completed(fetched(sent));
+            };
+        }
+
+        int fetch() {
+            return beginFetch().getAsInt();
+        }
+
+        void fetchContinuously(int roundTripMs) {
+            clients.schedule(roundTripMs + fetch(), () -> fetchContinuously(roundTripMs));
+        }
     }
 
     private void shareFetchContinuously(String clientId) {
@@ -137,7 +172,7 @@ class ClientQuotasTest {
     void consumersStayWithinSharedQuotaFromStart(int connections) {
         set.set(ANY, "app", QuotaKind.FETCH, QUOTA);
         for (int i = 0; i < connections; i++) {
-            clients.execute(() -> fetchContinuously("app", BATCH_BYTES));
+            clients.execute(() -> new Consumer(BATCH_BYTES).fetchContinuously(ROUND_TRIP_MS));
         }
         assertRateWithinFivePercentOfQuota();
     }
@@ -145,10 +180,85 @@ class ClientQuotasTest {
     @Test
     void deliversBatchLargerThanQuota() {
         set.set(ANY, "app", QuotaKind.FETCH, QUOTA);
-        clients.execute(() -> fetchContinuously("app", QUOTA));
+        clients.execute(() -> new Consumer(QUOTA).fetchContinuously(ROUND_TRIP_MS));
         tasks.runForMs(TEST_MS);
 
         assertThat(bytes).isBetween(30L * QUOTA, 32L * QUOTA);
+    }
+
+    @Test
+    void shortLivedConsumersStayWithinQuotaAndLeaveLittleDebt() {
+        set.set(ANY, "app", QuotaKind.FETCH, 1_000);
+        for (int i = 0; i < 100; i++) {
+            assertThat(new Consumer(5_000).fetch()).isBetween(3_000, 4_000);
+        }
+        assertThat(bytes).isEqualTo(5_000);
+
+        tasks.runForMs(5_000);
+        assertThat(new Consumer(5_000).fetch()).isEqualTo(4_000);
+        assertThat(bytes).isEqualTo(10_000);
+    }
+
+    @Test
+    void waitingFetchesStayWithinQuotaWhileOtherQuotasChange() {
+        set.set(ANY, "app", QuotaKind.FETCH, 1_000);
+        var waiting = new ArrayList<IntSupplier>();
+        for (int i = 1; i <= 100; i++) {
+            waiting.add(new Consumer(5_000).beginFetch());
+            set.set(ANY, "other", QuotaKind.FETCH, i);
+        }
+
+        assertThat(waiting).allMatch(fetch -> fetch.getAsInt() > 0);
+        assertThat(bytes).isEqualTo(5_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1_000, 5_000, 60_000})
+    void distantConsumerIsNotStarvedByManyNearOnes(int batchBytes) {
+        set.set(ANY, "app", QuotaKind.FETCH, 1_000);
+        for (int i = 0; i < 19; i++) {
+            new Consumer(batchBytes).fetchContinuously(ROUND_TRIP_MS);
+        }
+        var distant = new Consumer(batchBytes);
+        distant.fetchContinuously(200);
+
+        tasks.runForMs(200L * batchBytes);
+
+        assertThat(bytes / batchBytes).isBetween(200L, 204L);
+        assertThat(distant.batches).as("a fair share is 10").isGreaterThanOrEqualTo(6);
+    }
+
+    @Test
+    void raisedQuotaReleasesConsumerOfHugeBatch() {
+        set.set(ANY, "app", QuotaKind.FETCH, 1);
+        var consumer = new Consumer(BATCH_BYTES);
+        consumer.fetchContinuously(ROUND_TRIP_MS);
+        tasks.runForMs(60_000);
+        assertThat(consumer.batches).isOne();
+
+        set.set(ANY, "app", QuotaKind.FETCH, QUOTA);
+        tasks.runForMs(10_000);
+        assertThat(consumer.batches).isGreaterThan(1);
+    }
+
+    @Test
+    void loweredQuotaKeepsUsageForAtMostElevenWindows() {
+        set.set(ANY, "app", QuotaKind.PRODUCE, QUOTA);
+        assertThat(produce("app", QUOTA)).isZero();
+
+        set.set(ANY, "app", QuotaKind.PRODUCE, 0.5 * QUOTA);
+        assertThat(produce("app", QUOTA)).isEqualTo(3_000);
+        set.set(ANY, "app", QuotaKind.PRODUCE, 100);
+        assertThat(produce("app", 100)).isEqualTo(12_000);
+    }
+
+    @Test
+    void forgetsDebtOfProducersThatExited() {
+        set.set(ANY, "app", QuotaKind.PRODUCE, QUOTA);
+        produce("app", 500 * QUOTA);
+        tasks.runForMs(11_001);
+
+        assertThat(produce("app", 2 * QUOTA)).isEqualTo(1_000);
     }
 
     @Test
@@ -197,7 +307,7 @@ class ClientQuotasTest {
         set.set(ANY, "other", QuotaKind.PRODUCE, QUOTA);
         assertThat(produce("app", QUOTA)).isEqualTo(101_000);
         set.set(ANY, "app", QuotaKind.PRODUCE, 10 * QUOTA);
-        assertThat(produce("app", 20 * QUOTA)).isEqualTo(1_000);
+        assertThat(produce("app", 20 * QUOTA)).isEqualTo(11_200);
         set.remove(ANY, "app", QuotaKind.PRODUCE);
         assertThat(begin("app", new ProduceRequest(), 1)).isSameAs(Charge.NONE);
     }
@@ -233,15 +343,8 @@ class ClientQuotasTest {
     @Test
     void interNodeRequestsAreExempt() {
         set.set(ANY, null, QuotaKind.FETCH, 1);
-        set.set(ANY, null, QuotaKind.REQUEST, 1);
-        var controller = new TestConnection(tasks, ListenerRole.CONTROLLER);
 
         assertThat(begin("f", new FetchRequest().replicaId(2), 1)).isSameAs(Charge.NONE);
-        var newer = new FetchRequest().replicaState(new FetchRequest.ReplicaState().replicaId(2));
-        assertThat(begin("f", newer, 1)).isSameAs(Charge.NONE);
-        assertThat(begin("f", new WriteTxnMarkersRequest(), 1)).isSameAs(Charge.NONE);
-        var quorum = new RequestContext((short) 12, 1, "f", 0, controller.state());
-        assertThat(quotas.begin(quorum, new FetchRequest(), 1)).isSameAs(Charge.NONE);
         assertThat(begin("f", new FetchRequest(), 1)).isNotSameAs(Charge.NONE);
     }
 
