@@ -14,4 +14,13 @@ class GroupHistoriesTest {
 
         DeadLetterHistory.NOT_ACCEPTED.assertViolatedBy(() -> outcomes.deadLetterRead(1, 1));
     }
+
+    @Test
+    void detectsDeadLetterForMarker() {
+        var outcomes = new ShareOutcomes("g:t-0");
+        outcomes.markerAt(1);
+
+        DeadLetterHistory.NO_GAP.assertViolatedBy(
+                () -> outcomes.deadLetterRead(1, ShareGroupHistory.MAX_DELIVERIES));
+    }
 }
