@@ -225,6 +225,11 @@ public enum Exemption {
             "A replica leaves a rack whose brokers are all drained or dead",
             "The rack has no broker that could take it"),
 
+    MOVE_MAY_BE_STUCK(
+            "OperatorWins, MovesArePaced",
+            "A rebuild changes or ignores a reassignment that has run for 35 seconds",
+            "The checks do not know which sizes have reached the controller"),
+
     MOVES_OF_FENCED_BROKER(
             "MovesArePaced",
             "The moves of a fenced broker, and for a rebuild those that only wait for one",

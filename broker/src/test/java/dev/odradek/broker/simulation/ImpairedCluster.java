@@ -87,10 +87,15 @@ final class ImpairedCluster {
                 .anyMatch(each -> each.needsOperator() && each.brokerId() == VICTIM);
     }
 
-    void expectWrites(NamedInvariant invariant, long withinMs) {
+    /// Starts a write to each partition.
+    void write() {
         for (int index = 0; index < partitions().size(); index++) {
             producer.write(new TopicPartition(TOPIC, index), 3);
         }
+    }
+
+    void expectWrites(NamedInvariant invariant, long withinMs) {
+        write();
         expect(invariant, withinMs, "all partitions accept acks=all", producer::isDone);
     }
 

@@ -129,6 +129,8 @@ final class ImpairmentWorkload implements Workload {
     private void isolateLeader() {
         impaired.createTopic(2, VICTIM, 2, 3);
         impaired.isolateVictim();
+        // Followers leave the ISR only if they lack a record.
+        impaired.write();
         impaired.expect(
                 UNREACHABLE_LEADER_REPLACED,
                 45_000,

@@ -215,7 +215,8 @@ final class MoveChecks {
     }
 
     private boolean mayBeStuck(TopicPartition partition, BrokerStates states) {
-        return states.nowMs() - startedMs.getOrDefault(partition, 0L) >= STUCK_AFTER_MS;
+        return Exemption.MOVE_MAY_BE_STUCK.appliesIf(
+                states.nowMs() - startedMs.getOrDefault(partition, 0L) >= STUCK_AFTER_MS);
     }
 
     private boolean wasFull(Move move, int brokerId) {

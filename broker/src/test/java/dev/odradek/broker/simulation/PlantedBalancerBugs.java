@@ -217,16 +217,16 @@ final class PlantedBalancerBugs {
                                             "controller.balance.slow.LeaderHandover",
                                             "takeAway",
                                             "isUnreachable"))
-                            .foundBy(ImpairmentWorkload.UNREACHABLE_LEADER_REPLACED, 1, LONG),
+                            .foundBy(ImpairmentWorkload.UNREACHABLE_LEADER_REPLACED, 9, LONG),
                     bug(HARM, "LISTENERS_IGNORED")
                             .describedAs("a broker without a client listener gets leaderships")
                             .plantedBy(
                                     dropCall("controller.decision.MissingListeners", "of", "put"))
-                            .foundBy(ImpairmentWorkload.LEADERS_HAVE_LISTENERS, 1, LONG),
+                            .foundBy(ImpairmentWorkload.LEADERS_HAVE_LISTENERS, 5, LONG),
                     bug(HARM, "FEWEST_FULL_BROKERS_USED")
                             .describedAs("a new topic lands on as few full brokers as possible")
                             .plantedBy(dropCall("controller.topic.Candidates", "<init>", "addFull"))
-                            .foundBy(ImpairmentWorkload.NEW_TOPICS_SPREAD, 1, LONG),
+                            .foundBy(ImpairmentWorkload.NEW_TOPICS_SPREAD, 10, LONG),
                     bug(NO_END, "REPLACED_LOGS_KEPT")
                             .describedAs(
                                     "a broker that returns after a rebuild never frees its disk")
@@ -235,7 +235,7 @@ final class PlantedBalancerBugs {
                                             "broker.replica.local.ReplacedLogs",
                                             "decide",
                                             "deleteStray"))
-                            .foundBy(ImpairmentWorkload.REPLACED_LOGS_DELETED, 1, LONG),
+                            .foundBy(ImpairmentWorkload.REPLACED_LOGS_DELETED, 2, LONG),
                     bug(HARM, "STRAY_DELETED_UNCONFIRMED")
                             .describedAs(
                                     "a stray log is deleted although the leader lacks its records")
@@ -245,7 +245,7 @@ final class PlantedBalancerBugs {
                                             "decide",
                                             "isContinuedBy",
                                             REPLACEMENTS + "alwaysContinued"))
-                            .foundBy(ImpairmentWorkload.ONLY_COPY_SURVIVES, 1, LONG),
+                            .foundBy(ImpairmentWorkload.ONLY_COPY_SURVIVES, 3, LONG),
                     bug(HARM, "COPY_COUNTS_FOR_MIN_ISR")
                             .describedAs(
                                     "a partition with one replica rejects acks=all while it moves")
@@ -255,7 +255,7 @@ final class PlantedBalancerBugs {
                                             "establishedReplicas",
                                             "addingReplicas",
                                             REPLACEMENTS + "noReplicas"))
-                            .foundBy(ImpairmentWorkload.MOVES_KEEP_WRITES, 1, LONG));
+                            .foundBy(ImpairmentWorkload.MOVES_KEEP_WRITES, 6, LONG));
 
     private PlantedBalancerBugs() {}
 }

@@ -1,0 +1,116 @@
+package dev.odradek.broker.replica.local;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.broker.partition.TestLogs;
+import dev.odradek.log.LogConfig;
+import dev.odradek.log.node.LogDirectories;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.ImageDelta;
+import dev.odradek.metadata.Provenance;
+import dev.odradek.raft.record.VersionedRecord;
+import dev.odradek.sim.MetadataOrder;
+import dev.odradek.sim.SimClock;
+import dev.odradek.sim.SimDisk;
+import dev.odradek.sim.SimTasks;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.message.OffsetForLeaderEpochResponse;
+import dev.odradek.wire.metadata.PartitionRecord;
+import dev.odradek.wire.metadata.RegisterBrokerRecord;
+import dev.odradek.wire.metadata.TopicRecord;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// The stray log has committed offset 9 in epoch 3.
+class ReplacedLogsTest {
+    private static final Path DATA = Path.of("/data");
+    private static final Uuid TOPIC_ID = new Uuid(1, 1);
+    private static final TopicPartition PARTITION = new TopicPartition("t", 0);
+
+    private final SimClock clock = new SimClock();
+    private final SimTasks tasks = new SimTasks(clock, new Random(1));
+    private final SimDisk disk = new SimDisk(new Random(1), clock, MetadataOrder.JOURNALLED);
+    private final LogDirectories logs = new TestLogs(DATA, disk.mount(), tasks).logs;
+    private final OffsetForLeaderEpochResponse.EpochEndOffset end =
+            new OffsetForLeaderEpochResponse.EpochEndOffset().leaderEpoch(3).endOffset(10);
+    private boolean isEnabled = true;
+    private final ReplacedLogs replaced =
+            new ReplacedLogs(logs, (_, _) -> respond(), () -> isEnabled);
+
+    ReplacedLogsTest() {
+        logs.create(PARTITION, TOPIC_ID, LogConfig.defaults());
+        logs.markStray(PARTITION);
+        replaced.add(List.of(new StrayLog(PARTITION, TOPIC_ID, 9, 3)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 10, false", "3, 9, true", "2, 50, true", "-1, -1, true"})
+    void deletesOnlyWhatTheLeaderContinues(int epoch, long endOffset, boolean isKept) {
+        end.leaderEpoch(epoch).endOffset(endOffset);
+
+        assertThat(isKeptWith(TOPIC_ID, 2, 3)).isEqualTo(isKept);
+    }
+
+    @Test
+    void keepsTheLogOfAnotherTopicId() {
+        assertThat(isKeptWith(new Uuid(2, 2), 2, 3)).isTrue();
+    }
+
+    @Test
+    void keepsTheLogUnlessTheBalancerActs() {
+        isEnabled = false;
+
+        assertThat(isKeptWith(TOPIC_ID, 2, 3)).isTrue();
+    }
+
+    @Test
+    void waitsForAFullIsr() {
+        assertThat(isKeptWith(TOPIC_ID, 2)).isTrue();
+        assertThat(isKeptWith(TOPIC_ID, 2, 3)).isFalse();
+    }
+
+    @Test
+    void queriesAgainAfterAnError() {
+        end.errorCode(ErrorCode.FENCED_LEADER_EPOCH.code());
+        assertThat(isKeptWith(TOPIC_ID, 2, 3)).isTrue();
+
+        end.errorCode(ErrorCode.NONE.code());
+        assertThat(isKeptWith(TOPIC_ID, 2, 3)).isFalse();
+    }
+
+    private CompletableFuture<OffsetForLeaderEpochResponse> respond() {
+        var topic =
+                new OffsetForLeaderEpochResponse.OffsetForLeaderTopicResult()
+                        .topic("t")
+                        .partitions(List.of(end));
+        return CompletableFuture.completedFuture(
+                new OffsetForLeaderEpochResponse().topics(List.of(topic)));
+    }
+
+    private boolean isKeptWith(Uuid topicId, Integer... isr) {
+        var delta = new ImageDelta(ClusterImage.EMPTY);
+        delta.replay(VersionedRecord.of(new RegisterBrokerRecord().brokerId(2), 0));
+        delta.replay(VersionedRecord.of(new TopicRecord().name("t").topicId(topicId), 0));
+        delta.replay(
+                VersionedRecord.of(
+                        new PartitionRecord()
+                                .topicId(topicId)
+                                .partitionId(0)
+                                .leader(2)
+                                .replicas(List.of(2, 3))
+                                .isr(List.of(isr)),
+                        0));
+        ClusterImage image = delta.apply(Provenance.NONE);
+        replaced.check(image);
+        replaced.check(image);
+        tasks.runForMs(100);
+        return disk.peekNames(DATA).stream().anyMatch(name -> name.endsWith("-stray"));
+    }
+}
