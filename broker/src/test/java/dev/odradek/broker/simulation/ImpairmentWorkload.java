@@ -193,6 +193,12 @@ final class ImpairmentWorkload implements Workload {
         boolean leads = random.nextBoolean();
         impaired.createTopic(3, leads ? VICTIM : 2, leads ? 2 : VICTIM);
         cluster.timeline.runFor(random.nextLong(REACTION_MS));
+        cluster.timeline.await(
+                () ->
+                        cluster.node(VICTIM).partitions().stream()
+                                .allMatch(each ->
+                                        each.log().highWatermark() == each.log().logEndOffset()),
+                "the broker has no record that it would have to keep");
         cluster.node(VICTIM).machine.kill();
         restartOnceReplaced();
         impaired.expect(

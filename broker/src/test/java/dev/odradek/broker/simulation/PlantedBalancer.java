@@ -42,8 +42,8 @@ public final class PlantedBalancer {
         return (_, _, _, _) -> LeaderFitness.HEALTHY;
     }
 
-    public static boolean alwaysContinued(StrayLog stray, int epoch, long endOffset) {
-        return true;
+    public static long wholeLog(StrayLog stray, int epoch, long epochEnd) {
+        return stray.endOffset();
     }
 
     public static List<Integer> noReplicas(PartitionRegistration partition) {

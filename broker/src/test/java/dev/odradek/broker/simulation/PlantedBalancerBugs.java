@@ -243,8 +243,8 @@ final class PlantedBalancerBugs {
                                     replaceCall(
                                             "broker.replica.local.ReplacedLogs",
                                             "decide",
-                                            "isContinuedBy",
-                                            REPLACEMENTS + "alwaysContinued"))
+                                            "sharedEnd",
+                                            REPLACEMENTS + "wholeLog"))
                             .foundBy(ImpairmentWorkload.ONLY_COPY_SURVIVES, 3, LONG),
                     bug(HARM, "COPY_COUNTS_FOR_MIN_ISR")
                             .describedAs(

@@ -642,6 +642,13 @@ public final class LogDirectories {
         }
     }
 
+    /// Like [#deleteStray], for only the segments that end before an offset.
+    public void trimStray(TopicPartition partition, long offset) {
+        if (strays.remove(partition) instanceof Path path) {
+            renames.trimLater(path, offset);
+        }
+    }
+
     /// Describes all log directories, for DescribeLogDirs.
     public List<LogDirectoryView> describe() {
         return views(logs.values());

@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// The metadata alone does not show that such a log is redundant: after an unclean election, it may
 /// be the only copy of its records. So a log is deleted only if its partition exists under the same
-/// topic ID, is fully replicated, and has a leader whose log continues this one.
+/// topic ID, is fully replicated, and has a leader whose log continues this one. If the logs
+/// diverge, only the segments before that offset are deleted.
 @OwnedBy("the metadata queue")
 public final class ReplacedLogs {
     private static final Logger log = LoggerFactory.getLogger(ReplacedLogs.class);
@@ -129,17 +130,19 @@ public final class ReplacedLogs {
 
     private void decide(StrayLog stray, OffsetForLeaderEpochResponse.EpochEndOffset end) {
         undecided.remove(stray.partition());
-        if (stray.isContinuedBy(end.leaderEpoch(), end.endOffset())) {
+        long sharedEnd = stray.sharedEnd(end.leaderEpoch(), end.endOffset());
+        if (sharedEnd >= stray.endOffset()) {
             log.info(
                     "Deleting the stray log of {}, because other replicas have replaced it",
                     stray.partition());
             logs.deleteStray(stray.partition());
         } else {
             log.warn(
-                    "Keeping the stray log of {}: the leader lacks its offset {} of epoch {}, so it may be the only copy of some records. Delete its -stray directory if they are not needed",
-                    stray.partition(),
-                    stray.lastOffset(),
-                    stray.lastEpoch());
+                    "Keeping offsets {} to {} in the stray log of {}: the leader does not confirm them, so this may be their only copy. Delete its -stray directory if they are not needed",
+                    sharedEnd,
+                    stray.endOffset() - 1,
+                    stray.partition());
+            logs.trimStray(stray.partition(), sharedEnd);
         }
     }
 }

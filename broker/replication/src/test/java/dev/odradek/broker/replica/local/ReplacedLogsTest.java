@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.partition.TestLogs;
 import dev.odradek.log.LogConfig;
+import dev.odradek.log.PartitionLog;
 import dev.odradek.log.node.LogDirectories;
+import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ImageDelta;
 import dev.odradek.metadata.Provenance;
@@ -28,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The stray log has committed offset 9 in epoch 3.
+/// The stray log has two segments of five records in epoch 3, and has lost its high watermark.
 class ReplacedLogsTest {
     private static final Path DATA = Path.of("/data");
     private static final Uuid TOPIC_ID = new Uuid(1, 1);
@@ -45,9 +47,12 @@ class ReplacedLogsTest {
             new ReplacedLogs(logs, (_, _) -> respond(), () -> isEnabled);
 
     ReplacedLogsTest() {
-        logs.create(PARTITION, TOPIC_ID, LogConfig.defaults());
+        PartitionLog stray = logs.create(PARTITION, TOPIC_ID, LogConfig.defaults());
+        stray.appendAsLeader(TestLogs.batch("a", "b", "c", "d", "e"), 3, AppendOrigin.CLIENT);
+        stray.roll();
+        stray.appendAsLeader(TestLogs.batch("f", "g", "h", "i", "j"), 3, AppendOrigin.CLIENT);
+        replaced.add(List.of(StrayLog.of(stray)));
         logs.markStray(PARTITION);
-        replaced.add(List.of(new StrayLog(PARTITION, TOPIC_ID, 9, 3)));
     }
 
     @ParameterizedTest
@@ -56,6 +61,21 @@ class ReplacedLogsTest {
         end.leaderEpoch(epoch).endOffset(endOffset);
 
         assertThat(isKeptWith(TOPIC_ID, 2, 3)).isEqualTo(isKept);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 4, 0", "3, 5, 5", "3, 9, 5", "2, 50, 0"})
+    void keepsTheSegmentsFromTheDivergenceOn(int epoch, long endOffset, long firstKept) {
+        end.leaderEpoch(epoch).endOffset(endOffset);
+
+        assertThat(isKeptWith(TOPIC_ID, 2, 3)).isTrue();
+        assertThat(
+                        disk.peekNames(DATA).stream()
+                                .filter(name -> name.endsWith("-stray"))
+                                .flatMap(name -> disk.peekNames(DATA.resolve(name)).stream()))
+                .filteredOn(name -> name.endsWith(".log"))
+                .startsWith("%020d.log".formatted(firstKept))
+                .endsWith("%020d.log".formatted(5));
     }
 
     @Test
