@@ -137,7 +137,7 @@ final class PlantedLogBugs {
                                             "log.checkpoint.CleanShutdownMarker",
                                             "delete",
                                             "syncDirectory"))
-                            .foundBy(LOOKUPS_MATCH, 1314, BUILD)
+                            .foundBy(LOOKUPS_MATCH, 3308, BUILD)
                             .missedByUnitTests(),
                     bug(18, "TRUNCATION_KEEPS_THE_RECOVERY_POINT")
                             .describedAs(

@@ -129,7 +129,7 @@ public final class PlantedSharePartitionBugs {
                     bug(46, "DEAD_LETTER_TRAIL_LOST")
                             .describedAs("records circle through three or more dead-letter topics")
                             .plantedBy(dropCall(FILLER, "add", "addAll"))
-                            .foundBy(DeadLetterChainSchedule.NO_LOOP, 1, BUILD));
+                            .foundBy(DeadLetterChainSchedule.NO_LOOP, 8, BUILD));
 
     /// Replaces [DeadLetterTopics#produce] and reports every result as a success.
     public static void ignoreError(

@@ -7,6 +7,7 @@ import dev.odradek.broker.replica.usage.TrafficHistory;
 import dev.odradek.broker.replica.usage.TrafficHistory.Sample;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class TrafficChartTest {
@@ -32,7 +33,13 @@ class TrafficChartTest {
     void showsAtMostOneHour() {
         long nowMs = 5 * TrafficHistory.SPAN_MS;
 
-        assertThat(TrafficChart.of(List.of(steady(0, nowMs, 1)), nowMs))
+        var history =
+                new TrafficHistory(
+                        LongStream.of(0, nowMs - 10_000, nowMs)
+                                .mapToObj(ms -> new Sample(ms, ms / 1000, 0, 0, 0))
+                                .toList());
+
+        assertThat(TrafficChart.of(List.of(history), nowMs))
                 .containsEntry("bytesIn", Collections.nCopies(360, 1.0));
     }
 }
