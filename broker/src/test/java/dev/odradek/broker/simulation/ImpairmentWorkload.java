@@ -196,6 +196,8 @@ final class ImpairmentWorkload implements Workload {
         cluster.timeline.await(
                 () ->
                         cluster.node(VICTIM).partitions().stream()
+                                .filter(each ->
+                                        each.topicPartition().topic().equals(ImpairedCluster.TOPIC))
                                 .allMatch(each ->
                                         each.log().highWatermark() == each.log().logEndOffset()),
                 "the broker has no record that it would have to keep");
