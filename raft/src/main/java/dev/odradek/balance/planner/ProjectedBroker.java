@@ -2,7 +2,6 @@ package dev.odradek.balance.planner;
 
 import dev.odradek.balance.BrokerLoad;
 import dev.odradek.balance.PlanInput;
-import dev.odradek.balance.StuckMoves;
 import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.wire.codec.Uuid;
 import java.util.List;
@@ -38,7 +37,7 @@ final class ProjectedBroker {
     final boolean isCordoned;
     final boolean lacksListener;
 
-    /// See [StuckMoves#suspects()].
+    /// See [dev.odradek.balance.StuckMoves#suspects()].
     final boolean isSuspect;
 
     final BrokerDisks disks;
