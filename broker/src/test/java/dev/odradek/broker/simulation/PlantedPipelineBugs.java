@@ -23,7 +23,7 @@ final class PlantedPipelineBugs {
                             .plantedBy(
                                     dropCall("log.LogSlice", "isTruncated", "getAsBoolean"),
                                     dropCall("broker.replica.FetchedEpochs", "acceptable", "next"))
-                            .foundBy(ReplicaContents.LOGS_MATCH, 11, LONG),
+                            .foundBy(ReplicaContents.LOGS_MATCH, 37, LONG),
                     bug(119, "RESPONSES_OVERTAKE")
                             .describedAs("A response leaves before those of earlier requests")
                             .plantedBy(replaceCall(OUTSTANDING, "add", "add", PLANTED + "addFirst"))
@@ -63,7 +63,7 @@ final class PlantedPipelineBugs {
                                     "A closed connection keeps the rest of a partly sent response")
                             .plantedBy(
                                     dropCall("broker.pipeline.ResponseWriter", "onClosed", "close"))
-                            .foundBy(PipelineChecks.MEMORY_RETURNED, 2, LONG),
+                            .foundBy(PipelineChecks.MEMORY_RETURNED, 3, LONG),
                     bug(119, "THROTTLED_CONNECTION_READ")
                             .describedAs(
                                     "KIP-219: a client that ignores its throttle time is served")
@@ -107,7 +107,7 @@ final class PlantedPipelineBugs {
                                             "broker.security.quota.InterNodeTraffic",
                                             "includes",
                                             "claimsToBeBroker"))
-                            .foundBy(PipelineChecks.BROKERS_NOT_THROTTLED, 31, LONG));
+                            .foundBy(PipelineChecks.BROKERS_NOT_THROTTLED, 80, LONG));
 
     private PlantedPipelineBugs() {}
 }
