@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
 /// production, but on the host's clock, threads, files and network. Logging, MBeans, system
 /// properties and process exit are left to the host.
 public final class EmbeddedNode {
-    private static final int MAX_OPEN_FILES = 200;
+    // The descriptors belong to the host, which may run several nodes.
+    private static final int DEFAULT_OPEN_FILES_MAX = 200;
 
     private final Server server;
 
@@ -83,11 +84,14 @@ public final class EmbeddedNode {
             Plugins plugins,
             Consumer<Throwable> onStorageLost)
             throws IOException, BindFailedException {
+        int openFilesMax = config.get(OwnSettings.OPEN_FILES_MAX);
         var environment =
                 new NodeEnvironment(
                         clock,
                         tasks,
-                        new HandleCache(DirectoryStalls.watched(disk, config), MAX_OPEN_FILES),
+                        new HandleCache(
+                                DirectoryStalls.watched(disk, config),
+                                openFilesMax > 0 ? openFilesMax : DEFAULT_OPEN_FILES_MAX),
                         random,
                         new Timer(clock),
                         _ -> features);

@@ -19,6 +19,9 @@ import org.slf4j.LoggerFactory;
 /// files. An evicted file is closed when its last lease is released, so the number of open files is
 /// at most the capacity plus the current leases.
 ///
+/// Eviction favors frequently used files, so a pass over more partitions than fit still finds some
+/// open. Caffeine breaks ties at random, so a simulation needs a capacity that it never reaches.
+///
 /// If the process still runs out of descriptors, some files without leases are closed and the open
 /// is retried once.
 ///
