@@ -6,6 +6,7 @@ import dev.odradek.wire.coordinator.ConsumerGroupMetadataKey;
 import dev.odradek.wire.coordinator.GroupMetadataKey;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.TreeSet;
 
 /// Detects, during replay, the groups that were converted from consumer to classic groups while
 /// they had members and have not rebalanced since. Their members may not know that they must
@@ -45,7 +46,7 @@ final class UnfinishedConversions {
     /// loaded.
     Set<String> take() {
         isLoaded = true;
-        Set<String> found = Set.copyOf(groupIds);
+        Set<String> found = new TreeSet<>(groupIds);
         groupIds.clear();
         return found;
     }

@@ -7,6 +7,7 @@ import dev.odradek.groups.shard.ResponseFuture;
 import dev.odradek.groups.shard.ShardExecutor;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Uuid;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -49,7 +50,7 @@ final class RegexSubscriptions {
             return;
         }
         Set<String> subscribed = group.subscribedRegexes();
-        for (String regex : Set.copyOf(group.regexes().keySet())) {
+        for (String regex : List.copyOf(group.regexes().keySet())) {
             if (!subscribed.contains(regex)) {
                 store.write(ConsumerRecords.regexTombstone(group.groupId(), regex), result);
             }

@@ -4,6 +4,7 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.groups.shard.UndoLog;
 import dev.odradek.groups.shard.UndoMap;
 import dev.odradek.wire.TopicPartition;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +61,6 @@ final class OffsetTable {
 
     /// Returns a copy of the group IDs.
     Set<String> groupIds() {
-        return Set.copyOf(groups.view().keySet());
+        return new LinkedHashSet<>(groups.view().keySet());
     }
 }

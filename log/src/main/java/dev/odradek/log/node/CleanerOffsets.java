@@ -9,6 +9,7 @@ import dev.odradek.log.compact.LogSnapshot;
 import dev.odradek.wire.TopicPartition;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -30,7 +31,7 @@ final class CleanerOffsets implements CleanerCheckpoints {
     private final Function<TopicPartition, @Nullable PartitionLog> futures;
 
     @GuardedBy("this")
-    private final Map<LogDirectory, Map<TopicPartition, Long>> offsets = new HashMap<>();
+    private final Map<LogDirectory, Map<TopicPartition, Long>> offsets = new LinkedHashMap<>();
 
     /// Reads the checkpoint files. Entries for unknown logs, or beyond a log's end offset, are
     /// dropped.

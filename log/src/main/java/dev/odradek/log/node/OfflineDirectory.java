@@ -3,7 +3,9 @@ package dev.odradek.log.node;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// A failed log directory and the partitions that went offline with it.
@@ -13,6 +15,6 @@ import org.jspecify.annotations.Nullable;
 public record OfflineDirectory(
         Path path, @Nullable Uuid id, String reason, Set<TopicPartition> partitions) {
     public OfflineDirectory {
-        partitions = Set.copyOf(partitions);
+        partitions = Collections.unmodifiableSet(new TreeSet<>(partitions));
     }
 }

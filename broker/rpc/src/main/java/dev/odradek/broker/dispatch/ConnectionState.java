@@ -3,9 +3,8 @@ package dev.odradek.broker.dispatch;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.wire.Principal;
 import java.net.InetAddress;
-import java.util.Collections;
 import java.util.HashMap;
-import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -36,7 +35,7 @@ public final class ConnectionState {
     private volatile PrincipalBuilder.@Nullable CustomPrincipal customPrincipal;
 
     // Accessed only on the event loop.
-    private final Set<Runnable> closeListeners = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Set<Runnable> closeListeners = new LinkedHashSet<>();
     private final Map<Class<?>, Object> attachments = new HashMap<>();
 
     /// @param id identifies the connection in logs and fetch sessions; unique while the node runs

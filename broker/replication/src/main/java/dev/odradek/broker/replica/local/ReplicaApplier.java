@@ -35,6 +35,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -530,7 +531,7 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
     /// Must run before this broker leads a partition on the basis of `image`.
     private void reconfigureKeptTiered(ClusterImage image) {
         if (!keptTiered.isEmpty() && !predatesRegistration(image)) {
-            Set<String> topics = Set.copyOf(keptTiered);
+            Set<String> topics = new TreeSet<>(keptTiered);
             keptTiered.clear();
             reconfigure(image, topics);
         }
