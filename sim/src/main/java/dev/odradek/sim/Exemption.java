@@ -149,6 +149,10 @@ public enum Exemption {
             "lost checkpoints after a permitted loss or after disabling tiering; such runs keep their checkpoints",
             "The remaining segments may not determine the epochs, and the replica returns an error instead of guessing"),
 
+    LOG_START_KNOWN_ONLY_LOCALLY(
+            "CommittedRecordsReadable",
+            "lost checkpoints of a follower that has expired records which its leader keeps; such runs keep their checkpoints",
+            "Nothing else records the expiry, so the follower reports a gap instead of assuming a deletion"),
     CLOCK_SET_BACK(
             "TieringCatchesUp",
             "Local retention of a replica whose oldest segment was written later than its broker's clock now shows",

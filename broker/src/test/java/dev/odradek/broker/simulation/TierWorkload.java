@@ -199,6 +199,11 @@ final class TierWorkload implements Workload {
     private void loseCheckpoints() {
         List<Replica> replicas = ledger.replicas();
         ClusterNode node = replicas.get(random.nextInt(replicas.size())).node();
+        if (Exemption.LOG_START_KNOWN_ONLY_LOCALLY.appliesIf(
+                replicas.stream()
+                        .anyMatch(each -> each.node().equals(node) && startsAfterLeader(each)))) {
+            return;
+        }
         node.stop();
         cluster.timeline.await(() -> !node.machine.isRunning(), "the broker stops");
         LostCheckpoints.deleteSome(node.machine.disk().mount(), node.logDirs(), random);
@@ -214,6 +219,14 @@ final class TierWorkload implements Workload {
                     cluster.fleet.checkRecovered();
                     healed.check();
                 });
+    }
+
+    private boolean startsAfterLeader(Replica follower) {
+        return ledger.replicas().stream()
+                .filter(each ->
+                        each.local().isLeader() && each.partition().equals(follower.partition()))
+                .anyMatch(
+                        leader -> leader.log().logStartOffset() < follower.log().logStartOffset());
     }
 
     private void readEverything() {
