@@ -1,7 +1,10 @@
 package dev.odradek.balance;
 
+import dev.odradek.metadata.BrokerRegistration;
+import dev.odradek.metadata.PartitionRegistration;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// The running moves that make no progress.
 ///
@@ -15,7 +18,16 @@ public record StuckMoves(Map<PartitionId, Stall> stalls, Set<Integer> suspects) 
         NO_LEADER,
         TARGET_FENCED,
         NOT_FETCHING,
-        DIRECTORY_MOVE
+        DIRECTORY_MOVE;
+
+        /// @param target the broker that should be copying, or null if it is not registered
+        public static Cause of(
+                PartitionRegistration partition, @Nullable BrokerRegistration target) {
+            if (!partition.hasLeader()) {
+                return NO_LEADER;
+            }
+            return target == null || target.fenced() ? TARGET_FENCED : NOT_FETCHING;
+        }
     }
 
     /// @param brokerId the broker that should be copying

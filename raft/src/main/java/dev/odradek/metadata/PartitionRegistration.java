@@ -79,6 +79,35 @@ public record PartitionRegistration(
         return replicas.size() - addingReplicas.size();
     }
 
+    /// Returns the number of replicas that caps `min.insync.replicas`. An added replica counts once
+    /// it can be elected. The controller keeps it in the ELR when it leaves a small ISR, and then
+    /// nothing may be committed without it.
+    public int establishedReplicas() {
+        int count = replicationFactor();
+        for (int id : addingReplicas) {
+            if (isr.contains(id) || elr.contains(id)) {
+                count++;
+            }
+        }
+        return count;
+    }
+
+    /// Whether the partition has a leader that rejects writes with `acks=all`.
+    public boolean isUnderMinIsr(int minIsr) {
+        return hasLeader() && isr.size() < Math.min(minIsr, establishedReplicas());
+    }
+
+    /// Returns the replicas that a reassignment waits for. One that lowers the replication factor
+    /// also waits for the replicas that it keeps.
+    public List<Integer> awaitedReplicas() {
+        if (!isReassigning()) {
+            return List.of();
+        }
+        var lagging = targetReplicas().stream().filter(id -> !isr.contains(id)).toList();
+        var added = lagging.stream().filter(addingReplicas::contains).toList();
+        return added.isEmpty() ? lagging : added;
+    }
+
     /// Whether the partition has a leader, and an ISR smaller than its [#replicationFactor].
     public boolean isUnderReplicated() {
         return hasLeader() && isr.size() < replicationFactor();

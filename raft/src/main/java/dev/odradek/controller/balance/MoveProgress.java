@@ -18,7 +18,6 @@ import dev.odradek.metadata.TopicImage;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -66,7 +65,7 @@ final class MoveProgress {
         for (TopicImage topic : input.image().topics().byName().values()) {
             topic.partitions()
                     .forEach((index, partition) -> {
-                        for (int brokerId : awaitedReplicas(partition)) {
+                        for (int brokerId : partition.awaitedReplicas()) {
                             var key = new Key(new PartitionId(topic.id(), index), brokerId, false);
                             current.put(key, observe(input, key, partition));
                         }
@@ -85,19 +84,6 @@ final class MoveProgress {
         return judge(input);
     }
 
-    /// A reassignment that lowers the replication factor also waits for the replicas that it keeps.
-    private static List<Integer> awaitedReplicas(PartitionRegistration partition) {
-        if (!partition.isReassigning()) {
-            return List.of();
-        }
-        var lagging =
-                partition.targetReplicas().stream()
-                        .filter(id -> !partition.isr().contains(id))
-                        .toList();
-        var added = lagging.stream().filter(partition.addingReplicas()::contains).toList();
-        return added.isEmpty() ? lagging : added;
-    }
-
     private static boolean isInSync(ClusterImage image, Key key) {
         var partition =
                 image.topics().partition(key.partition().topicId(), key.partition().index());
@@ -107,13 +93,7 @@ final class MoveProgress {
     private Copy observe(PlanInput input, Key key, PartitionRegistration partition) {
         long nowMs = input.nowMs();
         var link = new Link(partition.leader(), key.brokerId());
-        BrokerRegistration target = input.image().broker(key.brokerId());
-        Cause cause =
-                !partition.hasLeader()
-                        ? Cause.NO_LEADER
-                        : target == null || target.fenced()
-                                ? Cause.TARGET_FENCED
-                                : Cause.NOT_FETCHING;
+        Cause cause = Cause.of(partition, input.image().broker(key.brokerId()));
         Copy last = copies.getOrDefault(key, new Copy(link, cause, 0, nowMs, nowMs, nowMs));
         long bytes = last.bytes();
         long measuredMs = cause == Cause.NOT_FETCHING ? last.measuredMs() : nowMs;

@@ -75,7 +75,7 @@ final class PartitionLeader {
                         context.brokerId(),
                         registration.partitionEpoch(),
                         registration.replicas(),
-                        establishedReplicas(registration),
+                        registration.establishedReplicas(),
                         registration.isr(),
                         registration.isr(),
                         startOffset);
@@ -100,7 +100,7 @@ final class PartitionLeader {
                         before.leaderId(),
                         registration.partitionEpoch(),
                         registration.replicas(),
-                        establishedReplicas(registration),
+                        registration.establishedReplicas(),
                         registration.isr(),
                         pending == null ? registration.isr() : before.maximalIsr(),
                         before.startOffset());
@@ -113,18 +113,6 @@ final class PartitionLeader {
                             .toList());
         }
         return leading;
-    }
-
-    /// An added replica counts once it can be elected. The controller keeps it in the ELR when it
-    /// leaves a small ISR, and then nothing may be committed without it.
-    private static int establishedReplicas(PartitionRegistration registration) {
-        int count = registration.replicas().size();
-        for (int id : registration.addingReplicas()) {
-            if (!registration.isr().contains(id) && !registration.elr().contains(id)) {
-                count--;
-            }
-        }
-        return count;
     }
 
     void end() {

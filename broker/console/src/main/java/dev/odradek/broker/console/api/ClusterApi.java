@@ -7,6 +7,7 @@ import static dev.odradek.metadata.AclOperation.ALTER;
 import static dev.odradek.metadata.AclOperation.DESCRIBE;
 import static dev.odradek.metadata.ResourceType.CLUSTER;
 
+import dev.odradek.balance.StuckMoves.Cause;
 import dev.odradek.broker.console.cluster.ConsoleNode;
 import dev.odradek.broker.console.cluster.ConsolePermissions;
 import dev.odradek.broker.console.cluster.ConsoleUser;
@@ -19,7 +20,6 @@ import dev.odradek.broker.console.json.Input;
 import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.broker.console.json.Listing;
 import dev.odradek.broker.console.json.SortKeys;
-import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.metadata.TopicsImage;
@@ -108,12 +108,12 @@ public final class ClusterApi {
 
     /// Returns the reason why a reassignment cannot complete, or null if the metadata shows none.
     private @Nullable String obstacle(PartitionRegistration partition) {
-        if (!partition.hasLeader()) {
-            return "The partition has no leader to copy from.";
-        }
-        for (int id : partition.addingReplicas()) {
-            BrokerRegistration broker = node.image().broker(id);
-            if (broker == null || broker.fenced()) {
+        for (int id : partition.awaitedReplicas()) {
+            Cause cause = Cause.of(partition, node.image().broker(id));
+            if (cause == Cause.NO_LEADER) {
+                return "The partition has no leader to copy from.";
+            }
+            if (cause == Cause.TARGET_FENCED) {
                 return "Broker %d is down.".formatted(id);
             }
         }

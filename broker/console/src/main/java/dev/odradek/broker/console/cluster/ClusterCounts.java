@@ -38,17 +38,20 @@ public final class ClusterCounts {
         public int reassigning;
         private final Map<Integer, int[]> byBroker = new HashMap<>();
 
-        /// The ISR sizes of the under-replicated partitions, by topic.
-        private final Map<String, List<Integer>> shrunkIsrSizes = new HashMap<>();
+        /// The partitions with a replica outside the ISR, by topic.
+        private final Map<String, List<PartitionRegistration>> lagging = new HashMap<>();
 
         /// Counts the partitions that have a leader, but reject writes with `acks=all`.
         ///
         /// @param minIsr returns the `min.insync.replicas` of a topic
         public long underMinIsr(ToIntFunction<String> minIsr) {
             long count = 0;
-            for (var topic : shrunkIsrSizes.entrySet()) {
+            for (var topic : lagging.entrySet()) {
                 int required = minIsr.applyAsInt(topic.getKey());
-                count += topic.getValue().stream().filter(size -> size < required).count();
+                count +=
+                        topic.getValue().stream()
+                                .filter(each -> each.isUnderMinIsr(required))
+                                .count();
             }
             return count;
         }
@@ -70,9 +73,9 @@ public final class ClusterCounts {
                 }
                 if (partition.isUnderReplicated()) {
                     underReplicated++;
-                    shrunkIsrSizes
-                            .computeIfAbsent(topic.name(), _ -> new ArrayList<>())
-                            .add(partition.isr().size());
+                }
+                if (partition.isr().size() < partition.replicas().size()) {
+                    lagging.computeIfAbsent(topic.name(), _ -> new ArrayList<>()).add(partition);
                 }
                 if (partition.hasLeader()) {
                     byBroker.computeIfAbsent(partition.leader(), _ -> new int[2])[0]++;

@@ -59,4 +59,9 @@ class ClusterCountsTest {
         assertThat(counts(List.of(1, 2), List.of()).underMinIsr(_ -> 2)).isZero();
         assertThat(counts(List.of(1), List.of(2, 3)).underMinIsr(_ -> 2)).isZero();
     }
+
+    @Test
+    void addedReplicaInIsrCountsTowardMinIsr() {
+        assertThat(counts(List.of(1, 3), List.of(3)).underMinIsr(_ -> 3)).isOne();
+    }
 }
