@@ -51,12 +51,24 @@ final class AuditLog {
 
     private AuditLog() {}
 
+    /// Selects the parts of an operation's other fields that may be logged.
+    interface Details {
+        Details NONE = _ -> Map.of();
+
+        /// Returns the logged values by field name. The input is not validated yet.
+        Map<String, Object> of(Input input);
+    }
+
     /// Runs an action, and logs it. The action's response must not contain secrets.
     static JsonObject run(
-            String path, ConsoleOperation.Action action, ConsoleUser user, Input input) {
+            String path,
+            Details details,
+            ConsoleOperation.Action action,
+            ConsoleUser user,
+            Input input) {
         String principal = LogText.line(user.connection().principal().toString());
         String address = user.connection().clientAddress().getHostAddress();
-        String request = describe(path, input);
+        String request = describe(input, details.of(input));
         try {
             JsonObject response = action.handle(user, input);
             log.info(
@@ -83,31 +95,20 @@ final class AuditLog {
         }
     }
 
-    private static String describe(String path, Input input) {
+    private static String describe(Input input, Map<String, Object> details) {
         var shown = new JsonObject();
         input.fields()
                 .forEach((name, value) ->
                         shown.put(
                                 name,
-                                switch (path + " " + name) {
-                                    case "configs/alter set" ->
-                                            settings(
-                                                    ConfigsApi.TYPES.get(
-                                                            String.valueOf(
-                                                                    input.fields().get("type"))),
-                                                    value);
-                                    case "topics/create configs" ->
-                                            settings(ConfigResource.Type.TOPIC, value);
-                                    case "quotas/alter set" -> value;
-                                    default ->
-                                            PUBLIC_FIELDS.contains(name) || !input.has(name)
-                                                    ? value
-                                                    : Password.HIDDEN;
-                                }));
+                                PUBLIC_FIELDS.contains(name) || !input.has(name)
+                                        ? value
+                                        : details.getOrDefault(name, Password.HIDDEN)));
         return shown.toText();
     }
 
-    private static Object settings(ConfigResource.@Nullable Type type, Object given) {
+    /// Returns the settings of a resource with their secret values hidden.
+    static Object settings(ConfigResource.@Nullable Type type, @Nullable Object given) {
         if (type == null || !(given instanceof Map<?, ?> values)) {
             return Password.HIDDEN;
         }

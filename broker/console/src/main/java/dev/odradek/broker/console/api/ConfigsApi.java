@@ -39,7 +39,7 @@ import java.util.Map;
 /// Console operations for the settings of topics, brokers, groups and client metrics subscriptions,
 /// with their sources and descriptions.
 public final class ConfigsApi {
-    static final Map<String, Type> TYPES =
+    private static final Map<String, Type> TYPES =
             Map.of(
                     "topic", Type.TOPIC,
                     "broker", Type.BROKER,
@@ -96,7 +96,12 @@ public final class ConfigsApi {
     public List<ConsoleOperation> operations() {
         return List.of(
                 get("configs", this::show, to(DESCRIBE, TOPIC), to(DESCRIBE_CONFIGS, TOPIC)),
-                post("configs/alter", this::alter, to(DESCRIBE, TOPIC), to(ALTER_CONFIGS, TOPIC)),
+                post(
+                        "configs/alter",
+                        this::alter,
+                        ConfigsApi::loggedSettings,
+                        to(DESCRIBE, TOPIC),
+                        to(ALTER_CONFIGS, TOPIC)),
                 get("client-metrics", this::subscriptions, to(DESCRIBE_CONFIGS, CLUSTER)));
     }
 
@@ -257,5 +262,10 @@ public final class ConfigsApi {
                                 .with("metrics", each.getValue().get("metrics"))
                                 .with("intervalMs", each.getValue().get("interval.ms"))
                                 .with("match", each.getValue().get("match")));
+    }
+
+    private static Map<String, Object> loggedSettings(Input input) {
+        Type type = TYPES.get(String.valueOf(input.fields().get("type")));
+        return Map.of("set", AuditLog.settings(type, input.fields().get("set")));
     }
 }

@@ -45,8 +45,13 @@ public record ConsoleOperation(
     /// Returns an operation that changes something, and is logged with its user.
     public static ConsoleOperation post(
             String path, Action action, RequiredPermission... declared) {
+        return post(path, action, AuditLog.Details.NONE, declared);
+    }
+
+    static ConsoleOperation post(
+            String path, Action action, AuditLog.Details details, RequiredPermission... declared) {
         return postUnlogged(
-                path, (user, input) -> AuditLog.run(path, action, user, input), declared);
+                path, (user, input) -> AuditLog.run(path, details, action, user, input), declared);
     }
 
     /// Like [#post], for an action that changes nothing if its input has the flag `preview`.
@@ -57,7 +62,7 @@ public record ConsoleOperation(
                 (user, input) ->
                         input.flag("preview")
                                 ? action.handle(user, input)
-                                : AuditLog.run(path, action, user, input),
+                                : AuditLog.run(path, AuditLog.Details.NONE, action, user, input),
                 declared);
     }
 

@@ -71,6 +71,7 @@ record OffsetResets(
         // A client can commit -1, which means no offset.
         current.values().removeIf(offset -> offset < 0);
         Input to = input.object("to");
+        Target kind = Target.of(to);
         var targets = new LinkedHashMap<TopicPartition, Long>();
         int selectedCount = 0;
         for (var selected : select(user, input, current.keySet()).entrySet()) {
@@ -78,10 +79,10 @@ record OffsetResets(
             permissions.require(user, READ, TOPIC, name);
             Set<Integer> partitions = selected.getValue();
             selectedCount += partitions.size();
-            if (Target.of(to) == Target.SHIFT) {
+            if (kind == Target.SHIFT) {
                 partitions.removeIf(each -> !current.containsKey(new TopicPartition(name, each)));
             }
-            targets.putAll(targets(user, topics.find(user, name), partitions, current, to));
+            targets.putAll(targets(user, topics.find(user, name), partitions, current, kind, to));
         }
         if (!input.flag("preview")) {
             apply(user, group, current, targets);
@@ -123,8 +124,8 @@ record OffsetResets(
             TopicImage topic,
             Set<Integer> partitions,
             Map<TopicPartition, Long> current,
+            Target kind,
             Input to) {
-        Target kind = Target.of(to);
         Map<Integer, Long> starts = offsets.at(user, topic, partitions, OffsetForTime.EARLIEST);
         Map<Integer, Long> ends = offsets.at(user, topic, partitions, OffsetForTime.LATEST);
         Map<Integer, Long> byTime =

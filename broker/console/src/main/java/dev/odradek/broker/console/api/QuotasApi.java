@@ -26,6 +26,7 @@ import dev.odradek.wire.message.DescribeClientQuotasResponse;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 
 /// Console operations for client quotas.
 public record QuotasApi(NodeRequests requests) {
@@ -34,7 +35,11 @@ public record QuotasApi(NodeRequests requests) {
     public List<ConsoleOperation> operations() {
         return List.of(
                 get("quotas", this::list, to(DESCRIBE_CONFIGS, CLUSTER)),
-                post("quotas/alter", this::alter, to(ALTER_CONFIGS, CLUSTER)));
+                post(
+                        "quotas/alter",
+                        this::alter,
+                        input -> Map.of("set", input.fields().getOrDefault("set", "")),
+                        to(ALTER_CONFIGS, CLUSTER)));
     }
 
     private JsonObject list(ConsoleUser user, Input input) {

@@ -103,7 +103,7 @@ public final class TopicsApi {
         return List.of(
                 get("topics", this::list, to(DESCRIBE, TOPIC)),
                 get("topic", this::show, to(DESCRIBE, TOPIC)),
-                post("topics/create", this::create, to(CREATE, TOPIC)),
+                post("topics/create", this::create, TopicsApi::loggedSettings, to(CREATE, TOPIC)),
                 post("topics/delete", this::delete, to(DESCRIBE, TOPIC), to(DELETE, TOPIC)),
                 post(
                         "topics/partitions",
@@ -319,16 +319,19 @@ public final class TopicsApi {
                 .with("isr", state.isr())
                 .with("reassigning", state.isReassigning())
                 .with("underReplicated", state.isUnderReplicated())
-                .with(
-                        "underMinIsr",
-                        state.isUnderReplicated()
-                                && state.isr().size() < node.minIsr(row.id().topic()))
+                .with("underMinIsr", state.isUnderMinIsr(node.minIsr(row.id().topic())))
                 .with("start", range.start() == null ? usage.start(row.id(), state) : range.start())
                 .with("end", range.end())
                 .with("size", local == null ? null : local.log().sizeBytes())
                 .with("remote", local == null ? null : remoteUsage(List.of(local)))
                 .with("usage", usage.of(row.id(), state).toJson())
                 .with("replicaSizes", sizes);
+    }
+
+    private static Map<String, Object> loggedSettings(Input input) {
+        return Map.of(
+                "configs",
+                AuditLog.settings(ConfigResource.Type.TOPIC, input.fields().get("configs")));
     }
 
     private JsonObject create(ConsoleUser user, Input input) {
