@@ -51,8 +51,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A whole node in this process, with real threads, files and sockets, on ephemeral ports. Its
 /// directory is formatted by Apache Kafka's own tool.
-final class RunningNode implements AutoCloseable {
-    private static final String CLUSTER_ID = "AAAAAAAAAAAAAAAAAAAAAQ";
+public final class RunningNode implements AutoCloseable {
+    public static final String CLUSTER_ID = "AAAAAAAAAAAAAAAAAAAAAQ";
 
     /// Exceptions thrown by tasks. Each one is a bug.
     final Queue<Throwable> bugs = new ConcurrentLinkedQueue<>();
@@ -67,7 +67,7 @@ final class RunningNode implements AutoCloseable {
     private Disk disk = new RealDisk();
     private RandomGenerator random = RandomGenerator.getDefault();
 
-    RunningNode(Path root) {
+    public RunningNode(Path root) {
         directory = root.resolve("data");
         properties.put("process.roles", "broker,controller");
         properties.put("node.id", "1");
@@ -81,7 +81,7 @@ final class RunningNode implements AutoCloseable {
     }
 
     /// Configures broker 2, whose only controller is this running node.
-    RunningNode secondBroker(Path directory) {
+    public RunningNode secondBroker(Path directory) {
         return new RunningNode(directory)
                 .with("node.id", "2")
                 .with("process.roles", "broker")
@@ -89,7 +89,7 @@ final class RunningNode implements AutoCloseable {
                 .with("controller.quorum.voters", "1@127.0.0.1:" + port("CONTROLLER"));
     }
 
-    RunningNode with(String name, String value) {
+    public RunningNode with(String name, String value) {
         properties.put(name, value);
         return this;
     }
@@ -105,7 +105,7 @@ final class RunningNode implements AutoCloseable {
     }
 
     /// Formats the directory with Kafka's tool.
-    RunningNode format(String... more) throws IOException {
+    public RunningNode format(String... more) throws IOException {
         Path file = directory.resolveSibling("server.properties");
         Files.createDirectories(file.getParent());
         StringBuilder text = new StringBuilder();
@@ -125,7 +125,7 @@ final class RunningNode implements AutoCloseable {
         return this;
     }
 
-    RunningNode start() throws Exception {
+    public RunningNode start() throws Exception {
         startAsync();
         awaitStarted();
         return this;
@@ -157,7 +157,7 @@ final class RunningNode implements AutoCloseable {
         started = opened.start();
     }
 
-    BrokerConfig config() {
+    public BrokerConfig config() {
         return BrokerConfig.of(properties);
     }
 
@@ -165,7 +165,7 @@ final class RunningNode implements AutoCloseable {
         return server != null;
     }
 
-    int port(String listener) {
+    public int port(String listener) {
         return server().port(listener);
     }
 
