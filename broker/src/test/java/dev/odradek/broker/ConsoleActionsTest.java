@@ -3,16 +3,24 @@ package dev.odradek.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.MAP;
 
+import dev.odradek.base.json.Json;
 import dev.odradek.broker.ConsoleBrowser.Response;
 import dev.odradek.broker.console.OperationTable;
 import dev.odradek.broker.fixture.CapturedLog;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.JoinGroupRequest;
+import dev.odradek.wire.message.SyncGroupRequest;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.logging.Level;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Assignment;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -171,6 +179,53 @@ class ConsoleActionsTest {
                         .hasSize(row.isPost() && !row.path().equals("records/search") ? 1 : 0);
             }
         }
+    }
+
+    @Test
+    void lagOmitsAssignedPartitionsThatTheUserMayNotDescribe() throws Exception {
+        change("topics/create", "{'name':'open','partitions':2}");
+        String acl =
+                "{'principal':'User:eve','host':'*','operation':'DESCRIBE','permission':'ALLOW',"
+                        + "'resourceType':'%s','pattern':'LITERAL','name':'%s'}";
+        change("acls/create", acl.formatted("TOPIC", "open"));
+        change("acls/create", acl.formatted("GROUP", "readers"));
+        NodeConsoleTest.commit(_ -> node, "open", 1, "readers");
+        joinClassicGroup("readers", List.of(new TopicPartition("open", 1), partition(0)));
+
+        assertThat(alice.get("group?id=readers").list("offsets"))
+                .extracting("topic")
+                .containsExactly("open", "open", "t");
+        assertThat(eve.get("group?id=readers").list("offsets"))
+                .extracting("topic")
+                .containsExactly("open", "open");
+        // Only t has records without a committed offset, which make the total unknown.
+        assertThat(alice.get("groups?search=readers").items("lagRecords"))
+                .containsExactly(Json.NULL.toString());
+        assertThat(eve.get("groups?search=readers").items("lagRecords")).containsExactly("0");
+    }
+
+    private void joinClassicGroup(String group, List<TopicPartition> assigned) throws Exception {
+        var join =
+                new JoinGroupRequest()
+                        .groupId(group)
+                        .sessionTimeoutMs(60_000)
+                        .rebalanceTimeoutMs(10_000)
+                        .protocolType("consumer");
+        join.protocols().add(new JoinGroupRequest.JoinGroupRequestProtocol().name("range"));
+        var joined = node.call(Apis.JOIN_GROUP, 3, join);
+        byte[] bytes =
+                Utils.toArray(ConsumerProtocol.serializeAssignment(new Assignment(assigned)));
+        var assignment =
+                new SyncGroupRequest.SyncGroupRequestAssignment()
+                        .memberId(joined.memberId())
+                        .assignment(bytes);
+        var sync =
+                new SyncGroupRequest()
+                        .groupId(group)
+                        .memberId(joined.memberId())
+                        .generationId(joined.generationId())
+                        .assignments(List.of(assignment));
+        assertThat(node.call(Apis.SYNC_GROUP, 3, sync).errorCode()).isZero();
     }
 
     @Test

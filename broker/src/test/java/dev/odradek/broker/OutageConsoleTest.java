@@ -1,12 +1,14 @@
 package dev.odradek.broker;
 
 import static dev.odradek.broker.RunningCluster.await;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.json.Json;
 import dev.odradek.broker.ConsoleBrowser.Response;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.ConsumerGroupHeartbeatRequest;
+import dev.odradek.wire.message.CreateTopicsRequest.CreatableTopic;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -78,6 +80,27 @@ class OutageConsoleTest {
                     .allMatch(line -> line.endsWith(" 0"));
             assertThat(browser.get("topics").items("underReplicated")).containsExactly("0");
             assertThat(browser.get("topics").items("replicationFactor")).containsExactly("1");
+        }
+    }
+
+    @Test
+    void reassignmentThatAddsNoReplicaNamesTheFencedBrokerThatItKeeps() throws Exception {
+        var first = new RunningNode(root.resolve("first"));
+        ConsoleBrowser browser = ConsoleBrowser.of(first);
+        try (first;
+                var second = first.format().start().secondBroker(root.resolve("second"))) {
+            second.format().start();
+            first.createTopic(
+                    new CreatableTopic().name("t").numPartitions(1).replicationFactor((short) 2));
+            second.stop();
+            first.awaitImage(image -> requireNonNull(image.broker(2)).fenced());
+
+            browser.awaitOpen().post("moves/start", "{'topic':'t','partition':0,'replicas':[2]}");
+            await("the move is listed", () -> !browser.get("moves").list("items").isEmpty());
+
+            Response moves = browser.get("moves");
+            assertThat(moves.items("adding")).containsExactly("[]");
+            assertThat(moves.items("obstacle")).containsExactly("Broker 2 is down.");
         }
     }
 

@@ -35,6 +35,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// Pages, searches and resends records through the console of whole nodes.
 class RecordsConsoleTest {
@@ -44,6 +46,21 @@ class RecordsConsoleTest {
 
     private interface Scenario {
         void run(RunningNode node, ConsoleBrowser browser) throws Exception;
+    }
+
+    private enum View {
+        PAGE,
+        LISTING,
+        SEARCH;
+
+        Response latest(ConsoleBrowser browser, int limit) throws Exception {
+            String search = "{'topic':'t','limit':" + limit + "%s}";
+            return switch (this) {
+                case PAGE -> browser.get("records?topic=t&before=end&limit=" + limit);
+                case LISTING -> browser.post("records/search", search.formatted(""));
+                case SEARCH -> browser.post("records/search", search.formatted(",'text':'record'"));
+            };
+        }
     }
 
     private void withTopic(int partitions, Scenario scenario) throws Exception {
@@ -478,6 +495,30 @@ class RecordsConsoleTest {
 
                     assertThat(search(browser, "'limit':40")).isEqualTo(expected.reversed());
                     assertThat(search(browser, "'limit':40,'from':'start'")).isEqualTo(expected);
+                });
+    }
+
+    /// The first fetch covers 64 partitions and exhausts the quota. The 65th has the latest record.
+    @ParameterizedTest
+    @EnumSource
+    void reportsThatQuotaLeftPartitionsUnread(View view) throws Exception {
+        int partitions = 65;
+        withTopic(
+                partitions,
+                (node, browser) -> {
+                    long startMs = System.currentTimeMillis();
+                    for (int i = 0; i < partitions; i++) {
+                        produce(node, i, startMs + i, "record " + i);
+                    }
+                    assertThat(view.latest(browser, 100).at("unordered")).isEqualTo(false);
+                    String quota =
+                            "{'entity':{'client-id':'odradek-console'},'set':{'consumer_byte_rate':1}}";
+                    assertThat(browser.post("quotas/alter", quota).status()).isEqualTo(200);
+
+                    Response partial = view.latest(browser, 1);
+
+                    assertThat(values(partial)).hasSize(1).doesNotContain("record 64");
+                    assertThat(partial.at("unordered")).isEqualTo(true);
                 });
     }
 
