@@ -2,6 +2,7 @@ package dev.odradek.broker.tier.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.broker.dispatch.ScriptedAdmission.State;
 import dev.odradek.broker.fixture.MetricReader;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.TestLogs;
@@ -342,6 +343,37 @@ class RemoteFetchTest extends TieredBrokerFixture {
         broker.set("remote.log.manager.fetch.max.bytes.per.second", String.valueOf(Long.MAX_VALUE));
         consumer.readTo(4_000);
         assertThat(broker.clock.monotonicMs()).isLessThan(23_000);
+    }
+
+    @Test
+    void consumerOverItsQuotaStartsNoDownload() {
+        broker.tiered(0, segment(0, 10, 100));
+        TestConsumer consumer = broker.consumer().seek(0, 0);
+        consumer.quota.state = State.EXHAUSTED;
+
+        Result denied = consumer.fetch();
+        broker.tasks.runForMs(1_000);
+
+        assertThat(denied.of(0).error()).isEqualTo(ErrorCode.NONE);
+        assertThat(denied.sizeBytes()).isZero();
+        assertThat(denied.tookMs()).isZero();
+        assertThat(broker.downloads()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"EXHAUSTED", "EXHAUSTED_DURING_READ"})
+    void downloadIsKeptUntilTheConsumersQuotaAllowsIt(State exhausted) {
+        broker.tiered(0, segment(0, 10, 100));
+        TestConsumer consumer = broker.consumer().seek(0, 0);
+        broker.loop.schedule(10, () -> consumer.quota.state = exhausted);
+
+        assertThat(consumer.fetch().sizeBytes()).isZero();
+
+        consumer.quota.state = State.AVAILABLE;
+        Result admitted = consumer.fetch();
+        assertThat(admitted.of(0).offsets()).isEqualTo(range(0, 10));
+        assertThat(consumer.quota.chargedBytes).isEqualTo(admitted.sizeBytes());
+        assertThat(broker.downloads()).hasSize(1);
     }
 
     @Test

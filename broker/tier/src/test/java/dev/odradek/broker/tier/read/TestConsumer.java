@@ -3,6 +3,7 @@ package dev.odradek.broker.tier.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.dispatch.FetchAuthorization;
+import dev.odradek.broker.dispatch.ScriptedAdmission;
 import dev.odradek.broker.partition.RemoteRecords;
 import dev.odradek.broker.partition.TestLogs;
 import dev.odradek.log.LogSlice;
@@ -34,6 +35,8 @@ final class TestConsumer {
     /// The fields that every request copies.
     final FetchRequest settings =
             new FetchRequest().maxWaitMs(500).minBytes(1).maxBytes(50 * TieredBroker.MIB);
+
+    final ScriptedAdmission quota = new ScriptedAdmission();
 
     int partitionBytesMax = TieredBroker.MIB;
 
@@ -152,6 +155,8 @@ final class TestConsumer {
                         request,
                         VERSION,
                         FetchAuthorization.ALLOW_ALL,
+                        quota,
+                        null,
                         broker.loop,
                         response -> onResult.accept(accept(response, startMs))));
     }
