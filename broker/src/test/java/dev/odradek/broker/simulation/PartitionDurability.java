@@ -123,18 +123,18 @@ final class PartitionDurability {
         if (broker.inControlledShutdown()) {
             return nowMs - node.shutdownMs() < HANDOVER_MS;
         }
-        if (!now.replicas().contains(node.id)) {
-            return true;
+        // Such an election also completes a reassignment that waited for the handover.
+        if (mayHaveTimedOut(nowMs)) {
+            return false;
         }
-        return now.isr().contains(node.id)
-                && !node.mayBeDemoted()
-                && electionRequestsMs
-                        .subSet(
-                                nowMs - REQUEST_DELAY_MS_MAX,
-                                true,
-                                nowMs - REQUESTED_HANDOVER_MS,
-                                true)
-                        .isEmpty();
+        return !now.replicas().contains(node.id)
+                || (now.isr().contains(node.id) && !node.mayBeDemoted());
+    }
+
+    /// Whether a requested election may have stopped waiting for the leader.
+    private boolean mayHaveTimedOut(long nowMs) {
+        return electionRequestsMs.floor(nowMs - REQUESTED_HANDOVER_MS) instanceof Long requestMs
+                && nowMs - requestMs <= REQUEST_DELAY_MS_MAX;
     }
 
     void onPreferredElectionRequested(long nowMs) {
