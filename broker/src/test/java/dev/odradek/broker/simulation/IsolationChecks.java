@@ -182,7 +182,9 @@ final class IsolationChecks {
         ProduceRequest.TopicProduceData topic = request.topicData().getFirst();
         int index = topic.partitionData().getFirst().index();
         return node.partitions().stream()
-                .filter(each -> each.topicId().equals(topic.topicId()))
+                .filter(each ->
+                        each.topicId().equals(topic.topicId())
+                                || each.topicPartition().topic().equals(topic.name()))
                 .filter(each -> each.topicPartition().partition() == index)
                 .anyMatch(each -> slowdown.affects(node.id, each));
     }
