@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
@@ -30,6 +31,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -176,6 +178,12 @@ final class AlertsCluster implements AutoCloseable {
                         .map(entry -> new AlterConfigOp(entry, AlterConfigOp.OpType.SET))
                         .toList();
         admin.incrementalAlterConfigs(Map.of(defaults, changes)).all().get();
+    }
+
+    /// Starts a reassignment that copies a partition of node 4 to another node.
+    void addReplicaOn(int id) throws Exception {
+        var target = Optional.of(new NewPartitionReassignment(List.of(4, id)));
+        admin.alterPartitionReassignments(Map.of(new TopicPartition(DISKS, 0), target)).all().get();
     }
 
     /// Produces a record that the group `billing` does not consume.

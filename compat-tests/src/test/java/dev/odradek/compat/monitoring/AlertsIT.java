@@ -46,6 +46,7 @@ class AlertsIT {
             scenario.simultaneousFaults();
             scenario.lostQuorum();
             scenario.lostTieredLog();
+            scenario.stuckMove();
             scenario.impossibleDrain();
             scenario.overload();
             scenario.awaitNoAlerts();
@@ -174,6 +175,15 @@ class AlertsIT {
             cluster.electUncleanLeader();
             awaitFiring("OdradekUncleanLeaderElection", "");
             cluster.node(2).start();
+            cluster.awaitInSync();
+        }
+
+        void stuckMove() throws Exception {
+            cluster.setBalancer("heal", "");
+            cluster.node(3).stop();
+            cluster.addReplicaOn(3);
+            awaitFiring("OdradekMovesStuck", "");
+            cluster.node(3).start();
             cluster.awaitInSync();
         }
 
