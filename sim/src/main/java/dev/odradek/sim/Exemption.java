@@ -251,6 +251,10 @@ public enum Exemption {
             "MovesFitDisks",
             "A move that fitted at some time in the last 15 seconds",
             "Brokers measure every 5 seconds, and report in their heartbeats"),
+    LEADER_MEASURED_WHILE_COPYING(
+            "MovesFitDisks",
+            "The size of a partition whose leader has joined the ISR in the last 15 seconds",
+            "The only figure may be that of its unfinished copy. The balancer corrects the move with the next report"),
     FIGURES_OF_STALLED_DISK(
             "MovesFitDisks, OffMeansOff, OperatorWins",
             "A move that suits the figures from before a recent stall of a log directory",

@@ -169,6 +169,7 @@ final class BalancerLedger {
                                 after.isr(),
                                 after.elr(),
                                 after.leader()));
+        disks.onPartitionChange(partition, before, after, change);
         moves.onPartitionChange(partition, before, after, states, change);
         demotions.onPartitionChange(partition, before, after, states);
     }

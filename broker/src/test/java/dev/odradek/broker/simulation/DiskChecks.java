@@ -10,8 +10,10 @@ import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.TopicPartition;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.Map;
 
 /// Checks that the balancer's moves fit into the log directories. The balancer decides on reported
 /// figures, so a move passes if it fitted at some recent time.
@@ -31,6 +33,10 @@ final class DiskChecks {
     private final Fleet fleet;
     private final DiskSamples samples;
     private final List<Arrival> arrivals = new ArrayList<>();
+    private final Map<DiskSamples.Replica, Long> joinedIsrMs = new HashMap<>();
+
+    // The time at which the leader of each partition joined the ISR.
+    private final Map<TopicPartition, Long> leaderJoinedMs = new HashMap<>();
 
     /// The start of a move that adds a replica to a broker.
     private record Arrival(TopicPartition partition, int brokerId, long timeMs) {}
@@ -49,6 +55,21 @@ final class DiskChecks {
         samples.add(nowMs);
     }
 
+    void onPartitionChange(
+            TopicPartition partition,
+            PartitionRegistration before,
+            PartitionRegistration after,
+            Change change) {
+        after.isr().stream()
+                .filter(id -> !before.isr().contains(id))
+                .forEach(id ->
+                        joinedIsrMs.put(new DiskSamples.Replica(partition, id), change.latestMs()));
+        leaderJoinedMs.put(
+                partition,
+                joinedIsrMs.getOrDefault(
+                        new DiskSamples.Replica(partition, after.leader()), Long.MIN_VALUE));
+    }
+
     /// Returns the size of the largest replica.
     long sizeBytes(TopicPartition partition) {
         return samples.last().sizeBytesMax(partition);
@@ -59,7 +80,12 @@ final class DiskChecks {
     }
 
     /// Brokers measure at different times, so any recent size may go with any recent usage.
-    private static long sizeBytesMin(TopicPartition partition, List<Sample> recent) {
+    private long sizeBytesMin(TopicPartition partition, List<Sample> recent) {
+        if (Exemption.LEADER_MEASURED_WHILE_COPYING.appliesIf(
+                leaderJoinedMs.getOrDefault(partition, Long.MIN_VALUE)
+                        >= recent.getLast().timeMs())) {
+            return 0;
+        }
         return recent.stream().mapToLong(each -> each.sizeBytesMin(partition)).min().orElseThrow();
     }
 
