@@ -143,13 +143,17 @@ final class HealedTier {
     }
 
     /// Only whole segments are deleted, and those of a follower need not end where the leader's do.
-    /// A timestamp in the future delays only the total retention.
+    /// A timestamp in the future delays only the total retention, even if its record is in the
+    /// deleted part of the first segment.
     private void checkRetention(
             Replica replica, boolean isLocal, long start, long limitMs, long limitBytes) {
         CommittedLog committed = replica.partition().committed;
         long nowMs = replica.node().machine.clock().wallMs();
+        long segmentPositionMin =
+                committed.bytesBefore(start) - (isLocal ? 0 : plan.segmentBytes());
         long keptFrom =
-                committed.between(start, committed.endOffset()).stream()
+                committed.between(0, committed.endOffset()).stream()
+                        .filter(batch -> batch.position >= segmentPositionMin)
                         .filter(batch ->
                                 limitMs == TierPlan.UNLIMITED
                                         || (batch.timestampMs > nowMs
