@@ -3,6 +3,8 @@ package dev.odradek.broker.simulation;
 import static java.util.Objects.requireNonNull;
 
 import dev.odradek.broker.peer.PeerOutcome;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.TopicImage;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
@@ -160,6 +162,17 @@ final class ClusterAdmin {
 
     private void later(Runnable task) {
         client.loop().schedule(ClusterClient.BACKOFF_MS, task);
+    }
+
+    /// Announces the partitions that were added by requests whose responses were lost.
+    void findAddedPartitions(ClusterImage image) {
+        for (String name : Topics.NAMES) {
+            if (image.topics().topic(name) instanceof TopicImage topic
+                    && partitionCounts.get(name) instanceof Integer known
+                    && known < topic.partitions().size()) {
+                onPartitionsCreated(name, topic.partitions().size());
+            }
+        }
     }
 
     private void onPartitionsCreated(String name, int partitionCount) {

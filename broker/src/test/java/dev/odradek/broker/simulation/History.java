@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 
 /// Records the acknowledgments and reads of clients, and checks the log invariants. Every value is
 /// written once, and encodes its producer and its sequence among that producer's values for the
@@ -189,8 +190,14 @@ final class History implements PartitionReader.Sink {
 
     /// Whether every value known to be in the log has been read.
     boolean isAllRead() {
+        return unread().isEmpty();
+    }
+
+    /// Returns the consumer's position in each partition that it has not finished.
+    Map<TopicPartition, Long> unread() {
         return partitions.keySet().stream()
-                .allMatch(each -> endsBefore(each, readTo(each)) && isReadSinceLoss(each));
+                .filter(each -> !endsBefore(each, readTo(each)) || !isReadSinceLoss(each))
+                .collect(Collectors.toMap(each -> each, this::readTo));
     }
 
     /// The position of a consumer means nothing until it has noticed the last loss.

@@ -228,12 +228,14 @@ final class Topics implements Workload {
 
     @Override
     public void checkRecovered() {
+        admin.findAddedPartitions(cluster.state.image());
         ViolationException.check(
                 areCreated() && areWritten() && history.isAllRead(),
                 Timeline.PROGRESS,
-                "the healed cluster has not finished writing and reading %s: %s",
+                "the healed cluster has not finished writing and reading %s: %s; consumers are at %s",
                 partitions,
-                producers);
+                producers,
+                history.unread());
     }
 
     @Override
