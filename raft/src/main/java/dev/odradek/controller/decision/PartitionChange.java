@@ -220,11 +220,13 @@ public final class PartitionChange {
         }
     }
 
-    /// Whether the reassignment removes a healthy leader that is not ready to be replaced.
+    /// Whether the reassignment removes a healthy leader that is not ready to be replaced. If this
+    /// change replaces it anyway, no later one would complete the reassignment.
     private boolean awaitsHandover() {
         int leader = current.leader();
         return removing.contains(leader)
                 && mayLead(leader)
+                && elected().leader() == leader
                 && handovers.mustWait(new PartitionId(topicId, partitionId), leader);
     }
 

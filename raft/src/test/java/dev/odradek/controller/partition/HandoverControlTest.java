@@ -148,6 +148,20 @@ class HandoverControlTest {
     }
 
     @Test
+    void electionThatTimesOutCompletesWaitingReassignment() {
+        create(1, 2, 3);
+        cluster.reassign("t", List.of(2, 3));
+        var _ =
+                cluster.submit(
+                        Apis.ELECT_LEADERS, 2, new ElectLeadersRequest().topicPartitions(null));
+
+        advance(RequestedElections.HANDOVER_MS_MAX + 1_000);
+
+        assertThat(partition().leader()).isEqualTo(2);
+        assertThat(partition().replicas()).containsExactly(2, 3);
+    }
+
+    @Test
     void newControllerWaitsForHandoverBeforeFirstHeartbeat() {
         create(1, 2);
         cluster.reassign("t", List.of(2, 1));
