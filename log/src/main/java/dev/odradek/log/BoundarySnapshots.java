@@ -9,6 +9,7 @@ import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.log.segment.SegmentFiles.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,12 +45,17 @@ final class BoundarySnapshots {
     }
 
     /// Makes the snapshot at the base offset of a segment durable.
-    void makeDurable(long baseOffset) throws IOException {
-        at(baseOffset);
-        if (disk.exists(path(baseOffset))) {
-            disk.force(path(baseOffset));
-            disk.syncDirectory(state.directory);
+    ///
+    /// @return false if a restart would lose producers, because the disk has no space for the
+    ///   snapshot
+    boolean makeDurable(long baseOffset) throws IOException {
+        byte[] content = at(baseOffset);
+        if (read(baseOffset) == null) {
+            return List.of().equals(ProducerSnapshot.decode(content));
         }
+        disk.force(path(baseOffset));
+        disk.syncDirectory(state.directory);
+        return true;
     }
 
     /// @return null if the file is missing or corrupt
@@ -81,7 +87,7 @@ final class BoundarySnapshots {
         return ProducerSnapshot.encode(producers.entries());
     }
 
-    /// A full disk is tolerated, because copying and deleting segments is what frees it.
+    /// A full disk is tolerated, because a copy needs only the content.
     private void write(long offset, byte[] content) throws IOException {
         state.lock.lock();
         try {

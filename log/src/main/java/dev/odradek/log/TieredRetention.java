@@ -136,19 +136,28 @@ final class TieredRetention {
                 state.segments.get(count).baseOffset());
         startCheckpoint.writeIfPossible();
         for (int i = 0; i < count; i++) {
-            deleteFirst();
+            if (!deleteFirst()) {
+                return i;
+            }
         }
         return count;
     }
 
     /// Deletes one segment, durably before the next. If a crash left a gap between local segments,
     /// readers would skip records that are in remote storage.
-    private void deleteFirst() throws IOException {
+    ///
+    /// @return false if the segment must stay for now
+    private boolean deleteFirst() throws IOException {
         Segment first = state.segments.first();
         long nextOffset = state.segments.get(1).baseOffset();
         // Recovery can no longer rebuild the leader epochs and producer state from these records.
         flush.flushUpTo(nextOffset);
-        new BoundarySnapshots(state).makeDurable(nextOffset);
+        if (!new BoundarySnapshots(state).makeDurable(nextOffset)) {
+            log.warn(
+                    "Keeping {}, because its disk has no space for the producer snapshot that must replace it. Free some space; the next retention check tries again",
+                    first.logFile());
+            return false;
+        }
         var removed = new RemovedSegments(state);
         state.lock.lock();
         try {
@@ -158,6 +167,7 @@ final class TieredRetention {
             state.lock.unlock();
         }
         removed.removeAfterRecords(first);
+        return true;
     }
 
     /// Rolls the active segment if it is the only one and breaches a limit, so that it can be

@@ -18,6 +18,7 @@ import dev.odradek.log.epoch.EpochEntry;
 import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.index.AbortedTransaction;
 import dev.odradek.log.producer.AppendOrigin;
+import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.log.segment.SegmentFiles.Kind;
 import dev.odradek.sim.DiskCall;
 import dev.odradek.sim.DiskError;
@@ -289,6 +290,24 @@ final class TieredStartTest {
         assertThat(tiered.log().lastStableOffset()).isEqualTo(2);
         assertThat(tiered.tiering().abortedTransactions(0, 2).transactions())
                 .containsExactly(new AbortedTransaction(8, 0, 1, 2));
+    }
+
+    @Test
+    void keepsSegmentUntilItsProducersFitOnTheDisk() throws IOException {
+        tiered.appendSegments(1);
+        Path snapshot =
+                SegmentFiles.path(
+                        tiered.log().directory(), 10, SegmentFiles.Kind.PRODUCER_SNAPSHOT);
+        tiered.node.disk.mount().delete(snapshot);
+        tiered.node.disk.fail(DiskCall.WRITE, snapshot::equals, 1, DiskError.NO_SPACE);
+
+        tiered.tier(9);
+        assertThat(tiered.offsets()).containsExactly(0L, 0L, 10L);
+
+        tiered.tier(9);
+        tiered.cutPowerAndStart();
+        assertThat(tiered.offsets()).containsExactly(0L, 10L, 10L);
+        assertThat(tiered.log().activeProducers()).hasSize(1);
     }
 
     @Test
