@@ -428,7 +428,8 @@ public final class SimDisk {
         return journal;
     }
 
-    SimVolume volumeOf(Path path) {
+    /// Returns the file system that contains `path`.
+    public SimVolume volumeOf(Path path) {
         for (Map.Entry<Path, SimVolume> each : volumes.entrySet()) {
             if (path.startsWith(each.getKey())) {
                 return each.getValue();

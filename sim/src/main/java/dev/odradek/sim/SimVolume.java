@@ -6,6 +6,7 @@ public final class SimVolume {
     private long fileBytes;
     private long foreignBytes;
     private boolean isBroken;
+    private boolean hasOverflowed;
 
     SimVolume() {}
 
@@ -16,6 +17,12 @@ public final class SimVolume {
     /// Limits the used space. A write that does not fit is partial and fails.
     public void capacityBytes(long bytes) {
         capacityBytes = bytes;
+        hasOverflowed = false;
+    }
+
+    /// Whether a write has not fitted since the capacity was set.
+    public boolean hasOverflowed() {
+        return hasOverflowed;
     }
 
     /// Returns the size of all files, including those of other programs.
@@ -52,6 +59,7 @@ public final class SimVolume {
     long allocate(long bytes) {
         long taken = Math.min(bytes, freeBytes());
         fileBytes += taken;
+        hasOverflowed |= taken < bytes;
         return taken;
     }
 

@@ -20,6 +20,7 @@ import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.raft.store.BootstrapFile;
 import dev.odradek.sim.SimMachine;
 import dev.odradek.sim.SimProcess;
+import dev.odradek.sim.SimVolume;
 import dev.odradek.sim.release.ReleaseProfile;
 import dev.odradek.sim.release.ReleaseProfile.Kind;
 import dev.odradek.wire.ApiKey;
@@ -29,6 +30,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -78,7 +80,6 @@ final class ClusterNode {
     private @Nullable Maintenance maintenance;
     private Predicate<Throwable> isExpectedFailure = _ -> false;
     private boolean isRetired;
-    private String exitReason = "";
 
     /// Work on the files of a stopped node.
     interface Maintenance {
@@ -158,6 +159,12 @@ final class ClusterNode {
         if (maintenance != null) {
             // Faults that were scheduled for the node must not hit the operator.
             machine.disk().kill();
+            Map<SimVolume, Long> capacities = new LinkedHashMap<>();
+            directories().stream()
+                    .map(machine.disk()::volumeOf)
+                    .forEach(volume -> capacities.put(volume, volume.capacityBytes()));
+            // The operator adds the space that the work needs.
+            capacities.keySet().forEach(volume -> volume.capacityBytes(Long.MAX_VALUE));
             try {
                 if (maintenance.run(machine.disk().mount())) {
                     maintenance = null;
@@ -165,6 +172,8 @@ final class ClusterNode {
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
+            capacities.forEach(
+                    (volume, bytes) -> volume.capacityBytes(Math.max(bytes, volume.usedBytes())));
         }
         return maintenance == null;
     }
@@ -253,7 +262,7 @@ final class ClusterNode {
                                     : new Plugins(new SimTierBackends(store.connect(id, process))),
                             failure -> onFatalError(process, failure));
             node = opened;
-            exitReason = "";
+
             var _ =
                     opened.start()
                             .whenComplete((_, failure) -> {
@@ -281,7 +290,7 @@ final class ClusterNode {
         }
         String reason = String.valueOf(cause.getMessage());
         LOG.log(System.Logger.Level.INFO, this + " exits", failure);
-        exitReason = String.valueOf(failure.getMessage());
+
         if (Stream.of(NO_CONTROLLER, FAILURE_UNREPORTED, NO_SPACE, DISK_ERROR)
                         .noneMatch(reason::contains)
                 && !duplicates.remove(reason)
@@ -407,11 +416,6 @@ final class ClusterNode {
     /// Returns the metadata image of the latest process, even if it has ended.
     ClusterImage lastImage() {
         return node == null ? ClusterImage.EMPTY : node.image();
-    }
-
-    /// Whether the node has exited, and failed to start since, because this directory is full.
-    boolean lacksSpaceIn(Path directory) {
-        return exitReason.startsWith(directory.toString()) && exitReason.contains(NO_SPACE);
     }
 
     int diskReplacements() {

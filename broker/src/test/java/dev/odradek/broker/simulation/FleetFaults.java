@@ -66,12 +66,12 @@ final class FleetFaults {
     }
 
     /// Enlarges the volumes that are about to overflow, as an operator would after an alert, and
-    /// those that have no room for recovery.
+    /// those that had no room for a write.
     void enlargeFullDisks() {
         for (Directory directory : fleet.directories()) {
             SimVolume volume = directory.volume();
             if (volume.freeBytes() < Math.max(FREE_BYTES_MIN, volume.capacityBytes() / 100)
-                    || directory.node().lacksSpaceIn(directory.path())) {
+                    || volume.hasOverflowed()) {
                 volume.capacityBytes(volume.capacityBytes() * 9 / 8);
                 notes.accept(directory + " is enlarged to " + volume.capacityBytes());
             }

@@ -139,6 +139,9 @@ final class TierAdmin {
             if (replica.local().isLeader() && replica.log().logStartOffset() < discarded) {
                 deleteRecords(replica, discarded);
             }
+            if (replica.local().isLeader() && replica.log().config().tiering().copyDisabled()) {
+                giveUpGapsOfFollowers(catalog, replica);
+            }
             if (replica.local().isLeader()
                     && catalog.coverageOf(replica).firstGap() instanceof TierCoverage.Gap gap) {
                 cluster.note("admin: giving up " + gap + " of " + replica);
@@ -147,6 +150,17 @@ final class TierAdmin {
                 client.loop()
                         .schedule(
                                 GAP_MS_MAX / 2, () -> deleteRecords(replica, gap.lastOffset() + 1));
+            }
+        }
+    }
+
+    /// The leader may still have these records, but must not copy them again.
+    private void giveUpGapsOfFollowers(CatalogReplay catalog, Replica leader) {
+        for (Replica each : ledger.replicas()) {
+            if (each.partition().equals(leader.partition())
+                    && !each.local().isLeader()
+                    && catalog.coverageOf(each).firstGap() instanceof TierCoverage.Gap gap) {
+                deleteRecords(leader, gap.lastOffset() + 1);
             }
         }
     }

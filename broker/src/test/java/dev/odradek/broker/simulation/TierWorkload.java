@@ -7,10 +7,12 @@ import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NamedInvariant;
+import dev.odradek.sim.SimDisk;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.ProduceRequest;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -206,7 +208,10 @@ final class TierWorkload implements Workload {
         }
         node.stop();
         cluster.timeline.await(() -> !node.machine.isRunning(), "the broker stops");
-        LostCheckpoints.deleteSome(node.machine.disk().mount(), node.logDirs(), random);
+        SimDisk disk = node.machine.disk();
+        List<Path> intact =
+                node.logDirs().stream().filter(path -> !disk.volumeOf(path).isBroken()).toList();
+        LostCheckpoints.deleteSome(disk.mount(), intact, random);
         ledger.onCheckpointsLost();
 
         cluster.durability.onLogStartsLost(node);
