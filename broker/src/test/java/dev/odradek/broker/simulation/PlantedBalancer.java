@@ -46,7 +46,7 @@ public final class PlantedBalancer {
         return stray.endOffset();
     }
 
-    public static List<Integer> noReplicas(PartitionRegistration partition) {
-        return List.of();
+    public static int countAllReplicas(PartitionRegistration partition) {
+        return partition.replicas().size();
     }
 }

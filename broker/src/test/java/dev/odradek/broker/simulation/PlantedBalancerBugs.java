@@ -251,10 +251,10 @@ final class PlantedBalancerBugs {
                                     "a partition with one replica rejects acks=all while it moves")
                             .plantedBy(
                                     replaceCall(
-                                            "broker.partition.PartitionLeader",
+                                            "metadata.PartitionRegistration",
                                             "establishedReplicas",
-                                            "addingReplicas",
-                                            REPLACEMENTS + "noReplicas"))
+                                            "replicationFactor",
+                                            REPLACEMENTS + "countAllReplicas"))
                             .foundBy(ImpairmentWorkload.MOVES_KEEP_WRITES, 6, LONG));
 
     private PlantedBalancerBugs() {}
