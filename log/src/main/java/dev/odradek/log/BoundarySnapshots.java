@@ -44,18 +44,23 @@ final class BoundarySnapshots {
         return content;
     }
 
-    /// Makes the snapshot at the base offset of a segment durable.
+    /// Makes the snapshot at the base offset of a segment durable. If the disk has no space for it,
+    /// a later one serves a restart as well, once its records are committed and flushed.
     ///
-    /// @return false if a restart would lose producers, because the disk has no space for the
-    ///   snapshot
-    boolean makeDurable(long baseOffset) throws IOException {
+    /// @return false if a restart would lose producers
+    boolean makeDurable(long baseOffset, long recoveryPoint) throws IOException {
         byte[] content = at(baseOffset);
-        if (read(baseOffset) == null) {
-            return List.of().equals(ProducerSnapshot.decode(content));
+        SegmentList segments = state.segments;
+        long offsetMax = Math.max(baseOffset, Math.min(state.highWatermark, recoveryPoint));
+        for (int i = segments.floor(baseOffset); i <= segments.floor(offsetMax); i++) {
+            long offset = segments.get(i).baseOffset();
+            if (read(offset) != null) {
+                disk.force(path(offset));
+                disk.syncDirectory(state.directory);
+                return true;
+            }
         }
-        disk.force(path(baseOffset));
-        disk.syncDirectory(state.directory);
-        return true;
+        return List.of().equals(ProducerSnapshot.decode(content));
     }
 
     /// @return null if the file is missing or corrupt
