@@ -124,6 +124,11 @@ public final class ConnectionState {
         return from == 0 || to < 0 ? 0 : Integer.parseInt(id, from, to, 10);
     }
 
+    /// The number at the end of [#id()], which grows with each connection that a listener accepts.
+    public long number() {
+        return Long.parseLong(id, id.lastIndexOf('-') + 1, id.length(), 10);
+    }
+
     public TaskQueue loop() {
         return loop;
     }

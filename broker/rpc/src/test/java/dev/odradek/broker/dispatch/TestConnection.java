@@ -7,13 +7,19 @@ import java.net.InetAddress;
 /// A connection on a simulated event loop, for passing requests to handlers.
 public final class TestConnection {
     private final SimTasks tasks;
+    private final String clientId;
     private final ConnectionState state;
 
     public TestConnection(SimTasks tasks, ListenerRole role) {
+        this(tasks, role, "test", "client");
+    }
+
+    public TestConnection(SimTasks tasks, ListenerRole role, String id, String clientId) {
+        this.clientId = clientId;
         this.tasks = tasks;
         this.state =
                 new ConnectionState(
-                        "test",
+                        id,
                         role == ListenerRole.BROKER ? "PLAINTEXT" : "CONTROLLER",
                         role,
                         InetAddress.getLoopbackAddress(),
@@ -29,7 +35,7 @@ public final class TestConnection {
     public <Q extends Message, R extends Message> CapturingResponder<R> start(
             RequestHandler<Q, R> handler, int version, Q request) {
         var responder = new CapturingResponder<R>();
-        var context = new RequestContext((short) version, 1, "client", 0, state);
+        var context = new RequestContext((short) version, 1, clientId, 0, state);
         state.loop().execute(() -> handler.handle(context, request, responder));
         tasks.runDue();
         return responder;

@@ -39,6 +39,7 @@ public final class WriteTxnMarkersHandler
 
     private final MarkerAppender markers;
     private final int timeoutMs;
+    private final MarkerConnections connections = new MarkerConnections();
 
     /// @param timeoutMs how long to wait for markers to be replicated
     public WriteTxnMarkersHandler(MarkerAppender markers, int timeoutMs) {
@@ -63,6 +64,10 @@ public final class WriteTxnMarkersHandler
             RequestContext context,
             WriteTxnMarkersRequest request,
             Responder<WriteTxnMarkersResponse> reply) {
+        if (connections.isSuperseded(context)) {
+            reply.closeConnection("its coordinator has sent markers on a newer connection");
+            return;
+        }
         var result = new DelayedResponse(context, reply);
         for (WritableTxnMarker marker : request.markers()) {
             var end =

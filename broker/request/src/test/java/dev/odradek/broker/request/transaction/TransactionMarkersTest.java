@@ -55,6 +55,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests writing transaction markers to real logs: two partitions of a topic, of which this broker
 /// leads the first, and the only partition of the offsets topic.
@@ -186,6 +188,24 @@ class TransactionMarkersTest {
 
     private static TopicPartition partition(int index) {
         return new TopicPartition(TOPIC, index);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"transaction-markers-2, 2", "broker-2-txn-marker-sender, 2", "adminclient-1, 4"})
+    void lateMarkerOfACoordinatorLeavesTheNextTransactionOpen(String clientId, long stableOffset) {
+        var abandoned = new TestConnection(tasks, ListenerRole.BROKER, "test-9", clientId);
+        var current = new TestConnection(tasks, ListenerRole.BROKER, "test-10", clientId);
+        var abort =
+                new WriteTxnMarkersRequest()
+                        .markers(List.of(marker(PRODUCER, 0, false, partition(0))));
+        begin(PRODUCER, 0);
+        assertThat(errors(current.start(markers, 2, abort))).containsExactly(ErrorCode.NONE);
+        begin(PRODUCER, 0);
+
+        abandoned.start(markers, 2, abort);
+
+        assertThat(led.log().lastStableOffset()).isEqualTo(stableOffset);
+        assertThat(errors(current.start(markers, 2, abort))).containsExactly(ErrorCode.NONE);
     }
 
     @Test
