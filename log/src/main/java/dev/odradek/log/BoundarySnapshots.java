@@ -36,11 +36,13 @@ final class BoundarySnapshots {
     /// necessary.
     byte[] at(long baseOffset) throws IOException {
         byte[] content = read(baseOffset);
-        if (content == null) {
-            log.info("Rebuilding the missing or corrupt producer snapshot {}", path(baseOffset));
-            content = rebuild(baseOffset);
-            write(baseOffset, content);
-        }
+        return content == null ? restore(baseOffset) : content;
+    }
+
+    private byte[] restore(long baseOffset) throws IOException {
+        log.info("Rebuilding the missing or corrupt producer snapshot {}", path(baseOffset));
+        byte[] content = rebuild(baseOffset);
+        write(baseOffset, content);
         return content;
     }
 
@@ -49,18 +51,18 @@ final class BoundarySnapshots {
     ///
     /// @return false if a restart would lose producers
     boolean makeDurable(long baseOffset, long recoveryPoint) throws IOException {
-        byte[] content = at(baseOffset);
+        byte[] restored = read(baseOffset) == null ? restore(baseOffset) : null;
         SegmentList segments = state.segments;
         long offsetMax = Math.max(baseOffset, Math.min(state.highWatermark, recoveryPoint));
         for (int i = segments.floor(baseOffset); i <= segments.floor(offsetMax); i++) {
             long offset = segments.get(i).baseOffset();
-            if (read(offset) != null) {
+            if (restored == null || read(offset) != null) {
                 disk.force(path(offset));
                 disk.syncDirectory(state.directory);
                 return true;
             }
         }
-        return List.of().equals(ProducerSnapshot.decode(content));
+        return restored != null && List.of().equals(ProducerSnapshot.decode(restored));
     }
 
     /// @return null if the file is missing or corrupt

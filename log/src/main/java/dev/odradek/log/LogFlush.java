@@ -485,14 +485,15 @@ final class LogFlush {
                     forceSnapshot(snapshot);
                 }
                 flushUpTo(baseOffset);
-                Runnable listener = state.onRoll;
-                if (listener != null) {
-                    listener.run();
-                }
             } catch (NoSuchFileException e) {
                 // The partition was deleted in the meantime.
             } catch (IOException e) {
                 state.health.failed("flush up to offset " + baseOffset, e);
+            }
+            // A full disk can fail the flush, and needs the copy of the segment most.
+            Runnable listener = state.onRoll;
+            if (listener != null) {
+                listener.run();
             }
         });
     }

@@ -93,8 +93,9 @@ public final class LogTiering {
         }
     }
 
-    /// Sets the listener to call after each roll, once the closed segment is flushed. It runs on a
-    /// worker thread with no lock held, and is carried over by a replica move.
+    /// Sets the listener to call after each roll, once the flush of the closed segment has
+    /// succeeded or failed. It runs on a worker thread with no lock held, and is carried over by a
+    /// replica move.
     public void onRoll(Runnable listener) {
         state.onRoll = listener;
     }

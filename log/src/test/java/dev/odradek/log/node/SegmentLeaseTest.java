@@ -96,6 +96,20 @@ final class SegmentLeaseTest {
     }
 
     @Test
+    void reportsRollWhoseFlushFindsTheDiskFull() {
+        var rolls = new AtomicInteger();
+        tiered.tiering().onRoll(rolls::incrementAndGet);
+        tiered.append(batch().of("first"));
+        tiered.log().roll();
+        tiered.node.disk.capacityBytes(0);
+
+        tiered.node.tasks.runDue();
+
+        assertThat(tiered.log().recoveryPoint()).as("the flush has failed").isZero();
+        assertThat(rolls).hasValue(1);
+    }
+
+    @Test
     void eitherCopyLagMakesASegmentDue() {
         long nowMs = tiered.node.clock.wallMs();
         tiered.append(batch().at(nowMs).of("first"));
