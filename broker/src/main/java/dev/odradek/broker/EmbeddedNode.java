@@ -84,14 +84,14 @@ public final class EmbeddedNode {
             Plugins plugins,
             Consumer<Throwable> onStorageLost)
             throws IOException, BindFailedException {
-        int openFilesMax = config.get(OwnSettings.OPEN_FILES_MAX);
+
         var environment =
                 new NodeEnvironment(
                         clock,
                         tasks,
                         new HandleCache(
                                 DirectoryStalls.watched(disk, config),
-                                openFilesMax > 0 ? openFilesMax : DEFAULT_OPEN_FILES_MAX),
+                                config.openFilesMax().orElse(DEFAULT_OPEN_FILES_MAX)),
                         random,
                         new Timer(clock),
                         _ -> features);

@@ -151,7 +151,8 @@ public final class Main {
                         clock,
                         new ThreadTasks(clock, Main::onBug),
                         new HandleCache(
-                                DirectoryStalls.watched(disk, config), openFilesMax(config)),
+                                DirectoryStalls.watched(disk, config),
+                                config.openFilesMax().orElseGet(Main::defaultOpenFilesMax)),
                         new SecureRandom());
         var server =
                 Server.open(
@@ -200,13 +201,8 @@ public final class Main {
         }
     }
 
-    /// Returns the maximum number of open segment files: the configured value, or a default that
-    /// leaves enough file descriptors for sockets.
-    private static int openFilesMax(BrokerConfig config) {
-        int configured = config.get(OwnSettings.OPEN_FILES_MAX);
-        if (configured > 0) {
-            return configured;
-        }
+    /// Returns a limit on open segment files that leaves enough file descriptors for sockets.
+    private static int defaultOpenFilesMax() {
         return OpenFileLimit.cachedFilesMax(
                 OpenFileLimit.ofThisProcess().orElse(ASSUMED_FILE_LIMIT),
                 Runtime.getRuntime().maxMemory());

@@ -11,6 +11,7 @@ import dev.odradek.broker.config.setting.Voter;
 import dev.odradek.broker.config.table.LogSettings;
 import dev.odradek.broker.config.table.NetworkSettings;
 import dev.odradek.broker.config.table.NodeSettings;
+import dev.odradek.broker.config.table.OwnSettings;
 import dev.odradek.broker.config.table.QuorumSettings;
 import dev.odradek.broker.config.table.SecuritySettings;
 import dev.odradek.broker.config.table.Settings;
@@ -24,6 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -343,6 +345,12 @@ public final class BrokerConfig {
     /// The ID of this node, at least 0.
     public int nodeId() {
         return get(NodeSettings.NODE_ID);
+    }
+
+    /// Returns the maximum number of open segment files, or empty if the node chooses it.
+    public OptionalInt openFilesMax() {
+        int configured = get(OwnSettings.OPEN_FILES_MAX);
+        return configured > 0 ? OptionalInt.of(configured) : OptionalInt.empty();
     }
 
     /// The roles of this node; never empty.
