@@ -91,6 +91,11 @@ public enum Exemption {
             "A sequence error after a transactional producer's last record in the partition was deleted or lost",
             "The leader forgets the sequence with the record, as Kafka does"),
 
+    RETRIED_BATCH_CLEANED(
+            "SequencesGapless",
+            "A sequence error for a retried batch of a compacted log that later batches have followed",
+            "As in Kafka, the cleaner keeps only a producer's last batch, so a replica that replays the log cannot recognize the retry"),
+
     COMPACTED_RECORDS_LOST(
             "CompactionKeepsLatestValues, AbortedRecordsUnread",
             "a compacted partition after a permitted loss",

@@ -20,6 +20,7 @@ final class CompactionWorkload implements Workload, PartitionReader.RecordSink {
     static final TopicPartition PARTITION = new TopicPartition("compacted", 0);
 
     private static final int RECORDS_MAX = 6;
+    private static final long CHECK_MS = 250;
     private static final long COORDINATORS_START_MS = 3_000;
     private static final long WRITE_GAP_MS_MAX = 300;
 
@@ -184,6 +185,8 @@ final class CompactionWorkload implements Workload, PartitionReader.RecordSink {
         if (hasLostRecords()) {
             return;
         }
+        // The balancer may have added a replica since the recovery.
+        cluster.timeline.awaitPassing(CHECK_MS, this::checkRecovered);
         replicas()
                 .forEach((id, log) -> {
                     var copy = new KeyValueLog();

@@ -106,6 +106,8 @@ final class IdempotentProducer {
         final int count;
         boolean tried;
         boolean inFlight;
+        // An attempt has ended without telling whether the batch is in the log.
+        boolean mayBeAppended;
         // Written to a connection, and has neither received a response nor failed since.
         boolean written;
 
@@ -198,6 +200,14 @@ final class IdempotentProducer {
                     : history.mayBeMissing(partition, previous.getKey(), previous.getValue());
         }
 
+        private boolean mayBeCleanedAway(Batch batch) {
+            return Exemption.RETRIED_BATCH_CLEANED.appliesIf(
+                    history.missing().isCompacted(partition)
+                            && batch.mayBeAppended
+                            && unfinished.tailMap(batch.sequence, false).values().stream()
+                                    .anyMatch(later -> later.tried));
+        }
+
         private void drainLater() {
             client.loop().schedule(ClusterClient.BACKOFF_MS, this::drain);
         }
@@ -240,6 +250,7 @@ final class IdempotentProducer {
         private void onOutcome(
                 Batch batch, PeerAddress broker, PeerOutcome<ProduceResponse> outcome) {
             if (!(outcome instanceof PeerOutcome.Responded<ProduceResponse> responded)) {
+                batch.mayBeAppended = true;
                 client.refresh();
                 drainLater();
                 return;
@@ -265,14 +276,15 @@ final class IdempotentProducer {
                                             !leaders.isNewest(broker, partition));
                     needsNewEpoch |= isGap;
                     ViolationException.check(
-                            !isGap || mayLackPredecessor(batch),
+                            !isGap || mayLackPredecessor(batch) || mayBeCleanedAway(batch),
                             SEQUENCES_GAPLESS,
                             "%s returned to producer %d the error %s for sequence %d, although"
-                                    + " all earlier batches were acknowledged",
+                                    + " all earlier batches were acknowledged: %s",
                             partition,
                             id,
                             error,
-                            batch.sequence);
+                            batch.sequence,
+                            result.errorMessage());
                     drainLater();
                 }
                 default -> {
@@ -284,6 +296,7 @@ final class IdempotentProducer {
                             id,
                             error,
                             batch.sequence);
+                    batch.mayBeAppended = true;
                     client.refresh();
                     drainLater();
                 }

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The part of [Durability] that follows one partition through its elections.
@@ -82,7 +83,9 @@ final class PartitionDurability {
         if (before != null
                 && before.leaderEpoch() != now.leaderEpoch()
                 && !isHandover(before, now)) {
-            failoverEpochs.add(now.leaderEpoch());
+            // One image can contain several changes, which other nodes apply one by one.
+            IntStream.rangeClosed(before.leaderEpoch() + 1, now.leaderEpoch())
+                    .forEach(failoverEpochs::add);
         }
     }
 
@@ -191,6 +194,13 @@ final class PartitionDurability {
 
     private Lineage.Term begin(ClusterNode node, PartitionLog log, Leading leading) {
         int epoch = leading.epoch();
+        // A broker applies an image to its replicas before it publishes the image.
+        if (allowsUncleanElections
+                && registration != null
+                && registration.leaderEpoch() < epoch
+                && !isEligible(node.id)) {
+            uncleanEpochs.add(epoch);
+        }
         int replacedEpoch = lineage.newest() instanceof Lineage.Term newest ? newest.epoch : -1;
         boolean isUnclean = hasBetween(uncleanEpochs, Math.min(replacedEpoch, epoch - 1), epoch);
         long mayLoseFrom = isUnclean ? 0 : exposure.mayLoseFrom(unreachableReplicas());

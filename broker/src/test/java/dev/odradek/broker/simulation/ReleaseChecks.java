@@ -118,6 +118,8 @@ final class ReleaseChecks {
             for (var partition : topic.partitions()) {
                 if (partition.records() instanceof BufferedRecords(ByteBuf batches)
                         && batches.isReadable()) {
+                    // The levels may have been replicated in a snapshot.
+                    raiseLevels(cluster.image().features().finalizedLevels());
                     TopicImage known = cluster.image().topics().topic(topic.topicId());
                     RecordCodec codec = known == null ? null : CODECS.get(known.name());
                     if (role == Kind.CONTROLLER) {
@@ -151,7 +153,7 @@ final class ReleaseChecks {
     }
 
     private void checkCoordinator(ByteBuf batches, RecordCodec codec) {
-        raiseLevels(cluster.image().features().finalizedLevels());
+
         var scanner = new BatchScanner().over(batches);
         try (var cursor = new RecordCursor(Integer.MAX_VALUE)) {
             while (scanner.next()) {

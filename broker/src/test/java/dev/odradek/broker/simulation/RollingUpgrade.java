@@ -2,6 +2,7 @@ package dev.odradek.broker.simulation;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.odradek.metadata.ControllerRegistration;
 import dev.odradek.metadata.MetadataVersion;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.sim.release.ReleaseProfile;
@@ -152,7 +153,7 @@ final class RollingUpgrade implements Workload {
         }
         if (node.release().equals(ReleaseProfile.REFERENCE)) {
             // Until it serves, the controller may have the registration of the older release.
-            if (node.isServing()) {
+            if (node.isServing() && !hasOlderRegistration(node)) {
                 notes.accept("upgrade: " + node + " was replaced");
                 toReplace.remove();
                 pauseBeforeReplacement();
@@ -164,6 +165,19 @@ final class RollingUpgrade implements Workload {
             request(ReleaseLevels.defaultsOf(ReleaseProfile.REFERENCE));
             node.restart();
         }
+    }
+
+    /// A controller registers in the background, and might be lost before it has.
+    private boolean hasOlderRegistration(ClusterNode node) {
+        if (!setup.layout.isVoter(node.id)
+                || metadataLevel(setup.levels) < MetadataVersion.V3_7_IV0.level()) {
+            return false;
+        }
+        ControllerRegistration known = cluster.image().controllers().get(node.id);
+        return known == null
+                || !requireNonNull(known.supportedFeatures().get(MetadataVersion.FEATURE_NAME))
+                        .contains(
+                                metadataLevel(ReleaseLevels.defaultsOf(ReleaseProfile.REFERENCE)));
     }
 
     private void pauseBeforeReplacement() {

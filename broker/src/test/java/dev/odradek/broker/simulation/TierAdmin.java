@@ -133,34 +133,29 @@ final class TierAdmin {
         }
         var catalog = new CatalogReplay(cluster.state);
         for (Replica replica : ledger.replicas()) {
-            // The catalog may also have lost the deletion of records that were given up.
-            long discarded =
-                    Math.min(replica.partition().retainedFrom(), replica.log().highWatermark());
-            if (replica.local().isLeader() && replica.log().logStartOffset() < discarded) {
-                deleteRecords(replica, discarded);
-            }
-            if (replica.local().isLeader() && replica.log().config().tiering().copyDisabled()) {
-                giveUpGapsOfFollowers(catalog, replica);
-            }
-            if (replica.local().isLeader()
-                    && catalog.coverageOf(replica).firstGap() instanceof TierCoverage.Gap gap) {
-                cluster.note("admin: giving up " + gap + " of " + replica);
-                cluster.events.count(TierEvent.UNLISTED_RECORDS_GIVEN_UP);
-                reader.probe(replica, gap);
-                client.loop()
-                        .schedule(
-                                GAP_MS_MAX / 2, () -> deleteRecords(replica, gap.lastOffset() + 1));
+            if (replica.local().isLeader()) {
+                giveUpUnlistedRecords(catalog, replica);
             }
         }
     }
 
-    /// The leader may still have these records, but must not copy them again.
-    private void giveUpGapsOfFollowers(CatalogReplay catalog, Replica leader) {
+    private void giveUpUnlistedRecords(CatalogReplay catalog, Replica leader) {
+        // The catalog may also have lost the deletion of records that were given up.
+        long discarded = Math.min(leader.partition().retainedFrom(), leader.log().highWatermark());
+        if (leader.log().logStartOffset() < discarded) {
+            deleteRecords(leader, discarded);
+        }
+        // A leader that copies closes the gaps of its followers by itself.
+        boolean copies = !leader.log().config().tiering().copyDisabled();
         for (Replica each : ledger.replicas()) {
-            if (each.partition().equals(leader.partition())
-                    && !each.local().isLeader()
+            if ((copies ? each.equals(leader) : each.partition().equals(leader.partition()))
                     && catalog.coverageOf(each).firstGap() instanceof TierCoverage.Gap gap) {
-                deleteRecords(leader, gap.lastOffset() + 1);
+                cluster.note("admin: giving up " + gap + " of " + each);
+                cluster.events.count(TierEvent.UNLISTED_RECORDS_GIVEN_UP);
+                reader.probe(each, gap);
+                client.loop()
+                        .schedule(
+                                GAP_MS_MAX / 2, () -> deleteRecords(leader, gap.lastOffset() + 1));
             }
         }
     }
