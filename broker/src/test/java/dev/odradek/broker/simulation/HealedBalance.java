@@ -118,13 +118,13 @@ final class HealedBalance {
         }
     }
 
-    /// Brokers that were drained before they were lost may or may not count.
-    private boolean mayBeBraked() {
-        List<Integer> remaining =
-                states.ids().stream()
+    /// An unregistered broker counts while it has replicas. Brokers that were drained before they were lost may or may not count.
+private boolean mayBeBraked() {
+List<Integer> all = Stream.concat(states.ids().stream(), partitions.values().stream().flatMap(each -> each.replicas().stream())).distinct().toList();
+List<Integer> remaining = all.stream()
                         .filter(id -> !(states.isDrained(id) && states.isFenced(id)))
                         .toList();
-        return states.isMassFailure(states.ids(), states::isFenced)
+        return states.isMassFailure(all, states::isFenced)
                 || states.isMassFailure(remaining, states::isFenced);
     }
 

@@ -50,6 +50,9 @@ final class ImpairmentWorkload implements Workload {
     private final ImpairedCluster impaired;
     private final SplittableRandom random;
 
+// Without the balancer, new topics are placed as in Kafka.
+private boolean mayBeOff;
+
     static Factory plan(ClusterSetup setup, SplittableRandom random) {
         Kind kind = Kind.values()[random.nextInt(Kind.values().length)];
         setup.faultsMs = Math.min(setup.faultsMs, 5_000);
@@ -151,7 +154,7 @@ final class ImpairmentWorkload implements Workload {
         cluster.fleet.join(cluster.node(VICTIM));
         cluster.timeline.afterEachStep(() ->
                 ViolationException.check(
-                        cluster.node(VICTIM).partitions().stream().noneMatch(Partition::isLeader),
+                        mayBeOff || cluster.node(VICTIM).partitions().stream().noneMatch(Partition::isLeader),
                         LEADERS_HAVE_LISTENERS,
                         "broker %d leads without the listener APPS",
                         VICTIM));
@@ -252,7 +255,7 @@ final class ImpairmentWorkload implements Workload {
 
     /// Stops further moves, so that the final reads find each replica in its place.
     @Override
-    public void settle() {
+    public void settle() { mayBeOff = true;
         impaired.expect(
                 Timeline.PROGRESS,
                 MINUTE_MS,

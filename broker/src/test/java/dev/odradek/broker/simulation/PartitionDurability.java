@@ -80,13 +80,19 @@ final class PartitionDurability {
         if (allowsUncleanElections && now.leaderRecoveryState() == LeaderRecoveryState.RECOVERING) {
             uncleanEpochs.add(now.leaderEpoch());
         }
-        if (before != null
-                && before.leaderEpoch() != now.leaderEpoch()
-                && !isHandover(before, now)) {
-            // One image can contain several changes, which other nodes apply one by one.
-            IntStream.rangeClosed(before.leaderEpoch() + 1, now.leaderEpoch())
-                    .forEach(failoverEpochs::add);
-        }
+        if (before == null || before.leaderEpoch() == now.leaderEpoch()) {
+return;
+}
+if (!isHandover(before, now)) {
+failoverEpochs.add(now.leaderEpoch());
+}
+// One image can contain several elections, which other nodes apply one by one.
+for (int skipped = before.leaderEpoch() + 1; skipped < now.leaderEpoch(); skipped++) {
+failoverEpochs.add(skipped);
+if (allowsUncleanElections) {
+uncleanEpochs.add(skipped);
+}
+}
     }
 
     private @Nullable String stored(String setting) {
