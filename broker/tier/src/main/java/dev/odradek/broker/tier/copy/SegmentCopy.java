@@ -43,6 +43,9 @@ final class SegmentCopy {
     // A monotonic time before which no other leader has seen the copy.
     private long confirmedAtMs;
 
+    // Whether replicas may have read COPY_FINISHED, and deleted their local segments.
+    private boolean mayHaveFinished;
+
     /// Takes over the lease, and the copy slot that the caller holds.
     SegmentCopy(Term term, ClosedSegment source, Consumer<Outcome> onEnd) {
         this.term = term;
@@ -173,6 +176,7 @@ final class SegmentCopy {
             term.work().whenLoaded(() -> true, _ -> readBack());
             return;
         }
+        mayHaveFinished = true;
         context.queue()
                 .await(
                         context.record(segment, SegmentState.COPY_FINISHED),
@@ -195,11 +199,24 @@ final class SegmentCopy {
                 end(Outcome.FINISHED);
             }
             // The deletion may have preceded the end of the upload.
-            case DELETE_STARTED, DELETE_FINISHED -> discard();
+            case DELETE_STARTED -> discard();
+            case DELETE_FINISHED -> onUnlisted();
             // The record may still take effect, so the decision is left to the leader.
             case COPY_STARTED -> end(Outcome.FAILED);
             case null -> retryFinish();
         }
+    }
+
+    /// The catalog does not tell a deleted segment from one that it has lost.
+    private void onUnlisted() {
+        if (!mayHaveFinished) {
+            discard();
+            return;
+        }
+        log.warn(
+                "The remote log metadata no longer lists {}, which this broker has just copied. Its objects are not deleted, because they may be the only copy",
+                segment);
+        end(Outcome.FAILED);
     }
 
     private void release() {

@@ -79,6 +79,21 @@ class MissingMetadataTest {
     }
 
     @Test
+    void keepsACopyWhoseCompletionIsLostBeforeItsAcknowledgment() {
+        broker.failRecords(SegmentState.COPY_FINISHED);
+        broker.addSegments(1);
+        broker.run();
+        RemoteSegment copy =
+                broker.changeState(broker.segments().getLast(), SegmentState.COPY_FINISHED);
+
+        loseMetadata();
+        broker.openCatalog();
+        broker.tasks.runForMs(3 * CopyFixture.SETTLE_MS);
+
+        assertThat(broker.store.ids()).hasSize(3).contains(copy.id());
+    }
+
+    @Test
     void dropsACopyThatWasWaitingForTheQuota() {
         broker.configureBrokers("remote.log.manager.copy.max.bytes.per.second", 1);
         broker.addSegments(3);
