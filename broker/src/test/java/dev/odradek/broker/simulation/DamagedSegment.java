@@ -68,7 +68,11 @@ final class DamagedSegment {
                 : content.length >= batch.end() && Arrays.equals(header, headerIn(content));
     }
 
-    void restore(Disk disk) throws IOException {
+    boolean isAccessible() {
+return !node.machine.disk().volumeOf(batch.file()).isBroken();
+}
+
+void restore(Disk disk) throws IOException {
         write(
                 disk,
                 kind == Kind.SHORTENED

@@ -115,8 +115,9 @@ final class HealedTier {
                 "%s lacks offset %d in both tiers",
                 replica,
                 missing);
-        checkRetention(
-                replica, false, log.logStartOffset(), plan.retentionMs(), plan.retentionBytes());
+        // Only the leader expires remote records, from its own log start offset on.
+if (!ledger.startsAfterLeader(replica)) { checkRetention(
+                replica, false, log.logStartOffset(), plan.retentionMs(), plan.retentionBytes()); }
         TieringConfig tiering = log.config().tiering();
         if (tiering.enabled() && !tiering.copyDisabled()) {
             ViolationException.check(

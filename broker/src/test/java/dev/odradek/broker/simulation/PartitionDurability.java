@@ -124,8 +124,7 @@ uncleanEpochs.add(skipped);
                 || leaderLog == null
                 || node.hasHadDiskTrouble(leaderLog.directory())
                 || !now.hasLeader()
-                || (before.elr().contains(now.leader()) && now.replicas().contains(node.id))
-                || now.leaderEpoch() != before.leaderEpoch() + 1) {
+                || (before.elr().contains(now.leader()) && (now.replicas().contains(node.id) || broker.inControlledShutdown())) || now.leaderEpoch() != before.leaderEpoch() + 1) {
             return false;
         }
         long nowMs = node.machine.clock().monotonicMs();

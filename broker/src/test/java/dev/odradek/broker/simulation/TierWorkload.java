@@ -203,7 +203,7 @@ final class TierWorkload implements Workload {
         ClusterNode node = replicas.get(random.nextInt(replicas.size())).node();
         if (Exemption.LOG_START_KNOWN_ONLY_LOCALLY.appliesIf(
                 replicas.stream()
-                        .anyMatch(each -> each.node().equals(node) && startsAfterLeader(each)))) {
+                        .anyMatch(each -> each.node().equals(node) && ledger.startsAfterLeader(each)))) {
             return;
         }
         node.stop();
@@ -226,13 +226,7 @@ final class TierWorkload implements Workload {
                 });
     }
 
-    private boolean startsAfterLeader(Replica follower) {
-        return ledger.replicas().stream()
-                .filter(each ->
-                        each.local().isLeader() && each.partition().equals(follower.partition()))
-                .anyMatch(
-                        leader -> leader.log().logStartOffset() < follower.log().logStartOffset());
-    }
+    
 
     private void readEverything() {
 
