@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.disk.Disk;
 import dev.odradek.sim.SimMachine;
+import dev.odradek.sim.SimVolume;
 import dev.odradek.wire.TopicPartition;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -102,6 +104,25 @@ class UncleanRecoveryTest {
         startAndWait(LEADER, 3);
 
         assertThat(world.write(1)).isEqualTo(11);
+    }
+
+    @Test
+    void electionWaitsForReplicaWhoseFailedDirectoryHasReturned() throws IOException {
+        start(
+                true,
+                Map.of("log.dirs", "/data,/other", "metadata.log.dir", "/metadata"),
+                List.of(LEADER, 3));
+        SimVolume volume = world.node(3).machine.disk().volume(Path.of("/data"));
+        volume.breakDown();
+        world.write(1);
+        world.await("the follower is eligible", () -> world.partition().elr().contains(3));
+        damageLeader(Loss.POWER_LOSS);
+        startAndWait(LEADER);
+
+        killInTurn(3);
+        volume.repair();
+
+        world.recoverAndCheck();
     }
 
     @Test

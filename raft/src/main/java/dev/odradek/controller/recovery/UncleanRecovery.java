@@ -61,6 +61,10 @@ public final class UncleanRecovery implements ReplicaLogs, HeartbeatHandler {
     private final Witnesses witnesses = new Witnesses();
     private final Map<Integer, Reports> reports = new HashMap<>();
     private final Map<PartitionId, Long> waitingSinceMs = new LinkedHashMap<>();
+
+    // By broker ID, the epoch of the last registration that an unclean restart has replaced.
+    private final Map<Integer, Long> replacedEpochs = new HashMap<>();
+
     private int controllerEpoch;
     private boolean isRetryScheduled;
 
@@ -82,12 +86,16 @@ public final class UncleanRecovery implements ReplicaLogs, HeartbeatHandler {
     public void reset(int epoch) {
         controllerEpoch = epoch;
         reports.clear();
+        replacedEpochs.clear();
         forget(_ -> true);
     }
 
     /// Called before a broker that may have lost records is registered again.
     public void onUncleanRestart(ClusterView view, int brokerId) {
         witnesses.onUncleanRestart(view, brokerId);
+        if (view.image().broker(brokerId) instanceof BrokerRegistration replaced) {
+            replacedEpochs.put(brokerId, replaced.epoch());
+        }
     }
 
     /// Forgets what the records have outdated.
@@ -212,7 +220,10 @@ public final class UncleanRecovery implements ReplicaLogs, HeartbeatHandler {
                 continue;
             }
             Reports own = reports.get(replica);
-            if (!broker.hasOnlineDirectory(directory)) {
+            if (Objects.equals(replacedEpochs.get(replica), broker.epoch())) {
+                // The registration causes this election, and may bring a failed directory back.
+                comparison.add(replica, LogComparison.Unknown.PENDING);
+            } else if (!broker.hasOnlineDirectory(directory)) {
                 comparison.add(replica, LogComparison.Unknown.OFFLINE);
             } else if (own == null || own.brokerEpoch() != broker.epoch()) {
                 comparison.add(replica, LogComparison.Unknown.PENDING);
