@@ -92,7 +92,10 @@ final class NodeCore {
         live.onChange(this::applyFastFailover);
         this.metadataSpace =
                 new DirectorySpace(
-                        environment.disk(), environment.tasks(), config.metadataLogDir());
+                        environment.clock(),
+                        environment.disk(),
+                        environment.tasks(),
+                        config.metadataLogDir());
         NodeNetwork network = connections.network();
         this.context =
                 new NodeContext(

@@ -3,6 +3,7 @@ package dev.odradek.log.node;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.task.Tasks;
+import dev.odradek.base.time.Clock;
 import dev.odradek.log.DiskSpace;
 import dev.odradek.log.DiskVolume;
 import java.io.IOException;
@@ -24,11 +25,11 @@ public final class DirectorySpace {
     private final TimedWorker worker;
     private volatile DiskVolume last = DiskVolume.UNKNOWN;
 
-    public DirectorySpace(Disk disk, Tasks tasks, Path path) {
+    public DirectorySpace(Clock clock, Disk disk, Tasks tasks, Path path) {
         this.disk = disk;
         this.path = path;
         // A frozen file system still reports its size, so the measurement also runs during a stall.
-        this.worker = new TimedWorker(tasks.pool("log-space", 1), () -> false);
+        this.worker = new TimedWorker(clock, tasks.pool("log-space", 1), () -> false);
     }
 
     public DiskSpace get() {

@@ -64,9 +64,13 @@ public final class LogChanges {
         for (LogDirectory directory : directories) {
             workers.put(
                     directory,
-                    new TimedWorker(tasks.pool("log-change", 1), directory.health()::isStalled));
+                    new TimedWorker(
+                            environment.clock(),
+                            tasks.pool("log-change", 1),
+                            directory.health()::isStalled));
         }
-        this.moveWorker = new TimedWorker(tasks.pool("log-change", 1), () -> false);
+        this.moveWorker =
+                new TimedWorker(environment.clock(), tasks.pool("log-change", 1), () -> false);
     }
 
     /// Whether a change to the partition's log is unfinished.

@@ -127,7 +127,10 @@ public final class LogDirectories {
         this.changes = new LogChanges(environment, tasks, this, placement, directories);
         for (LogDirectory directory : directories) {
             writeBacks.put(directory.path(), newWriteBack(directory));
-            spaces.put(directory, new DirectorySpace(environment.disk(), tasks, directory.path()));
+            spaces.put(
+                    directory,
+                    new DirectorySpace(
+                            environment.clock(), environment.disk(), tasks, directory.path()));
             directory.health().onFailure(reason -> onFailure(directory, reason));
             directory.logStartWriter(changed -> checkpoints.writeLogStart(directory, changed));
             directory.onTruncation(

@@ -3,16 +3,21 @@ package dev.odradek.log.node;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.WorkerPool;
+import dev.odradek.base.time.Clock;
 import java.util.function.BooleanSupplier;
 
 /// A single thread for the disk calls of callers that must not block for long, such as the metadata
-/// thread. A caller waits at most [#WAIT_MS] for its task, and not at all if an earlier task is
-/// overdue. Tasks run in order.
+/// thread. A caller waits at most [#WAIT_MS] for its task, or for a series of slow ones, and not at
+/// all if an earlier task is overdue. Tasks run in order.
 ///
 /// Thread-safe.
 final class TimedWorker {
     static final long WAIT_MS = 500;
 
+    /// Faster tasks do not add up, so that a healthy disk creates any number of logs at once.
+    private static final long SLOW_MS = 50;
+
+    private final Clock clock;
     private final WorkerPool thread;
     private final BooleanSupplier isStalled;
 
@@ -22,9 +27,17 @@ final class TimedWorker {
     @GuardedBy("this")
     private boolean overdue;
 
+    // The time that callers have waited in the current series of slow tasks, and its end.
+    @GuardedBy("this")
+    private long seriesMs;
+
+    @GuardedBy("this")
+    private long seriesEndMs;
+
     /// @param thread a single-threaded pool
     /// @param isStalled whether the tasks are known to block
-    TimedWorker(WorkerPool thread, BooleanSupplier isStalled) {
+    TimedWorker(Clock clock, WorkerPool thread, BooleanSupplier isStalled) {
+        this.clock = clock;
         this.thread = thread;
         this.isStalled = isStalled;
     }
@@ -46,17 +59,34 @@ final class TimedWorker {
             submit(task);
             return false;
         }
+        long startMs = clock.monotonicMs();
         try {
-            if (thread.runAndWait(counted(task), WAIT_MS, () -> false)) {
+            if (thread.runAndWait(counted(task), timeoutMs(startMs), () -> false)) {
                 return true;
             }
         } catch (QueueClosedException _) {
             onFinished();
+        } finally {
+            onWaited(startMs, clock.monotonicMs());
         }
         synchronized (this) {
             overdue = unfinished > 0;
         }
         return false;
+    }
+
+    private synchronized long timeoutMs(long nowMs) {
+        if (nowMs - seriesEndMs >= WAIT_MS) {
+            seriesMs = 0;
+        }
+        return Math.max(SLOW_MS, WAIT_MS - seriesMs);
+    }
+
+    private synchronized void onWaited(long startMs, long endMs) {
+        if (endMs - startMs >= SLOW_MS) {
+            seriesMs += endMs - startMs;
+            seriesEndMs = endMs;
+        }
     }
 
     /// Runs a task asynchronously, unless the worker is closed.
