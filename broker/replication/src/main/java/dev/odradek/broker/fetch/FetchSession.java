@@ -198,6 +198,9 @@ final class FetchSession {
                 var _ = added.takeUncountedFetches(fetches);
                 partitions.put(key, added);
             } else {
+                if (follower) {
+                    known.resendOffsetsIfRestarted(position);
+                }
                 known.position(position);
             }
         });
