@@ -62,17 +62,26 @@ final class DamagedSegment {
         if (content == null) {
             return false;
         }
-        // The broker marks a shortened segment with one more byte.
+        // A broker that notices a shortened segment at startup marks it with one more byte.
         return kind == Kind.SHORTENED
                 ? content.length == batch.position() + 1
+                        || (content.length == batch.position() && isFollowedByGap())
                 : content.length >= batch.end() && Arrays.equals(header, headerIn(content));
     }
 
-    boolean isAccessible() {
-return !node.machine.disk().volumeOf(batch.file()).isBroken();
-}
+    private boolean isFollowedByGap() {
+        return ReplicaFiles.segments(node.machine.disk(), requireNonNull(batch.file().getParent()))
+                .stream()
+                .filter(file -> file.compareTo(batch.file()) > 0)
+                .limit(1)
+                .anyMatch(next -> ReplicaFiles.baseOffset(next) > batch.baseOffset());
+    }
 
-void restore(Disk disk) throws IOException {
+    boolean isAccessible() {
+        return !node.machine.disk().volumeOf(batch.file()).isBroken();
+    }
+
+    void restore(Disk disk) throws IOException {
         write(
                 disk,
                 kind == Kind.SHORTENED
