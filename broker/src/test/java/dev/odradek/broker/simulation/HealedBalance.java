@@ -118,12 +118,18 @@ final class HealedBalance {
         }
     }
 
-    /// An unregistered broker counts while it has replicas. Brokers that were drained before they were lost may or may not count.
-private boolean mayBeBraked() {
-List<Integer> all = Stream.concat(states.ids().stream(), partitions.values().stream().flatMap(each -> each.replicas().stream())).distinct().toList();
-List<Integer> remaining = all.stream()
-                        .filter(id -> !(states.isDrained(id) && states.isFenced(id)))
+    /// An unregistered broker counts while it has replicas. Brokers that were drained before they
+    /// were lost may or may not count.
+    private boolean mayBeBraked() {
+        List<Integer> all =
+                Stream.concat(
+                                states.ids().stream(),
+                                partitions.values().stream()
+                                        .flatMap(each -> each.replicas().stream()))
+                        .distinct()
                         .toList();
+        List<Integer> remaining =
+                all.stream().filter(id -> !(states.isDrained(id) && states.isFenced(id))).toList();
         return states.isMassFailure(all, states::isFenced)
                 || states.isMassFailure(remaining, states::isFenced);
     }

@@ -116,8 +116,14 @@ final class HealedTier {
                 replica,
                 missing);
         // Only the leader expires remote records, from its own log start offset on.
-if (!ledger.startsAfterLeader(replica)) { checkRetention(
-                replica, false, log.logStartOffset(), plan.retentionMs(), plan.retentionBytes()); }
+        if (!ledger.startsAfterLeader(replica)) {
+            checkRetention(
+                    replica,
+                    false,
+                    log.logStartOffset(),
+                    plan.retentionMs(),
+                    plan.retentionBytes());
+        }
         TieringConfig tiering = log.config().tiering();
         if (tiering.enabled() && !tiering.copyDisabled()) {
             ViolationException.check(

@@ -50,8 +50,8 @@ final class ImpairmentWorkload implements Workload {
     private final ImpairedCluster impaired;
     private final SplittableRandom random;
 
-// Without the balancer, new topics are placed as in Kafka.
-private boolean mayBeOff;
+    // Without the balancer, new topics are placed as in Kafka.
+    private boolean mayBeOff;
 
     static Factory plan(ClusterSetup setup, SplittableRandom random) {
         Kind kind = Kind.values()[random.nextInt(Kind.values().length)];
@@ -154,7 +154,9 @@ private boolean mayBeOff;
         cluster.fleet.join(cluster.node(VICTIM));
         cluster.timeline.afterEachStep(() ->
                 ViolationException.check(
-                        mayBeOff || cluster.node(VICTIM).partitions().stream().noneMatch(Partition::isLeader),
+                        mayBeOff
+                                || cluster.node(VICTIM).partitions().stream()
+                                        .noneMatch(Partition::isLeader),
                         LEADERS_HAVE_LISTENERS,
                         "broker %d leads without the listener APPS",
                         VICTIM));
@@ -255,7 +257,8 @@ private boolean mayBeOff;
 
     /// Stops further moves, so that the final reads find each replica in its place.
     @Override
-    public void settle() { mayBeOff = true;
+    public void settle() {
+        mayBeOff = true;
         impaired.expect(
                 Timeline.PROGRESS,
                 MINUTE_MS,

@@ -47,7 +47,8 @@ final class LogDamage {
         this.random = cluster.newRandom();
     }
 
-    /// Returns the damaged segments that serving brokers still have, and those of the other brokers, except on broken disks.
+    /// Returns the damaged segments that serving brokers still have, and those of the other
+    /// brokers, except on broken disks.
     List<DamagedSegment> segments() {
         for (DamagedSegment each : List.copyOf(segments)) {
             if (cluster.fleet.isLost(each.node.id) || (each.node.isServing() && !each.remains())) {
@@ -60,7 +61,8 @@ final class LogDamage {
                         .onDamageRemoved(each.node.id);
             }
         }
-        return segments.stream().filter(DamagedSegment::isAccessible).toList(); }
+        return segments.stream().filter(DamagedSegment::isAccessible).toList();
+    }
 
     /// Stops a broker, mostly cleanly, and damages one of its replicas before it starts again.
     ///

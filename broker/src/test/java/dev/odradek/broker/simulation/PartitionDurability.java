@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The part of [Durability] that follows one partition through its elections.
@@ -81,18 +80,18 @@ final class PartitionDurability {
             uncleanEpochs.add(now.leaderEpoch());
         }
         if (before == null || before.leaderEpoch() == now.leaderEpoch()) {
-return;
-}
-if (!isHandover(before, now)) {
-failoverEpochs.add(now.leaderEpoch());
-}
-// One image can contain several elections, which other nodes apply one by one.
-for (int skipped = before.leaderEpoch() + 1; skipped < now.leaderEpoch(); skipped++) {
-failoverEpochs.add(skipped);
-if (allowsUncleanElections) {
-uncleanEpochs.add(skipped);
-}
-}
+            return;
+        }
+        if (!isHandover(before, now)) {
+            failoverEpochs.add(now.leaderEpoch());
+        }
+        // One image can contain several elections, which other nodes apply one by one.
+        for (int skipped = before.leaderEpoch() + 1; skipped < now.leaderEpoch(); skipped++) {
+            failoverEpochs.add(skipped);
+            if (allowsUncleanElections) {
+                uncleanEpochs.add(skipped);
+            }
+        }
     }
 
     private @Nullable String stored(String setting) {
@@ -124,7 +123,9 @@ uncleanEpochs.add(skipped);
                 || leaderLog == null
                 || node.hasHadDiskTrouble(leaderLog.directory())
                 || !now.hasLeader()
-                || (before.elr().contains(now.leader()) && (now.replicas().contains(node.id) || broker.inControlledShutdown())) || now.leaderEpoch() != before.leaderEpoch() + 1) {
+                || (before.elr().contains(now.leader())
+                        && (now.replicas().contains(node.id) || broker.inControlledShutdown()))
+                || now.leaderEpoch() != before.leaderEpoch() + 1) {
             return false;
         }
         long nowMs = node.machine.clock().monotonicMs();

@@ -138,10 +138,14 @@ final class TierLedger {
     }
 
     boolean startsAfterLeader(Replica follower) {
-return replicas().stream().filter(each -> each.local().isLeader() && each.partition().equals(follower.partition())).anyMatch(leader -> leader.log().logStartOffset() < follower.log().logStartOffset());
-}
+        return replicas().stream()
+                .filter(each ->
+                        each.local().isLeader() && each.partition().equals(follower.partition()))
+                .anyMatch(
+                        leader -> leader.log().logStartOffset() < follower.log().logStartOffset());
+    }
 
-/// @throws ViolationException if an invariant does not hold
+    /// @throws ViolationException if an invariant does not hold
     void inspect() {
         boolean hasDeletions = checkedDeletions != stored.deletions();
         boolean hasChanged = hasDeletions;

@@ -203,7 +203,8 @@ final class TierWorkload implements Workload {
         ClusterNode node = replicas.get(random.nextInt(replicas.size())).node();
         if (Exemption.LOG_START_KNOWN_ONLY_LOCALLY.appliesIf(
                 replicas.stream()
-                        .anyMatch(each -> each.node().equals(node) && ledger.startsAfterLeader(each)))) {
+                        .anyMatch(each ->
+                                each.node().equals(node) && ledger.startsAfterLeader(each)))) {
             return;
         }
         node.stop();
@@ -225,8 +226,6 @@ final class TierWorkload implements Workload {
                     healed.check();
                 });
     }
-
-    
 
     private void readEverything() {
 

@@ -1,62 +1,75 @@
 package dev.odradek.log.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.io.UncheckedIOException;
-import java.util.SplittableRandom;
-import dev.odradek.sim.SimClock;
-import org.junit.jupiter.api.Test;
-import dev.odradek.sim.SimNetwork;
-import dev.odradek.sim.SimTasks;
-import dev.odradek.sim.SimMachine;
-import dev.odradek.sim.SimProcess;
+
 import dev.odradek.base.disk.Disk;
-import java.io.IOException;
-import java.nio.file.Path;
 import dev.odradek.sim.MetadataOrder;
+import dev.odradek.sim.SimClock;
+import dev.odradek.sim.SimMachine;
+import dev.odradek.sim.SimNetwork;
+import dev.odradek.sim.SimProcess;
+import dev.odradek.sim.SimTasks;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
 /// Tests how long a caller waits for many tasks, on a simulated machine whose disk is slow.
 class TimedWorkerTest {
-private static final Path DIRECTORY = Path.of("/data");
-private static final int TASKS = 200;
+    private static final Path DIRECTORY = Path.of("/data");
+    private static final int TASKS = 200;
 
-private final SimClock clock = new SimClock();
-private final SplittableRandom random = new SplittableRandom(1);
-private final SimTasks tasks = new SimTasks(clock, random.split());
-private final SimMachine machine = new SimMachine(tasks, new SimNetwork(tasks, random.split()), "node", random.split(), MetadataOrder.JOURNALLED);
-private int finished;
-private int awaited;
-private long waitedMs;
+    private final SimClock clock = new SimClock();
+    private final SplittableRandom random = new SplittableRandom(1);
+    private final SimTasks tasks = new SimTasks(clock, random.split());
+    private final SimMachine machine =
+            new SimMachine(
+                    tasks,
+                    new SimNetwork(tasks, random.split()),
+                    "node",
+                    random.split(),
+                    MetadataOrder.JOURNALLED);
+    private int finished;
+    private int awaited;
+    private long waitedMs;
 
-private void runTasks(long meanCallMs) {
-machine.device(DIRECTORY).slowDown(meanCallMs, 0);
-SimProcess process = machine.start();
-Disk disk = machine.disk().mount();
-var worker = new TimedWorker(clock, process.pool("worker", 1), () -> false);
-process.queue("caller", 1).execute(() -> {
-long startMs = clock.monotonicMs();
-for (int i = 0; i < TASKS; i++) {
-awaited += worker.run(() -> createDirectory(disk)) ? 1 : 0;
-}
-waitedMs = clock.monotonicMs() - startMs;
-});
-tasks.runForMs(10 * TASKS * meanCallMs);
-assertThat(finished).isEqualTo(TASKS);
-}
+    private void runTasks(long meanCallMs) {
+        machine.device(DIRECTORY).slowDown(meanCallMs, 0);
+        SimProcess process = machine.start();
+        Disk disk = machine.disk().mount();
+        var worker = new TimedWorker(clock, process.pool("worker", 1), () -> false);
+        process.queue("caller", 1)
+                .execute(() -> {
+                    long startMs = clock.monotonicMs();
+                    for (int i = 0; i < TASKS; i++) {
+                        awaited += worker.run(() -> createDirectory(disk)) ? 1 : 0;
+                    }
+                    waitedMs = clock.monotonicMs() - startMs;
+                });
+        tasks.runForMs(10 * TASKS * meanCallMs);
+        assertThat(finished).isEqualTo(TASKS);
+    }
 
-private void createDirectory(Disk disk) {
-try { disk.createDirectories(DIRECTORY); } catch (IOException e) { throw new UncheckedIOException(e); }
-finished++;
-}
+    private void createDirectory(Disk disk) {
+        try {
+            disk.createDirectories(DIRECTORY);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        finished++;
+    }
 
-@Test
-void slowTasksShareOneTimeout() {
-runTasks(150);
-assertThat(waitedMs).isBetween(TimedWorker.WAIT_MS, 2 * TimedWorker.WAIT_MS);
-}
+    @Test
+    void slowTasksShareOneTimeout() {
+        runTasks(150);
+        assertThat(waitedMs).isBetween(TimedWorker.WAIT_MS, 2 * TimedWorker.WAIT_MS);
+    }
 
-@Test
-void waitsForAnyNumberOfFastTasks() {
-runTasks(10);
-assertThat(awaited).isEqualTo(TASKS);
-assertThat(waitedMs).isGreaterThan(TimedWorker.WAIT_MS);
-}
+    @Test
+    void waitsForAnyNumberOfFastTasks() {
+        runTasks(10);
+        assertThat(awaited).isEqualTo(TASKS);
+        assertThat(waitedMs).isGreaterThan(TimedWorker.WAIT_MS);
+    }
 }

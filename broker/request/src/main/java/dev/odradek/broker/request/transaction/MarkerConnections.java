@@ -1,17 +1,23 @@
 package dev.odradek.broker.request.transaction;
 
-import java.util.regex.Pattern;
-import java.util.LinkedHashMap;
-import dev.odradek.broker.peer.ChannelNames;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.broker.dispatch.RequestContext;
+import dev.odradek.broker.peer.ChannelNames;
+import java.util.LinkedHashMap;
 import java.util.SequencedMap;
+import java.util.regex.Pattern;
 
-/// Recognizes the markers that a coordinator has given up on. A coordinator has one connection to each broker, and resends its markers after it has replaced that connection. If the first copy arrives late, it would end the producer's next transaction, which has the same epoch unless the client implements KIP-890.
+/// Recognizes the markers that a coordinator has given up on. A coordinator has one connection to
+/// each broker, and resends its markers after it has replaced that connection. If the first copy
+/// arrives late, it would end the producer's next transaction, which has the same epoch unless the
+/// client implements KIP-890.
 @OwnedBy("its monitor")
 final class MarkerConnections {
     /// The client IDs of Odradek's and Kafka's coordinators.
-    private static final Pattern COORDINATOR = Pattern.compile(ChannelNames.TRANSACTION_MARKERS + "-\\d{1,10}|broker-\\d{1,10}-txn-marker-sender");
+    private static final Pattern COORDINATOR =
+            Pattern.compile(
+                    ChannelNames.TRANSACTION_MARKERS
+                            + "-\\d{1,10}|broker-\\d{1,10}-txn-marker-sender");
 
     private static final int COORDINATORS_MAX = 10_000;
 
