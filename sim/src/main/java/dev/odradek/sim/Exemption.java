@@ -147,6 +147,11 @@ public enum Exemption {
             "A member whose session or rebalance timeout may have passed",
             "The coordinator may have removed it, and it learns that only from its next heartbeat"),
 
+    HEARTBEAT_TO_REPLACED_COORDINATOR(
+            "OneOwnerPerPartition, OneRolePerProcess",
+            "A member whose latest heartbeats went to a coordinator that does not know of its successor yet",
+            "As in Kafka, a heartbeat writes nothing, so it does not extend the session at the successor"),
+
     // Tiered storage
 
     REMOTE_EPOCHS_AMBIGUOUS(

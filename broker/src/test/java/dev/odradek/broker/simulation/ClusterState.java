@@ -1,6 +1,7 @@
 package dev.odradek.broker.simulation;
 
 import dev.odradek.base.net.PeerAddress;
+import dev.odradek.broker.coordinator.CoordinatorRuntime;
 import dev.odradek.broker.partition.Leadership.Leading;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.metadata.BrokerRegistration;
@@ -9,6 +10,7 @@ import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.sim.FaultSwarm;
 import dev.odradek.sim.SimMachine;
+import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.TopicPartition;
 import java.util.Comparator;
 import java.util.List;
@@ -100,6 +102,17 @@ record ClusterState(List<ClusterNode> nodes) implements FaultSwarm.Nodes {
         PartitionRegistration newest =
                 topic == null ? null : topic.partition(partition.partition());
         return newest != null && leaderEpoch(broker, partition) == newest.leaderEpoch();
+    }
+
+    /// Whether this broker is the most recently elected coordinator of a group.
+    boolean isNewestCoordinator(PeerAddress broker, String groupId) {
+        return image().topics().topic(InternalTopics.GROUP_OFFSETS) instanceof TopicImage topic
+                && isNewestLeader(
+                        broker,
+                        new TopicPartition(
+                                topic.name(),
+                                CoordinatorRuntime.partitionFor(
+                                        groupId, topic.partitions().size())));
     }
 
     /// Returns a hash of the operations on all disks.

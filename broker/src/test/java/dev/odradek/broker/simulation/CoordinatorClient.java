@@ -16,6 +16,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Sends requests to coordinators as Kafka's clients do: it finds the coordinator, and retries
 /// until it receives a success or a non-retriable error.
@@ -76,6 +77,11 @@ final class CoordinatorClient {
                         onResponse.accept(error, responded.response());
                     }
                 });
+    }
+
+    /// Returns the broker that has last been used as the coordinator, unless it has failed.
+    @Nullable PeerAddress coordinator(Key key) {
+        return known.get(key);
     }
 
     private void find(Key key, Runnable onFound, Runnable retry) {

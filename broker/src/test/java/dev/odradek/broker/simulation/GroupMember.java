@@ -1,8 +1,10 @@
 package dev.odradek.broker.simulation;
 
+import dev.odradek.base.net.PeerAddress;
 import dev.odradek.broker.coordinator.CoordinatorType;
 import dev.odradek.broker.simulation.CoordinatorClient.CoordinatorCall;
 import dev.odradek.broker.simulation.CoordinatorClient.Key;
+import dev.odradek.sim.Exemption;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Message;
@@ -25,6 +27,7 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /// A consumer in a group. It consumes the partitions that it owns and commits its positions. Its
 /// [Membership] obtains the assignment.
@@ -41,11 +44,13 @@ final class GroupMember {
     private final CoordinatorClient coordinators;
     private final SplittableRandom random;
     private final LongSupplier nowMs;
+    private final Predicate<PeerAddress> isNewestCoordinator;
     private final Membership membership;
     private final Map<TopicPartition, Long> positions = new TreeMap<>();
     private long pausedUntilMs;
     private long recognizedMs;
     private long undisturbedMs;
+    private boolean isResponseCurrent;
     private boolean stopped;
 
     /// The group protocol through which a consumer obtains its assignment from the coordinator.
@@ -68,6 +73,7 @@ final class GroupMember {
             ClusterClient client,
             SplittableRandom random,
             LongSupplier nowMs,
+            Predicate<PeerAddress> isNewestCoordinator,
             Function<GroupMember, Membership> membership) {
         this.name = name;
         this.history = history;
@@ -75,6 +81,7 @@ final class GroupMember {
         this.coordinators = new CoordinatorClient(client);
         this.random = random;
         this.nowMs = nowMs;
+        this.isNewestCoordinator = isNewestCoordinator;
         this.membership = membership.apply(this);
         history.add(this);
     }
@@ -133,15 +140,24 @@ final class GroupMember {
     /// Sends a request to the coordinator, retrying until there is a final response.
     <Q extends Message, R extends Message> void sendToCoordinator(
             CoordinatorCall<Q, R> request, BiConsumer<ErrorCode, R> onResponse) {
+        var key = new Key(CoordinatorType.GROUP, groupId());
         coordinators.send(
-                new Key(CoordinatorType.GROUP, groupId()),
+                key,
                 request,
                 () -> !stopped,
                 (error, response) -> {
+                    boolean isCurrent =
+                            coordinators.coordinator(key) instanceof PeerAddress broker
+                                    && isNewestCoordinator.test(broker);
+                    Runnable process =
+                            () -> {
+                                isResponseCurrent = isCurrent;
+                                onResponse.accept(error, response);
+                            };
                     if (pausedUntilMs > nowMs()) {
-                        schedule(0, () -> onResponse.accept(error, response));
+                        schedule(0, process);
                     } else {
-                        onResponse.accept(error, response);
+                        process.run();
                     }
                 });
     }
@@ -150,6 +166,9 @@ final class GroupMember {
     ///
     /// @param undisturbed whether the response required no revocation
     void onRecognized(long sentMs, boolean undisturbed) {
+        if (Exemption.HEARTBEAT_TO_REPLACED_COORDINATOR.appliesIf(!isResponseCurrent)) {
+            return;
+        }
         recognizedMs = sentMs;
         if (undisturbed) {
             undisturbedMs = sentMs;

@@ -32,6 +32,7 @@ final class GroupWork {
     private static final int CHURN_SPEEDUP = 5;
 
     private final TaskQueue operator;
+    private final ClusterState state;
     private final List<ClusterClient> clients;
     private final List<String> groupIds;
     private final SplittableRandom random;
@@ -51,6 +52,7 @@ final class GroupWork {
             List<String> groupIds,
             @Nullable Function<String, ShareGroupHistory> shares) {
         this.operator = cluster.operator;
+        this.state = cluster.state;
         this.groupIds = groupIds;
         this.clients =
                 Stream.generate(cluster::newClient)
@@ -212,6 +214,7 @@ final class GroupWork {
                             client,
                             random.split(),
                             nowMs,
+                            broker -> state.isNewestCoordinator(broker, history.groupId()),
                             membership);
             members.put(member, client);
             member.begin();
