@@ -263,7 +263,7 @@ public final class MetadataQuorum implements MetadataAppender, AutoCloseable {
     ///   Unix epoch
     /// @param batches the records; iterated once, on the worker thread
     /// @param onDone called on the quorum's task queue with whether the snapshot was written; false
-    ///   if it already exists or the log has moved past it
+    ///   if it already exists or the log has moved past it. Not called once the quorum is closed
     public void writeSnapshot(
             OffsetAndEpoch id,
             long lastContainedLogTimestampMs,

@@ -153,13 +153,14 @@ final class QuorumLoop {
     ///   written
     void appended() {
         if (drainScheduled.compareAndSet(false, true)) {
-            execute(this::drain);
+            queue.execute(() -> run(this::drain));
         }
     }
 
-    /// Runs `action` on the queue, unless the replica has failed.
+    /// Runs `action` on the queue, unless the replica has failed or is closed. The controller
+    /// closes later, and may call the quorum until then.
     void execute(Action action) {
-        queue.execute(() -> run(action));
+        boolean _ = queue.tryExecute(() -> run(action));
     }
 
     /// Runs `action` on the queue. Runs `reject` instead if the queue is full or closed, or the

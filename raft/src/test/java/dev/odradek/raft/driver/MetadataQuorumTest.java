@@ -576,4 +576,17 @@ class MetadataQuorumTest {
                 .hasMessageContaining("does not end at a batch boundary");
         node.stop();
     }
+
+    @Test
+    void ignoresTheLastCallsOfAControllerThatClosesLater() throws IOException {
+        var node = formatted().start();
+        MetadataQuorum closed = node.quorum;
+        node.stop();
+        List<Boolean> snapshots = new ArrayList<>();
+
+        closed.writeSnapshot(new OffsetAndEpoch(3, 1), 0, List.of(), snapshots::add);
+        closed.resign(1);
+
+        assertThat(snapshots).isEmpty();
+    }
 }
