@@ -153,7 +153,7 @@ final class RollingUpgrade implements Workload {
         }
         if (node.release().equals(ReleaseProfile.REFERENCE)) {
             // Until it serves, the controller may have the registration of the older release.
-            if (node.isServing() && !hasOlderRegistration(node)) {
+            if (node.isServing()) {
                 notes.accept("upgrade: " + node + " was replaced");
                 toReplace.remove();
                 pauseBeforeReplacement();
@@ -167,10 +167,9 @@ final class RollingUpgrade implements Workload {
         }
     }
 
-    /// A controller registers in the background, and might be lost before it has.
-    private boolean hasOlderRegistration(ClusterNode node) {
-        if (!setup.layout.isVoter(node.id)
-                || metadataLevel(setup.levels) < MetadataVersion.V3_7_IV0.level()) {
+    /// A voter that was lost before it registered with the new release holds back the upgrade.
+    private boolean isLostBeforeRegistration(ClusterNode node) {
+        if (!setup.layout.isVoter(node.id) || !fleet.isLost(node.id)) {
             return false;
         }
         ControllerRegistration known = cluster.image().controllers().get(node.id);
@@ -191,6 +190,7 @@ final class RollingUpgrade implements Workload {
             toFinalize.remove();
             pauseMs = random.nextLong(PAUSE_BETWEEN_LEVELS_MS_MAX);
         } else {
+            isDone |= fleet.all().stream().anyMatch(this::isLostBeforeRegistration);
             request(levels);
         }
     }
