@@ -84,7 +84,6 @@ public final class EmbeddedNode {
             Plugins plugins,
             Consumer<Throwable> onStorageLost)
             throws IOException, BindFailedException {
-
         var environment =
                 new NodeEnvironment(
                         clock,

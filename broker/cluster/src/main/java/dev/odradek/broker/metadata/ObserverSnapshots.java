@@ -11,7 +11,6 @@ import java.util.function.Consumer;
 /// class SnapshotGenerator, which runs on every node.
 @OwnedBy("the quorum queue")
 public final class ObserverSnapshots {
-
     private final SnapshotTrigger trigger;
     private final Consumer<ClusterImage> writer;
 
