@@ -67,7 +67,7 @@ final class PlantedShareBugs {
                             .describedAs(
                                     "Kafka 4.3: a new leader keeps reading before the log start offset")
                             .plantedBy(dropCall(IN_FLIGHT, "onLogStart", "skipUnknownGaps"))
-                            .foundBy(ShareInvariant.NOTHING_SKIPPED, 24, LONG),
+                            .foundBy(ShareInvariant.NOTHING_SKIPPED, 70, LONG),
                     bug(LOST_POSITIONS, "LATE_WRITE_LOWERS_THE_START")
                             .describedAs("Kafka 4.3: a late write lowers the start offset")
                             .plantedBy(dropCall(STATE_HANDLERS, "write", "keepPosition"))

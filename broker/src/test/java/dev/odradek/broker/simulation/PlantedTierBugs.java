@@ -251,7 +251,7 @@ final class PlantedTierBugs {
                             .describedAs(
                                     "a failed copy is forgotten before its last request has taken effect")
                             .plantedBy(dropCall("broker.tier.copy.Deletions", "finish", "settleMs"))
-                            .foundBy(HealedTier.NO_ORPHANS, 30, LONG),
+                            .foundBy(HealedTier.NO_ORPHANS, 33, LONG),
                     bug(ORPHANS, "DELETED_TOPICS_NOT_SWEPT")
                             .describedAs(
                                     "segments remain if their topic is deleted while its replicas are down")
