@@ -28,6 +28,7 @@ final class KeyValueLog {
     // The records of open transactions, by producer ID and offset.
     private final Map<Long, Map<Long, Entry>> open = new TreeMap<>();
     private final Set<Long> aborted = new HashSet<>();
+    private final Set<Long> seenOffsets = new HashSet<>();
     private long endOffset;
 
     /// @param value null for a tombstone
@@ -37,6 +38,7 @@ final class KeyValueLog {
         endOffset = batch.nextOffset();
         cursor.open(batch);
         while (cursor.next()) {
+            seenOffsets.add(cursor.offset());
             if (batch.isControl()) {
                 endTransaction(
                         batch.producerId(),
@@ -92,12 +94,18 @@ final class KeyValueLog {
                     each.key,
                     expected.get(each.key));
         }
+        var unexpected = new TreeMap<>(copy.visible);
+        unexpected.entrySet().removeAll(visible.entrySet());
+        // Records can be committed and cleaned within one step, if tasks have waited for a lock.
+        unexpected.keySet().retainAll(seenOffsets);
         ViolationException.check(
-                visible.entrySet().containsAll(copy.visible.entrySet()) && copy.open.equals(open),
+                unexpected.isEmpty() && copy.open.equals(open),
                 COMPACTION_KEEPS_LATEST,
-                "%s has records whose transaction marker is missing or wrong; open are %s",
+                "%s has records whose transaction marker is missing or wrong: %s must not be visible, and open are %s instead of %s",
                 name,
-                copy.open);
+                unexpected,
+                copy.open,
+                open);
     }
 
     private Map<Long, Long> table() {
