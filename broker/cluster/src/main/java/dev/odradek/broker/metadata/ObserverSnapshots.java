@@ -5,12 +5,16 @@ import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ImageLoader;
 import dev.odradek.metadata.SnapshotTrigger;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Writes metadata snapshots on a node that has no controller to write them. Without snapshots, the
 /// metadata log would grow without bound and every startup would replay all of it. Source: Kafka
 /// class SnapshotGenerator, which runs on every node.
 @OwnedBy("the quorum queue")
 public final class ObserverSnapshots {
+    private static final Logger log = LoggerFactory.getLogger(ObserverSnapshots.class);
+
     private final SnapshotTrigger trigger;
     private final Consumer<ClusterImage> writer;
 
@@ -35,6 +39,7 @@ public final class ObserverSnapshots {
                 && loader.transactionStartOffset() < 0
                 && image.features().metadataVersion().isPresent()) {
             trigger.onSnapshot();
+            log.debug("Starting a snapshot up to {}", image.provenance());
             writer.accept(image);
         }
     }
