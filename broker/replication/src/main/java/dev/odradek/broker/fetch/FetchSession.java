@@ -198,9 +198,6 @@ final class FetchSession {
                 var _ = added.takeUncountedFetches(fetches);
                 partitions.put(key, added);
             } else {
-                if (follower) {
-                    known.resendOffsetsIfRestarted(position);
-                }
                 known.position(position);
             }
         });

@@ -126,16 +126,6 @@ final class SessionPartition {
         this.quiet = null;
     }
 
-    /// A follower ignores responses while a partition is paused or changes its leader epoch, and
-    /// then requests it again. Unless the offsets are repeated, its high watermark stays behind
-    /// until the next append.
-    void resendOffsetsIfRestarted(FetchPosition requested) {
-        if (requested.fetchOffset() <= position.fetchOffset()
-                || requested.currentLeaderEpoch() != position.currentLeaderEpoch()) {
-            sentHighWatermark = NEVER_SENT;
-        }
-    }
-
     /// Whether an incremental response must include `data` because it has records, changes or an
     /// error.
     boolean mustInclude(PartitionData data, boolean hasRecords) {

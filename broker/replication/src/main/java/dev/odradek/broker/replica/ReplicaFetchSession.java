@@ -39,7 +39,9 @@ final class ReplicaFetchSession {
         changed.add(partition);
     }
 
-    /// Removes the partition from the session.
+    /// Removes the partition from the session, even if it is included again before the next
+    /// request. The fetcher may ignore its offsets meanwhile, and a leader repeats them only for a
+    /// partition that is new to the session.
     void forget(FollowedPartition partition) {
         changed.remove(partition);
         if (partition.sent().leaveSession()) {
@@ -99,12 +101,13 @@ final class ReplicaFetchSession {
         requests++;
         int requestEpoch = epoch;
         int sessionId = id;
-        // The first request asks the leader not to wait. Its response carries the session ID,
-        // without which no partition can be added while a fetch is waiting.
-        int waitMsMax = id == 0 && !sessionDenied ? 0 : settings.waitMsMax();
         epoch = epoch == Integer.MAX_VALUE ? 1 : epoch + 1;
         var topics = topics();
         var forgottenTopics = forgottenTopics();
+        // The leader must not wait if a partition is about to rejoin, or in the first request. Its
+        // response carries the session ID, without which no partition can be added during a fetch.
+        boolean isPreparatory = !changed.isEmpty() || (id == 0 && !sessionDenied);
+        int waitMsMax = isPreparatory ? 0 : settings.waitMsMax();
         return version -> {
             var request =
                     new FetchRequest()
@@ -125,11 +128,16 @@ final class ReplicaFetchSession {
     }
 
     /// Groups only adjacent partitions of a topic, to keep the order in which the leader should
-    /// serve them.
+    /// serve them. Those that this request forgets are left for the next one.
     private List<FetchRequest.FetchTopic> topics() {
         List<FetchRequest.FetchTopic> topics = new ArrayList<>();
         FetchRequest.FetchTopic last = null;
-        for (FollowedPartition partition : changed) {
+        for (var remaining = changed.iterator(); remaining.hasNext(); ) {
+            FollowedPartition partition = remaining.next();
+            if (forgotten.contains(partition.key())) {
+                continue;
+            }
+            remaining.remove();
             Position position = partition.position();
             partition.sent().onSent(requests, position);
             if (last == null || !last.topicId().equals(partition.key().topicId())) {
@@ -145,9 +153,7 @@ final class ReplicaFetchSession {
                                     .lastFetchedEpoch(position.lastFetchedEpoch())
                                     .logStartOffset(position.logStartOffset())
                                     .partitionMaxBytes(partition.bytesMax(settings)));
-            forgotten.remove(partition.key());
         }
-        changed.clear();
         return topics;
     }
 

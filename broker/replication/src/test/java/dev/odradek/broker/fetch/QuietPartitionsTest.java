@@ -417,20 +417,4 @@ class QuietPartitionsTest {
 
         assertThat(lookedUp).containsOnly(0, 1, 2);
     }
-
-    @Test
-    void repeatsHighWatermarkForFollowerThatRequestsAPartitionAgain() {
-        append(0);
-        partitions.forEach(
-                each -> each.apply(registration(BROKER, 0, List.of(BROKER, 2), List.of(BROKER))));
-        fetch(0, request(positions(1, 0, 0)).replicaId(2));
-        sessionId = responses.getLast().sessionId();
-        responses.clear();
-
-        fetch(0, request(Map.of(0, 1L)).replicaId(2));
-
-        assertThat(returnedPartitions())
-                .extracting(PartitionData::highWatermark)
-                .containsExactly(1L);
-    }
 }

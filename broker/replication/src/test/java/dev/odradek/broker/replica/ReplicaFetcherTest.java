@@ -268,7 +268,8 @@ class ReplicaFetcherTest {
         respond(7, diverged);
         assertThat(orders(0).log().logEndOffset()).isEqualTo(1);
 
-        // The same response applies to a fetch of the current epoch.
+        // The same response applies once the partition has rejoined the session in the new epoch.
+        respond(7);
         respond(7, diverged);
         assertThat(orders(0).log().logEndOffset()).isZero();
     }
@@ -321,5 +322,22 @@ class ReplicaFetcherTest {
         respond(0, new PartitionData().highWatermark(9));
 
         assertThat(orders(0).log().logEndOffset()).isEqualTo(expectedEnd);
+    }
+
+    /// Otherwise the high watermark of an idle partition would stay behind.
+    @Test
+    void partitionLeavesTheSessionBeforeItRejoins() {
+        follow(orders(0));
+        respond(7, record(0, 0));
+
+        follow(orders(0));
+        respond(7, new PartitionData().highWatermark(1));
+        assertThat(leader.requestedPartitions()).isEmpty();
+        assertThat(leader.forgotten()).containsExactly(0);
+        assertThat(leader.maxWaitMs()).isZero();
+
+        respond(7);
+        assertThat(leader.offsets()).containsEntry(0, 1L);
+        assertThat(leader.forgotten()).isEmpty();
     }
 }

@@ -54,6 +54,10 @@ final class ScriptedLeader implements PeerChannel {
                 .collect(Collectors.toMap(each -> each.partition(), each -> each.fetchOffset()));
     }
 
+    int maxWaitMs() {
+        return waiting.element().request().maxWaitMs();
+    }
+
     /// Returns the partition indexes that the oldest request removes from the session.
     List<Integer> forgotten() {
         return waiting.element().request().forgottenTopicsData().stream()

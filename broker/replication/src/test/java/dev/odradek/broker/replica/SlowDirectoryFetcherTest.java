@@ -198,6 +198,8 @@ class SlowDirectoryFetcherTest {
 
         follow(1);
         respond();
+        assertThat(leader.forgotten()).contains(0);
+        respond();
         assertThat(leader.offsets()).isEqualTo(Map.of(0, 0L));
 
         slowDevice.resume();
@@ -226,6 +228,8 @@ class SlowDirectoryFetcherTest {
         slowDevice.stall();
 
         respond(diverging.toArray(PartitionData[]::new));
+        assertThat(leader.forgotten()).contains(0);
+        respond();
 
         assertThat(leader.offsets()).isEqualTo(Map.of(0, 0L));
     }
