@@ -163,6 +163,12 @@ public final class RemoteSegments {
         return byId.get(id);
     }
 
+    /// Returns null for a segment that is not listed. It was deleted, or the catalog has lost it.
+    public @Nullable SegmentState stateOf(RemoteSegment segment) {
+        RemoteSegment listed = get(segment.id());
+        return listed == null ? null : listed.state();
+    }
+
     /// Returns the segments in every state, ordered by start offset.
     public Collection<RemoteSegment> all() {
         return all;

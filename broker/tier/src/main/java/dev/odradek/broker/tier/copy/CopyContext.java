@@ -42,13 +42,8 @@ record CopyContext(
         return catalog.record(changed(segment, state));
     }
 
-    /// Returns the state of a segment in the catalog, or null if the catalog is not loaded.
-    @Nullable SegmentState stateOf(RemoteSegment segment) {
-        RemoteSegments segments = catalog.segments(segment.partition());
-        if (segments == null) {
-            return null;
-        }
-        RemoteSegment known = segments.get(segment.id());
-        return known == null ? SegmentState.DELETE_FINISHED : known.state();
+    /// Returns the segments of a segment's partition, or null if the catalog is not loaded.
+    @Nullable RemoteSegments listingFor(RemoteSegment segment) {
+        return catalog.segments(segment.partition());
     }
 }

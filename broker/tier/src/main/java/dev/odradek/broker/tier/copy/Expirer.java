@@ -151,7 +151,8 @@ final class Expirer {
         BooleanSupplier isAbandoned =
                 () ->
                         term.isCurrent()
-                                && context.stateOf(copy) == SegmentState.COPY_STARTED
+                                && context.listingFor(copy) instanceof RemoteSegments listed
+                                && listed.stateOf(copy) == SegmentState.COPY_STARTED
                                 && !mayBeNeeded(copy);
         Runnable delete =
                 () -> {

@@ -170,8 +170,9 @@ final class SegmentCopy {
     }
 
     private void recordFinish() {
-        SegmentState state = context.stateOf(segment);
-        if (!term.isCurrent() || (state != null && state != SegmentState.COPY_STARTED)) {
+        RemoteSegments listed = context.listingFor(segment);
+        if (!term.isCurrent()
+                || (listed != null && listed.stateOf(segment) != SegmentState.COPY_STARTED)) {
             // An earlier attempt may have succeeded, or another leader may have deleted the copy.
             term.work().whenLoaded(() -> true, _ -> readBack());
             return;
@@ -192,22 +193,25 @@ final class SegmentCopy {
     }
 
     private void readBack() {
-        switch (context.stateOf(segment)) {
+        RemoteSegments listed = context.listingFor(segment);
+        if (listed == null) {
+            retryFinish();
+            return;
+        }
+        switch (listed.stateOf(segment)) {
             case COPY_FINISHED -> {
                 log.info("Copied {} to remote storage, {} bytes", segment, segment.sizeBytes());
                 context.metrics().mark(segment, Traffic.REMOTE_COPY_BYTES, segment.sizeBytes());
                 end(Outcome.FINISHED);
             }
             // The deletion may have preceded the end of the upload.
-            case DELETE_STARTED -> discard();
-            case DELETE_FINISHED -> onUnlisted();
+            case DELETE_STARTED, DELETE_FINISHED -> discard();
             // The record may still take effect, so the decision is left to the leader.
             case COPY_STARTED -> end(Outcome.FAILED);
-            case null -> retryFinish();
+            case null -> onUnlisted();
         }
     }
 
-    /// The catalog does not tell a deleted segment from one that it has lost.
     private void onUnlisted() {
         if (!mayHaveFinished) {
             discard();
