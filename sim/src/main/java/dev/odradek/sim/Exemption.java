@@ -59,6 +59,10 @@ public enum Exemption {
             "a record with acks=1 that the successor lacked in a leader change without a handover",
             "durability.md and planned-moves.md permit this loss"),
 
+    ELECTION_NOT_OBSERVED(
+            "LeaderCompleteness, AcknowledgedRecordsKept",
+            "a leader epoch that no published image has shown, which counts as a failover, and as unclean if the topic allows that",
+            "One image can contain several elections, and a broker applies an image before it publishes it"),
     IMPAIRED_REPLICA(
             "CommittedOnAllInSync, CommittedIsFlushed",
             "a replica that has lost unflushed records or files, until it is in sync again",
@@ -101,6 +105,10 @@ public enum Exemption {
             "a compacted partition after a permitted loss",
             "The cleaner may have removed older values in favor of the lost ones"),
 
+    CLEANED_BEFORE_INSPECTION(
+            "CompactionKeepsLatestValues",
+            "a superseded record of a follower that the check never saw on the leader",
+            "Records can be committed and cleaned within one step, if tasks have waited for a lock"),
     TRANSACTION_STATE_LOST(
             "TransactionsWhole, AbortedRecordsUnread, CommittedRecordsRead, OffsetsMatchOutput, FencedProducersWriteNothing, ProducerEpochsMonotone",
             "applications after a permitted loss in their partitions or in a coordinator's log",
@@ -300,6 +308,10 @@ public enum Exemption {
 
     // Progress and latency
 
+    VOTER_LOST_BEFORE_UPGRADE(
+            "ProgressWhenHealed",
+            "the feature levels, if a voter was lost before it registered with the new release",
+            "Every voter must support a level before it is finalized"),
     AWAITS_VERIFICATION(
             "RequestMemoryReleased",
             "a transactional produce request while a replica of __transaction_state is slow",

@@ -12,11 +12,9 @@ import dev.odradek.wire.message.FindCoordinatorResponse;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// Sends requests to coordinators as Kafka's clients do: it finds the coordinator, and retries
 /// until it receives a success or a non-retriable error.
@@ -33,6 +31,11 @@ final class CoordinatorClient {
     record CoordinatorCall<Q extends Message, R extends Message>(
             Api<Q, R> api, Supplier<Q> request, Function<R, Short> error) {}
 
+    /// Receives a final response, with the broker that sent it.
+    interface ResponseHandler<R> {
+        void accept(PeerAddress coordinator, ErrorCode error, R response);
+    }
+
     CoordinatorClient(ClusterClient client) {
         this.client = client;
     }
@@ -43,7 +46,7 @@ final class CoordinatorClient {
             Key key,
             CoordinatorCall<Q, R> request,
             BooleanSupplier awaited,
-            BiConsumer<ErrorCode, R> onResponse) {
+            ResponseHandler<R> onResponse) {
         if (!awaited.getAsBoolean()) {
             return;
         }
@@ -74,14 +77,9 @@ final class CoordinatorClient {
                     if (error.retriable()) {
                         retry.run();
                     } else if (awaited.getAsBoolean()) {
-                        onResponse.accept(error, responded.response());
+                        onResponse.accept(coordinator, error, responded.response());
                     }
                 });
-    }
-
-    /// Returns the broker that has last been used as the coordinator, unless it has failed.
-    @Nullable PeerAddress coordinator(Key key) {
-        return known.get(key);
     }
 
     private void find(Key key, Runnable onFound, Runnable retry) {

@@ -140,15 +140,12 @@ final class GroupMember {
     /// Sends a request to the coordinator, retrying until there is a final response.
     <Q extends Message, R extends Message> void sendToCoordinator(
             CoordinatorCall<Q, R> request, BiConsumer<ErrorCode, R> onResponse) {
-        var key = new Key(CoordinatorType.GROUP, groupId());
         coordinators.send(
-                key,
+                new Key(CoordinatorType.GROUP, groupId()),
                 request,
                 () -> !stopped,
-                (error, response) -> {
-                    boolean isCurrent =
-                            coordinators.coordinator(key) instanceof PeerAddress broker
-                                    && isNewestCoordinator.test(broker);
+                (coordinator, error, response) -> {
+                    boolean isCurrent = isNewestCoordinator.test(coordinator);
                     Runnable process =
                             () -> {
                                 isResponseCurrent = isCurrent;

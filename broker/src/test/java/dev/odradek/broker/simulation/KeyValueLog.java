@@ -2,6 +2,7 @@ package dev.odradek.broker.simulation;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.record.ControlRecords;
@@ -28,7 +29,6 @@ final class KeyValueLog {
     // The records of open transactions, by producer ID and offset.
     private final Map<Long, Map<Long, Entry>> open = new TreeMap<>();
     private final Set<Long> aborted = new HashSet<>();
-    private final Set<Long> seenOffsets = new HashSet<>();
     private long endOffset;
 
     /// @param value null for a tombstone
@@ -38,7 +38,6 @@ final class KeyValueLog {
         endOffset = batch.nextOffset();
         cursor.open(batch);
         while (cursor.next()) {
-            seenOffsets.add(cursor.offset());
             if (batch.isControl()) {
                 endTransaction(
                         batch.producerId(),
@@ -96,8 +95,10 @@ final class KeyValueLog {
         }
         var unexpected = new TreeMap<>(copy.visible);
         unexpected.entrySet().removeAll(visible.entrySet());
-        // Records can be committed and cleaned within one step, if tasks have waited for a lock.
-        unexpected.keySet().retainAll(seenOffsets);
+        unexpected
+                .keySet()
+                .removeIf(
+                        offset -> Exemption.CLEANED_BEFORE_INSPECTION.appliesIf(!contains(offset)));
         ViolationException.check(
                 unexpected.isEmpty() && copy.open.equals(open),
                 COMPACTION_KEEPS_LATEST,
@@ -106,6 +107,12 @@ final class KeyValueLog {
                 unexpected,
                 copy.open,
                 open);
+    }
+
+    private boolean contains(long offset) {
+        return visible.containsKey(offset)
+                || isAborted(offset)
+                || open.values().stream().anyMatch(records -> records.containsKey(offset));
     }
 
     private Map<Long, Long> table() {

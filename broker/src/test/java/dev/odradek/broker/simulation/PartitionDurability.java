@@ -85,8 +85,9 @@ final class PartitionDurability {
         if (!isHandover(before, now)) {
             failoverEpochs.add(now.leaderEpoch());
         }
-        // One image can contain several elections, which other nodes apply one by one.
-        for (int skipped = before.leaderEpoch() + 1; skipped < now.leaderEpoch(); skipped++) {
+        for (int skipped = before.leaderEpoch() + 1;
+                Exemption.ELECTION_NOT_OBSERVED.appliesIf(skipped < now.leaderEpoch());
+                skipped++) {
             failoverEpochs.add(skipped);
             if (allowsUncleanElections) {
                 uncleanEpochs.add(skipped);
@@ -200,10 +201,9 @@ final class PartitionDurability {
 
     private Lineage.Term begin(ClusterNode node, PartitionLog log, Leading leading) {
         int epoch = leading.epoch();
-        // A broker applies an image to its replicas before it publishes the image.
         if (allowsUncleanElections
-                && registration != null
-                && registration.leaderEpoch() < epoch
+                && Exemption.ELECTION_NOT_OBSERVED.appliesIf(
+                        registration != null && registration.leaderEpoch() < epoch)
                 && !isEligible(node.id)) {
             uncleanEpochs.add(epoch);
         }

@@ -153,7 +153,6 @@ final class ReleaseChecks {
     }
 
     private void checkCoordinator(ByteBuf batches, RecordCodec codec) {
-
         var scanner = new BatchScanner().over(batches);
         try (var cursor = new RecordCursor(Integer.MAX_VALUE)) {
             while (scanner.next()) {

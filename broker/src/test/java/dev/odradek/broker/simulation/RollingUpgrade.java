@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.odradek.metadata.ControllerRegistration;
 import dev.odradek.metadata.MetadataVersion;
+import dev.odradek.sim.Exemption;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.sim.release.ReleaseProfile;
 import dev.odradek.wire.message.Apis;
@@ -167,7 +168,6 @@ final class RollingUpgrade implements Workload {
         }
     }
 
-    /// A voter that was lost before it registered with the new release holds back the upgrade.
     private boolean isLostBeforeRegistration(ClusterNode node) {
         if (!setup.layout.isVoter(node.id) || !fleet.isLost(node.id)) {
             return false;
@@ -190,7 +190,9 @@ final class RollingUpgrade implements Workload {
             toFinalize.remove();
             pauseMs = random.nextLong(PAUSE_BETWEEN_LEVELS_MS_MAX);
         } else {
-            isDone |= fleet.all().stream().anyMatch(this::isLostBeforeRegistration);
+            isDone |=
+                    Exemption.VOTER_LOST_BEFORE_UPGRADE.appliesIf(
+                            fleet.all().stream().anyMatch(this::isLostBeforeRegistration));
             request(levels);
         }
     }

@@ -101,7 +101,7 @@ final class ShareGroupLifecycle {
                             () -> request,
                             ShareGroupHeartbeatResponse::errorCode),
                     () -> true,
-                    (_, response) -> then.accept(response));
+                    (_, _, response) -> then.accept(response));
         }
 
         void join() {
@@ -146,7 +146,10 @@ final class ShareGroupLifecycle {
                     LEAVING,
                     _ ->
                             coordinators.send(
-                                    GROUP, deletion, () -> true, (error, _) -> onDeleted(error)));
+                                    GROUP,
+                                    deletion,
+                                    () -> true,
+                                    (_, error, _) -> onDeleted(error)));
         }
 
         private void onDeleted(ErrorCode error) {

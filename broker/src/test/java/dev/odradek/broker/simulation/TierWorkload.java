@@ -228,7 +228,6 @@ final class TierWorkload implements Workload {
     }
 
     private void readEverything() {
-
         Map<ClusterNode, CatchUpRead> reads = new LinkedHashMap<>();
         for (Replica replica : ledger.replicas()) {
             reads.computeIfAbsent(

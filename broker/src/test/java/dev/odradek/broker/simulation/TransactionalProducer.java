@@ -102,7 +102,7 @@ final class TransactionalProducer {
                             () -> offsetFetch(client.topicId(input.topic())),
                             Identity::errorOf),
                     awaited,
-                    (error, response) -> {
+                    (_, error, response) -> {
                         ViolationException.check(
                                 error == ErrorCode.NONE,
                                 TransactionHistory.OFFSETS_MATCH_OUTPUT,
@@ -269,7 +269,7 @@ final class TransactionalProducer {
                 key,
                 request,
                 () -> !stopped,
-                (error, response) -> {
+                (_, error, response) -> {
                     if (error == ErrorCode.NONE) {
                         checkNotFenced(requestEpoch, newest, request.api().key());
                         onDone.accept(response);
