@@ -93,7 +93,7 @@
     <google-java-format.version>2.0.0</google-java-format.version>
 
     <!-- JVM options for tests. Add options here that tests need, or that keep JVM warnings out of the test output. -->
-    <test.jvm.args>-Xmx1g -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED</test.jvm.args>
+    <test.jvm.args>-Xmx1g -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --add-opens=java.base/java.lang=ALL-UNNAMED</test.jvm.args>
     <skipITs>false</skipITs>
     <!-- JUnit tag expression that selects the tests. The profiles `long` and `named-tests-alone` override it. -->
     <test.tags>!long</test.tags>

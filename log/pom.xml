@@ -11,10 +11,6 @@
   <artifactId>odradek-log</artifactId>
   <name>Odradek log: partition logs on disk</name>
 
-  <properties>
-    <test.jvm.args>-Xmx1g -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --add-opens=java.base/java.lang=ALL-UNNAMED</test.jvm.args>
-  </properties>
-
   <dependencies>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-base</artifactId></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-wire</artifactId></dependency>

@@ -11,10 +11,6 @@
   <artifactId>odradek-sim</artifactId>
   <name>Odradek sim: simulated clock, tasks, disk, network</name>
 
-  <properties>
-    <test.jvm.args>-Xmx1g -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --add-opens=java.base/java.lang=ALL-UNNAMED</test.jvm.args>
-  </properties>
-
   <dependencies>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-base</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-buffer</artifactId></dependency>

@@ -52,17 +52,25 @@ final class BoundarySnapshots {
     /// @return false if a restart would lose producers
     boolean makeDurable(long baseOffset, long recoveryPoint) throws IOException {
         byte[] restored = read(baseOffset) == null ? restore(baseOffset) : null;
+        if (restored == null) {
+            force(baseOffset);
+            return true;
+        }
         SegmentList segments = state.segments;
         long offsetMax = Math.max(baseOffset, Math.min(state.highWatermark, recoveryPoint));
         for (int i = segments.floor(baseOffset); i <= segments.floor(offsetMax); i++) {
             long offset = segments.get(i).baseOffset();
-            if (restored == null || read(offset) != null) {
-                disk.force(path(offset));
-                disk.syncDirectory(state.directory);
+            if (read(offset) != null) {
+                force(offset);
                 return true;
             }
         }
-        return restored != null && List.of().equals(ProducerSnapshot.decode(restored));
+        return List.of().equals(ProducerSnapshot.decode(restored));
+    }
+
+    private void force(long offset) throws IOException {
+        disk.force(path(offset));
+        disk.syncDirectory(state.directory);
     }
 
     /// @return null if the file is missing or corrupt

@@ -55,7 +55,7 @@ final class PlantedTieredLogBugs {
                     bug(17, "SNAPSHOT_AT_THE_LOCAL_START_NOT_FLUSHED")
                             .describedAs(
                                     "like KAFKA-9892: a power cut loses the producers of remote records")
-                            .plantedBy(dropCall("log.BoundarySnapshots", "makeDurable", "force"))
+                            .plantedBy(dropCall("log.BoundarySnapshots", "force", "force"))
                             .foundBy(PRODUCERS_MATCH, 41, BUILD),
                     bug(17, "LOCAL_DELETION_NOT_SYNCED")
                             .describedAs(

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// Tests how long a caller waits for many tasks, on a simulated machine whose disk is slow.
@@ -33,6 +34,11 @@ class TimedWorkerTest {
     private int finished;
     private int awaited;
     private long waitedMs;
+
+    @AfterEach
+    void endBlockedTasks() {
+        tasks.endBlockedTasks();
+    }
 
     private void runTasks(long meanCallMs) {
         machine.device(DIRECTORY).slowDown(meanCallMs, 0);
