@@ -150,6 +150,7 @@ final class LogCompaction implements CleanableLog {
     /// Renames the cleaned segment to `.swap`. Once this succeeds, the replacement is committed.
     private void renameToSwap(Segment cleaned) throws IOException {
         try {
+            dropSnapshotInTransaction(cleaned.baseOffset());
             cleaned.file().changeSuffix(Suffix.SWAP);
             disk.syncDirectory(state.directory);
         } catch (IOException e) {
@@ -162,6 +163,18 @@ final class LogCompaction implements CleanableLog {
                 state.health.failedPartway("swap of " + cleaned.logFile(), e);
             }
             throw e;
+        }
+    }
+
+    /// The cleaner may remove the marker of a transaction that is open at a segment's base offset.
+    /// A recovery from that snapshot would never end the transaction, so it must use an earlier
+    /// one.
+    private void dropSnapshotInTransaction(long baseOffset) throws IOException {
+        state.lock.lock();
+        try {
+            state.producers.deleteSnapshotIfInTransaction(baseOffset);
+        } finally {
+            state.lock.unlock();
         }
     }
 

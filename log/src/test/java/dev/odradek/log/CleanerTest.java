@@ -14,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.log.compact.CompactionConfig;
 import dev.odradek.log.node.TestNode;
 import dev.odradek.log.retain.RetentionConfig;
+import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.wire.compress.Compression;
 import dev.odradek.wire.record.BatchScanner;
 import dev.odradek.wire.record.TimestampType;
@@ -169,6 +170,38 @@ final class CleanerTest {
         }
         assertThat(baseOffsets).containsExactly(0L, 1L, 3L);
         assertThat(pairs(log)).containsExactly("a=0", "b=3");
+    }
+
+    @Test
+    void recoveryDoesNotReopenATransactionWhoseMarkerWasRemoved() throws IOException {
+        append(
+                log,
+                batch().pairs("kept=1"),
+                batch().producer(7, 0, 0).transactional().pairs("a=1"));
+        // The offsets are too far apart for one segment, so the cleaner keeps the boundary.
+        long boundary = Integer.MAX_VALUE;
+        log.appendAsFollower(batch().offset(boundary - 1).epoch(0).pairs("b=1"));
+        log.roll();
+        append(log, batch().producer(7, 1, -1).marker(false, 1));
+        for (int run = 0; run < 4; run++) {
+            cleanAfterDeleteRetention();
+        }
+        assertThat(dump(node.partitionPath())).noneMatch(line -> line.contains(" ABORT"));
+        // The restart checkpoints the recovery point.
+        node.restart();
+        Path atBoundary =
+                SegmentFiles.path(
+                        node.partitionPath(), boundary, SegmentFiles.Kind.PRODUCER_SNAPSHOT);
+        for (Path snapshot : files(node.partitionPath(), ".snapshot")) {
+            if (snapshot.compareTo(atBoundary) > 0) {
+                Files.delete(snapshot);
+            }
+        }
+
+        log = node.killAndRestart();
+        log.highWatermark(log.logEndOffset());
+
+        assertThat(log.lastStableOffset()).isEqualTo(log.logEndOffset());
     }
 
     private void cleanAfterDeleteRetention() throws IOException {

@@ -613,6 +613,17 @@ public final class ProducerStates {
         return true;
     }
 
+    /// Deletes the snapshot at `offset` if it lists an open transaction.
+    public void deleteSnapshotIfInTransaction(long offset) throws IOException {
+        Path file = SegmentFiles.path(directory, offset, Kind.PRODUCER_SNAPSHOT);
+        if (snapshots.contains(offset)
+                && disk.exists(file)
+                && ProducerSnapshot.decode(disk.read(file)) instanceof List<ProducerEntry> entries
+                && entries.stream().anyMatch(entry -> entry.transactionFirstOffset() >= 0)) {
+            deleteSnapshot(offset);
+        }
+    }
+
     /// Deletes the snapshots above `offset`.
     public void deleteSnapshotsAfter(long offset) throws IOException {
         for (long snapshot : List.copyOf(snapshots.tailSet(offset, false))) {
