@@ -208,7 +208,7 @@ public final class Partition {
     /// Like [#checkLeader], but with `anyReplica` a follower may serve the client too.
     public ErrorCode checkReplica(int currentLeaderEpoch, boolean anyReplica) {
         return anyReplica
-                ? state.leadership().checkEpoch(currentLeaderEpoch)
+                ? state.checkAnyRole(currentLeaderEpoch)
                 : state.checkLeader(currentLeaderEpoch);
     }
 

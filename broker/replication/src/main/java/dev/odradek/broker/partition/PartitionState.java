@@ -60,9 +60,8 @@ final class PartitionState {
     private volatile @Nullable PartitionRegistration registration;
 
     // A registration that makes this broker the leader, deferred until the log write in progress
-    // finishes; null if there is none.
-    @GuardedBy("lock")
-    private @Nullable PartitionRegistration pendingElection;
+    // finishes; null if there is none. Written under the lock.
+    private volatile @Nullable PartitionRegistration pendingElection;
 
     // The first epoch of this broker's current uninterrupted leadership.
     @GuardedBy("lock")
@@ -105,6 +104,14 @@ final class PartitionState {
             return epoch;
         }
         return now instanceof Leading ? ErrorCode.NONE : ErrorCode.NOT_LEADER_OR_FOLLOWER;
+    }
+
+    /// A follower whose epoch is deferred serves nothing. Clients take it for the leader, but its
+    /// log end offset is about to change.
+    ErrorCode checkAnyRole(int currentLeaderEpoch) {
+        return pendingElection == null
+                ? leadership.checkEpoch(currentLeaderEpoch)
+                : checkLeader(currentLeaderEpoch);
     }
 
     /// See [Handover#isHolding].

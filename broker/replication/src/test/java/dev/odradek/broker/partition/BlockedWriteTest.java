@@ -178,6 +178,7 @@ class BlockedWriteTest {
 
         elect(BROKER, 2);
         assertThat(append(batch("early"))).isEqualTo(NOT_LEADER_OR_FOLLOWER);
+        assertThat(partition.checkReplica(2, true)).isEqualTo(NOT_LEADER_OR_FOLLOWER);
         assertThat(followerFetches(2, 1)).isEqualTo(NOT_LEADER_OR_FOLLOWER);
 
         gate.open();
