@@ -58,7 +58,8 @@ final class SnapshotWrites implements AutoCloseable {
                         core.voters().kraftVersionBefore(id.offset()),
                         core.voters().before(id.offset()),
                         Long.toString(++snapshotCount));
-        pool.execute(() -> write(job));
+        // The pool closes before the queue.
+        boolean _ = pool.tryExecute(() -> write(job));
     }
 
     private record Job(

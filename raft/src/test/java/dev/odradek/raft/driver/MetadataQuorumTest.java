@@ -589,4 +589,16 @@ class MetadataQuorumTest {
 
         assertThat(snapshots).isEmpty();
     }
+
+    @Test
+    void dropsASnapshotThatIsStillQueuedAtShutdown() throws IOException {
+        var node = formatted().start();
+        List<Boolean> snapshots = new ArrayList<>();
+
+        node.quorum.writeSnapshot(new OffsetAndEpoch(3, 1), 0, List.of(), snapshots::add);
+        node.quorum.close();
+
+        assertThat(snapshots).isEmpty();
+        assertThat(node.failures).isEmpty();
+    }
 }
