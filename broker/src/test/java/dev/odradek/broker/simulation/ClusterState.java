@@ -73,13 +73,17 @@ record ClusterState(List<ClusterNode> nodes) implements FaultSwarm.Nodes {
                 && partition.isr().size() == partition.replicas().size();
     }
 
-    /// Whether no transaction is open, in any partition.
-    boolean areTransactionsComplete() {
+    /// Describes the partitions that have an open transaction.
+    List<String> openTransactions() {
         return nodes.stream()
                 .flatMap(node -> node.partitions().stream())
                 .filter(Partition::isLeader)
-                .allMatch(partition ->
-                        partition.log().lastStableOffset() == partition.log().highWatermark());
+                .map(Partition::log)
+                .filter(log -> log.lastStableOffset() != log.highWatermark())
+                .map(log ->
+                        "%s is stable up to %d, with %s"
+                                .formatted(log, log.lastStableOffset(), log.activeProducers()))
+                .toList();
     }
 
     /// Implements [ShareGroupHistory.Leaders].

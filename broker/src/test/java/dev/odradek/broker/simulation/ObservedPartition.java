@@ -146,6 +146,11 @@ final class ObservedPartition {
                         && atMs - segment.maxTimestampMs() >= plan.retentionMs());
     }
 
+    /// Whether a copy of this partition was deleted from the store, and rightly so.
+    boolean wasDeleted(RemoteSegment copy, long nowMs) {
+        return copy.partition().equals(id) && stored.isDeleted(copy) && mayDelete(copy, nowMs);
+    }
+
     void onLocalStart(long offset) {
         localStart = Math.max(localStart, offset);
     }

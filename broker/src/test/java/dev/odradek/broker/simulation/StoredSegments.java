@@ -84,6 +84,10 @@ final class StoredSegments implements SimObjectStore.Listener {
         }
     }
 
+    boolean isDeleted(RemoteSegment copy) {
+        return segments.get(nameOf(copy)) instanceof Segment segment && segment.isDeleted;
+    }
+
     /// Returns the number of segments whose deletion has begun.
     long deletions() {
         return deletions;

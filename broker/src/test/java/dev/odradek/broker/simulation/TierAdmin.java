@@ -3,6 +3,7 @@ package dev.odradek.broker.simulation;
 import dev.odradek.broker.simulation.TierLedger.Replica;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.remote.PartitionId;
+import dev.odradek.log.remote.SegmentState;
 import dev.odradek.log.remote.TierCoverage;
 import dev.odradek.sim.Exemption;
 import dev.odradek.wire.TopicPartition;
@@ -140,8 +141,15 @@ final class TierAdmin {
     }
 
     private void giveUpUnlistedRecords(CatalogReplay catalog, Replica leader) {
-        // The catalog may also have lost the deletion of records that were given up.
-        long discarded = Math.min(leader.partition().retainedFrom(), leader.log().highWatermark());
+        // The catalog may also have lost a deletion, and list a copy that no longer exists.
+        long discarded =
+                catalog.segments().stream()
+                        .filter(copy -> copy.state() == SegmentState.COPY_FINISHED)
+                        .filter(copy -> leader.partition().wasDeleted(copy, client.timestampMs()))
+                        .mapToLong(copy ->
+                                Math.min(copy.endOffset() + 1, leader.log().highWatermark()))
+                        .max()
+                        .orElse(0);
         if (leader.log().logStartOffset() < discarded) {
             deleteRecords(leader, discarded);
         }

@@ -3,6 +3,7 @@ package dev.odradek.broker.simulation;
 import dev.odradek.metadata.Feature;
 import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
+import java.util.List;
 import java.util.SplittableRandom;
 
 /// Runs transactions on the shared topics, and reads them with `read_committed`.
@@ -54,10 +55,12 @@ final class TransactionWorkload implements Workload {
     @Override
     public void checkRecovered() {
         hanging.abortAll();
+        List<String> open = cluster.state.openTransactions();
         ViolationException.check(
-                cluster.state.areTransactionsComplete(),
+                open.isEmpty(),
                 TRANSACTIONS_END,
-                "a transaction is still open: %s",
+                "a transaction is still open: %s; %s",
+                open,
                 work);
         ViolationException.check(
                 work.isDone(),
