@@ -233,7 +233,7 @@ public final class ReplicationPart implements NodePart {
     /// the background work that needs the configs of all topics.
     public void onFirstImage(ClusterImage first) {
         node.metadata()
-                .betweenImages(() -> {
+                .tryBetweenImages(() -> {
                     replaced.add(replicas.markStrayLogs(first));
                     logs.startCleanup();
                 });

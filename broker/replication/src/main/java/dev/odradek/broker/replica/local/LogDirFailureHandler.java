@@ -35,7 +35,7 @@ public final class LogDirFailureHandler implements DirectoryListener {
     /// Takes the directory's partitions out of service, and notifies the controller.
     @Override
     public void onOffline(OfflineDirectory directory) {
-        node.metadata().betweenImages(() -> replicas.onOffline(directory));
+        node.metadata().tryBetweenImages(() -> replicas.onOffline(directory));
         Uuid id = directory.id();
         if (id != null) {
             long timeoutMs = node.config().get(LogSettings.LOG_DIR_FAILURE_TIMEOUT_MS);
