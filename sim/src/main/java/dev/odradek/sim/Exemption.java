@@ -261,10 +261,6 @@ public enum Exemption {
             "MovesFitDisks, OperatorWins",
             "Neither the load reports nor the metadata reveal the true sizes on a target",
             "The planner can act only on its input"),
-    SIZE_ESTIMATED(
-            "OffMeansOff, OperatorWins, HealedOrExplained",
-            "An arriving replica of a partition that no running broker has, up to the size of the largest partition",
-            "The planner assumes the mean of the sizes that it knows"),
     DISK_FILLED_IN_TRUNCATION(
             "ProgressWhenHealed",
             "The operator restarts a broker whose disk filled up partway through a truncation",

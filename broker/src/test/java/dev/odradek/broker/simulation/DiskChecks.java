@@ -10,7 +10,6 @@ import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.TopicPartition;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -187,22 +186,12 @@ final class DiskChecks {
         for (var each : Replicas.of(image).entrySet()) {
             TopicPartition name = each.getKey();
             if (each.getValue().addingReplicas().contains(brokerId)) {
-                bytes += estimatedBytesMax(name, figures, recent);
+                bytes += sizeBytesMax(name, recent);
             } else if (figures.running().contains(brokerId)
                     && each.getValue().replicas().contains(brokerId)) {
-                bytes +=
-                        estimatedBytesMax(name, figures, recent)
-                                - figures.sizeBytes(name, brokerId);
+                bytes += sizeBytesMax(name, recent) - figures.sizeBytes(name, brokerId);
             }
         }
         return bytes;
-    }
-
-    private static long estimatedBytesMax(
-            TopicPartition partition, Sample figures, List<Sample> recent) {
-        long bytes = sizeBytesMax(partition, recent);
-        return Exemption.SIZE_ESTIMATED.appliesIf(figures.isUnmeasured(partition))
-                ? Math.max(bytes, Collections.max(figures.greatestSizes().values()))
-                : bytes;
     }
 }

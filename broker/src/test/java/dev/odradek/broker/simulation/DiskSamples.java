@@ -53,13 +53,6 @@ final class DiskSamples {
             return replicaSizes.getOrDefault(new Replica(partition, brokerId), 0L);
         }
 
-        /// Whether a partition has existed, but no running broker has a replica of it.
-        boolean isUnmeasured(TopicPartition partition) {
-            return greatestSizes.containsKey(partition)
-                    && running.stream()
-                            .noneMatch(id -> replicaSizes.containsKey(new Replica(partition, id)));
-        }
-
         long roomBytesMin(Directory directory, RequestedBalance settings) {
             Space space = requireNonNull(spaces.get(directory));
             return settings.boundBytes(space.capacityBytes()) - space.usedBytesMax();

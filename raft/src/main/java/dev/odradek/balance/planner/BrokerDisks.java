@@ -129,8 +129,9 @@ final class BrokerDisks {
     }
 
     /// Counts bytes that a running move copies to a directory that the broker has yet to report.
-    void expectAnywhere(double bytes) {
+    void expectAnywhere(double bytes, double assumedBytes) {
         for (ProjectedVolume each : open) {
+            each.assumedBytes += assumedBytes / open.size();
             each.projectedBytes += bytes / open.size();
             each.peakBytes += bytes;
         }

@@ -32,7 +32,7 @@ final class DiskGoal {
         var full = new LinkedHashMap<ProjectedVolume, Relief>();
         for (ProjectedBroker broker : cluster.brokers(each -> !each.isGone)) {
             for (ProjectedVolume volume : broker.disks.volumes) {
-                if (volume.room(1) < 0) {
+                if (volume.knownBytes() > volume.boundBytes) {
                     full.put(volume, new Relief(broker, volume));
                 } else if (volume.usedBytes > volume.boundBytes) {
                     new Relief(broker, volume).explainWait();
@@ -68,7 +68,7 @@ final class DiskGoal {
                 volume != null
                         && broker.hasCurrentFigures
                         && volume.usedBytes > volume.boundBytes
-                        && volume.projectedBytes > (volume.boundBytes + volume.capacityBytes) / 2
+                        && volume.knownBytes() > (volume.boundBytes + volume.capacityBytes) / 2
                         && partitions.sizeBytes[partition] > 0
                         && !draft.rules.isExcluded(partition);
         return isFull ? "A log directory of broker " + broker.id + " is full." : null;
@@ -90,7 +90,7 @@ final class DiskGoal {
         Relief(ProjectedBroker broker, ProjectedVolume volume) {
             this.broker = broker;
             this.volume = volume;
-            double bytes = Math.max(volume.usedBytes, volume.projectedBytes);
+            double bytes = Math.max(volume.usedBytes, volume.knownBytes());
             reason =
                     "Log directory "
                             + volume.path

@@ -176,11 +176,13 @@ final class Figures {
         ReplicaLoad load =
                 reported.get(position) ? figures.replicas().get(partitions.id(partition)) : null;
         double rest = partitions.bytes(partition) - (load == null ? 0 : load.sizeBytes());
+        double assumed = partitions.sizeBytes[partition] == PartitionTable.UNKNOWN_SIZE ? rest : 0;
         ProjectedVolume volume = cluster.volumeAt(position);
         if (volume == null) {
-            cluster.brokerAt(position).disks.expectAnywhere(rest);
+            cluster.brokerAt(position).disks.expectAnywhere(rest, assumed);
         } else {
             volume.expect(rest);
+            volume.assumedBytes += assumed;
         }
     }
 

@@ -31,6 +31,10 @@ final class ProjectedVolume {
     /// The usage after all running and planned moves.
     double projectedBytes;
 
+    /// The part of the projected usage that is assumed for partitions of unknown size. It keeps
+    /// other replicas out, but is no reason to move any.
+    double assumedBytes;
+
     /// The usage if all running and ready moves arrive before any replica leaves.
     double peakBytes;
 
@@ -71,6 +75,11 @@ final class ProjectedVolume {
 
     boolean fitsNow(double bytes) {
         return peakBytes + bytes <= boundBytes;
+    }
+
+    /// Returns the projected usage for which there are figures.
+    double knownBytes() {
+        return projectedBytes - assumedBytes;
     }
 
     /// Counts bytes that are still to be copied by a running move.

@@ -62,6 +62,16 @@ class DiskGoalTest {
     }
 
     @Test
+    void movesNothingForANewPartitionWhoseLeaderHasNoFigures() {
+        cluster.addBrokers(3);
+        fill(250, 250, 250);
+        var loads = cluster.loads();
+        loads.remove(2);
+        cluster.addPartition("new", 2, 1);
+        assertThat(all(Planner.plan(cluster.input(loads)))).isEmpty();
+    }
+
+    @Test
     void prefersAnotherDirectoryOfTheBroker() {
         var broker = cluster.addBroker(1, null, 100 * GIB, 100 * GIB, 200 * GIB);
         broker.directories.getLast().isCordoned = true;
