@@ -20,10 +20,13 @@ final class PaceCheck {
 
     // A broker makes up for delays of this length.
     private static final long BURST_MS = 100;
+    // The writes during a shorter interruption of a copy still raise its pace.
+    private static final long INTERRUPTION_MS_MAX = 15_000;
 
     private final Fleet fleet;
     private final EventCounts events;
     private final Map<Partition, Copy> copies = new LinkedHashMap<>();
+    private final Map<Partition, Copy> lastInspected = new HashMap<>();
     private final Map<Limit, Account> accounts = new HashMap<>();
 
     /// A restart or another rate starts a new account.
@@ -59,7 +62,7 @@ final class PaceCheck {
         for (ClusterNode node : fleet.all()) {
             for (Partition replica : node.partitions()) {
                 if (isJoining(node, replica, node.id) && !copies.containsKey(replica)) {
-                    follow(node, replica);
+                    follow(node, replica, nowMs);
                 }
             }
         }
@@ -74,7 +77,7 @@ final class PaceCheck {
                 && known.isJoining(brokerId);
     }
 
-    private void follow(ClusterNode receiver, Partition replica) {
+    private void follow(ClusterNode receiver, Partition replica, long nowMs) {
         if (replica.leadership().leaderId() == PartitionRegistration.NO_LEADER) {
             return;
         }
@@ -82,7 +85,12 @@ final class PaceCheck {
         for (Partition source : sender.partitions()) {
             if (source.topicId().equals(replica.topicId())
                     && source.topicPartition().equals(replica.topicPartition())) {
-                copies.put(replica, new Copy(sender, source, receiver, replica));
+                var copy = new Copy(sender, source, receiver, replica);
+                if (lastInspected.get(replica) instanceof Copy earlier
+                        && nowMs - earlier.inspectedMs < INTERRUPTION_MS_MAX) {
+                    copy.resume(earlier);
+                }
+                copies.put(replica, copy);
             }
         }
     }
@@ -148,6 +156,7 @@ final class PaceCheck {
         private Position sent;
         private Position received;
         private long creditedOffset;
+        private long inspectedMs;
         private double bytesPerOffsetMax;
         private boolean hasReachedHighWatermark;
 
@@ -160,6 +169,13 @@ final class PaceCheck {
             this.received = Position.of(replica);
             this.backlogEnd = sent.endOffset;
             this.creditedOffset = sent.highWatermark;
+        }
+
+        void resume(Copy earlier) {
+            creditedOffset = Math.min(creditedOffset, earlier.creditedOffset);
+            if (source.equals(earlier.source)) {
+                sent = new Position(sent.endOffset, sent.highWatermark, earlier.sent.sizeBytes);
+            }
         }
 
         boolean hasEnded() {
@@ -195,6 +211,8 @@ final class PaceCheck {
             }
             sent = leader;
             received = follower;
+            inspectedMs = nowMs;
+            lastInspected.put(replica, this);
         }
     }
 }
