@@ -15,6 +15,7 @@ import dev.odradek.wire.record.BatchScanner;
 import dev.odradek.wire.record.RecordBatchView;
 import dev.odradek.wire.record.RecordCursor;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Reads a partition from the beginning, and reports a violation if offsets are skipped, or records
@@ -36,6 +37,7 @@ final class PartitionReader {
     private final RecordCursor cursor = new RecordCursor(BYTES_MAX);
     private long position;
     private @Nullable PeerAddress replica;
+    private LongSupplier replicaStart = () -> 0;
     private long endOffset = Long.MAX_VALUE;
     private int lastEpoch = -1;
 
@@ -82,9 +84,13 @@ final class PartitionReader {
     }
 
     /// Reads a range of offsets from one replica, and then stops.
-    void readReplica(PeerAddress broker, long from, long until) {
+    ///
+    /// @param from the replica's log start offset, which its own retention can move past the
+    ///   leader's
+    void readReplica(PeerAddress broker, LongSupplier from, long until) {
         replica = broker;
-        position = from;
+        replicaStart = from;
+        position = from.getAsLong();
         endOffset = until;
         read();
     }
@@ -146,7 +152,9 @@ final class PartitionReader {
         ErrorCode error = ErrorCode.of(data.errorCode());
         if ((error == ErrorCode.OFFSET_OUT_OF_RANGE || data.divergingEpoch().epoch() >= 0)
                 && mayBeOutsideLog()) {
-            position = Math.min(missing.logStart(partition), missing.retainedFrom(partition));
+            long leaderStart =
+                    Math.min(missing.logStart(partition), missing.retainedFrom(partition));
+            position = Math.max(leaderStart, replicaStart.getAsLong());
             lastEpoch = -1;
             sink.readTo(partition, position);
             client.refresh();

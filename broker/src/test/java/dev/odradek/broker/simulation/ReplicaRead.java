@@ -26,7 +26,7 @@ final class ReplicaRead implements PartitionReader.RecordSink {
                 .execute(() ->
                         reader.readReplica(
                                 ClusterPlan.brokerAddress(node.id),
-                                replica.log().logStartOffset(),
+                                () -> replica.log().logStartOffset(),
                                 committed));
     }
 
