@@ -196,6 +196,24 @@ class DataPathHandlersTest {
         assertThat(produced(ALL, TOPIC, 1, batch(5, 1, "b"))).isEqualTo(ErrorCode.NONE);
     }
 
+    @Test
+    void rejectsLaterBatchesUntilTruncatedBatchIsRetried() {
+        List<Integer> both = List.of(BROKER, 2);
+        followed.apply(registration(BROKER, 4, both, both));
+        start(produce, 9, request(ALL, TOPIC, 1, batch(5, 0, "a")));
+        tasks.runDue();
+        assertThat(followed.log().logEndOffset()).isEqualTo(1);
+        followed.apply(registration(2, 5, both, List.of(2)));
+        tasks.runDue();
+        followed.log().truncateTo(0);
+        followed.apply(registration(BROKER, 6, both, List.of(BROKER)));
+
+        assertThat(produced(ALL, TOPIC, 1, batch(5, 1, "b")))
+                .isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+        assertThat(produced(ALL, TOPIC, 1, batch(5, 0, "a"))).isEqualTo(ErrorCode.NONE);
+        assertThat(produced(ALL, TOPIC, 1, batch(5, 1, "b"))).isEqualTo(ErrorCode.NONE);
+    }
+
     /// Requests that were received before the client disconnected are still processed.
     @Test
     void rejectsLaterBatchAfterConnectionCloses() {

@@ -8,6 +8,7 @@ import dev.odradek.broker.partition.BatchAppender;
 import dev.odradek.broker.partition.CommitWaiter;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.request.CurrentLeaders;
+import dev.odradek.broker.request.produce.RejectedBatches.IncomingBatch;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.ProduceResponse;
 import dev.odradek.wire.message.ProduceResponse.BatchIndexAndErrorMessage;
@@ -73,10 +74,15 @@ final class DelayedProduce {
     private final class PartitionWaiter implements CommitWaiter {
         private final Partition partition;
         private final PartitionProduceResponse pending;
+        private final @Nullable IncomingBatch arrival;
 
-        PartitionWaiter(Partition partition, PartitionProduceResponse pending) {
+        PartitionWaiter(
+                Partition partition,
+                PartitionProduceResponse pending,
+                @Nullable IncomingBatch arrival) {
             this.partition = partition;
             this.pending = pending;
+            this.arrival = arrival;
         }
 
         @Override
@@ -118,31 +124,35 @@ final class DelayedProduce {
     /// Records the result of a partition's append, which may be a rejection.
     ///
     /// @param leaderEpoch the partition's leader epoch before the append
+    /// @param arrival null unless the producer is idempotent
     void appendResult(
             PartitionProduceResponse pending,
             Partition partition,
             int leaderEpoch,
+            @Nullable IncomingBatch arrival,
             BatchAppender.Result appendResult) {
         switch (appendResult) {
-            case BatchAppender.Rejected rejected -> rejected(pending, rejected);
+            case BatchAppender.Rejected rejected -> {
+                rejected(pending, rejected);
+                RejectedBatches.track(context.connection(), arrival, rejected.error());
+            }
             case BatchAppender.Appended appended -> {
                 pending.baseOffset(appended.baseOffset())
                         .logAppendTimeMs(appended.logAppendTimeMs())
                         .logStartOffset(appended.logStartOffset());
-                awaitAcknowledgement(pending, partition, leaderEpoch, appended.lastOffset() + 1);
+                awaitAcknowledgement(
+                        new PartitionWaiter(partition, pending, arrival),
+                        leaderEpoch,
+                        appended.lastOffset() + 1);
             }
         }
     }
 
-    private void awaitAcknowledgement(
-            PartitionProduceResponse pending,
-            Partition partition,
-            int leaderEpoch,
-            long endOffset) {
+    private void awaitAcknowledgement(PartitionWaiter waiter, int leaderEpoch, long endOffset) {
         if (acks == ACKS_NONE) {
             return;
         }
-        var waiter = new PartitionWaiter(partition, pending);
+        Partition partition = waiter.partition;
         waiting.add(waiter);
         if (acks == ACKS_ALL) {
             partition.whenCommitted(endOffset, leaderEpoch, waiter);
@@ -219,6 +229,7 @@ final class DelayedProduce {
         }
         // Keep the offsets in the response, as Kafka does, because the records are in the log.
         waiter.pending.errorCode(error.code());
+        RejectedBatches.track(context.connection(), waiter.arrival, error);
         if (appending == 0 && waiting.isEmpty()) {
             waiter.partition.meters().broker().produces().end(awaited);
             respond();

@@ -1,7 +1,6 @@
 package dev.odradek.broker.request.produce;
 
 import dev.odradek.base.logging.BugLog;
-import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.dispatch.Responder;
@@ -159,37 +158,14 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
                             "the partition appears more than once in the request");
                 } else if (!startAppend(
                         context, topic, data, verified, partitionResponse, pending)) {
-                    trackRejection(context, topic, data, partitionResponse);
+                    RejectedBatches.track(
+                            context.connection(),
+                            arrival(context, topic, data),
+                            ErrorCode.of(partitionResponse.errorCode()));
                 }
             }
         }
         pending.allStarted();
-    }
-
-    private static void trackRejection(
-            RequestContext context,
-            TopicProduceData topic,
-            PartitionProduceData data,
-            PartitionProduceResponse pending) {
-        ErrorCode error = ErrorCode.of(pending.errorCode());
-        if (error.retriable()) {
-            IncomingBatch arrival = arrival(context, topic, data);
-            if (arrival != null) {
-                rejectedBatches(context.connection()).add(arrival, error);
-            }
-        }
-    }
-
-    /// Returns the connection's rejected batches that are expected to be retried. Called on the
-    /// connection's event loop.
-    private static RejectedBatches rejectedBatches(ConnectionState connection) {
-        RejectedBatches before = connection.attachment(RejectedBatches.class);
-        if (before != null) {
-            return before;
-        }
-        var none = new RejectedBatches();
-        connection.attach(RejectedBatches.class, none);
-        return none;
     }
 
     /// Returns the error for a batch that must wait for the retry of an earlier batch on the
@@ -312,8 +288,12 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
         @Override
         void onEnded(Partition target, BatchAppender.Result outcome, long nanos) {
             try {
-                pending.appendResult(partitionResponse, target, leaderEpoch, outcome);
-                trackRejection(context, topic, data, partitionResponse);
+                pending.appendResult(
+                        partitionResponse,
+                        target,
+                        leaderEpoch,
+                        arrival(context, topic, data),
+                        outcome);
                 pending.onAppendEnded(nanos);
             } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
                 bugs.report("handling a produce request", bug);

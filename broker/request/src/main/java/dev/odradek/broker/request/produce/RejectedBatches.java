@@ -1,6 +1,7 @@
 package dev.odradek.broker.request.produce;
 
 import dev.odradek.base.check.OwnedBy;
+import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.record.BatchLayout;
@@ -65,6 +66,21 @@ final class RejectedBatches {
                         records.getShort(at + BatchLayout.PRODUCER_EPOCH_AT),
                         records.getInt(at + BatchLayout.BASE_SEQUENCE_AT))
                 : null;
+    }
+
+    /// Records a batch with its connection, if the error makes the producer retry it. This includes
+    /// a batch that was appended but not committed, because a truncation may remove it.
+    static void track(
+            ConnectionState connection, @Nullable IncomingBatch arrival, ErrorCode error) {
+        if (arrival == null || !error.retriable()) {
+            return;
+        }
+        RejectedBatches batches = connection.attachment(RejectedBatches.class);
+        if (batches == null) {
+            batches = new RejectedBatches();
+            connection.attach(RejectedBatches.class, batches);
+        }
+        batches.add(arrival, error);
     }
 
     boolean isEmpty() {
