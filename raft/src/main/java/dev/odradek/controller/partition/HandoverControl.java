@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.locks.Condition;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -122,10 +123,11 @@ public final class HandoverControl implements Handovers, HeartbeatHandler {
         return defers;
     }
 
-    /// Runs `task` once none of these partitions has a deferred election, or after `timeoutMs`.
-    void whenElected(Set<PartitionId> partitions, long timeoutMs, Runnable task) {
+    /// Runs `task` once none of these partitions has a deferred election, or after `timeoutMs`. It
+    /// receives the remaining time.
+    void whenElected(Set<PartitionId> partitions, long timeoutMs, LongConsumer task) {
         if (timeoutMs <= 0 || partitions.stream().noneMatch(elections::containsKey)) {
-            task.run();
+            task.accept(timeoutMs);
         } else {
             queue.schedule(POLL_MS, () -> whenElected(partitions, timeoutMs - POLL_MS, task));
         }

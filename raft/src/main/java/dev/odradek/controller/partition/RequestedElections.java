@@ -34,7 +34,21 @@ public final class RequestedElections {
     }
 
     public Decision<ElectLeadersResponse> elect(ClusterView view, ElectLeadersRequest request) {
-        var immediate = observer.apply(partitions.elect(view, request, Set.of()));
+        return elect(view, request, Set.of(), Math.min(HANDOVER_MS_MAX, request.timeoutMs() / 2));
+    }
+
+    /// Runs again after each wait, in which other elections may have become possible.
+    ///
+    /// @param awaited the partitions whose handover this request has waited for
+    private Decision<ElectLeadersResponse> elect(
+            ClusterView view,
+            ElectLeadersRequest request,
+            Set<PartitionId> awaited,
+            long timeoutMs) {
+        var immediate = observer.apply(partitions.elect(view, request, awaited));
+        if (timeoutMs <= 0) {
+            return immediate;
+        }
         var deferred = new HashSet<PartitionId>();
         for (var record : immediate.records()) {
             if (record.message() instanceof PartitionChangeRecord change) {
@@ -47,24 +61,33 @@ public final class RequestedElections {
                 }
             }
         }
-        return deferred.isEmpty()
-                ? immediate
-                : Decision.after(handover(request, deferred), immediate.response());
+        if (deferred.isEmpty()) {
+            return immediate;
+        }
+        deferred.addAll(awaited);
+        return Decision.after(handover(request, deferred, timeoutMs), immediate.response());
     }
 
     private Decision.Prerequisite<ElectLeadersResponse> handover(
-            ElectLeadersRequest request, Set<PartitionId> deferred) {
+            ElectLeadersRequest request, Set<PartitionId> deferred, long timeoutMs) {
         return new Decision.Prerequisite<>() {
+            private long remainingMs;
+
             @Override
             public void run(int epoch, Consumer<Optional<ElectLeadersResponse>> done) {
-                long timeoutMs = Math.min(HANDOVER_MS_MAX, request.timeoutMs() / 2);
-                handovers.whenElected(deferred, timeoutMs, () -> done.accept(Optional.empty()));
+                handovers.whenElected(
+                        deferred,
+                        timeoutMs,
+                        leftMs -> {
+                            remainingMs = leftMs;
+                            done.accept(Optional.empty());
+                        });
             }
 
             @Override
             public Function<ClusterView, Decision<ElectLeadersResponse>> next(
                     Function<ClusterView, Decision<ElectLeadersResponse>> before) {
-                return view -> observer.apply(partitions.elect(view, request, deferred));
+                return view -> elect(view, request, deferred, remainingMs);
             }
         };
     }

@@ -148,6 +148,24 @@ class HandoverControlTest {
     }
 
     @Test
+    void requestedElectionWaitsAgainIfPreferredReplicaChanges() {
+        create(1, 2, 3);
+        cluster.reassign("t", List.of(2, 1, 3));
+        var response =
+                cluster.submit(
+                        Apis.ELECT_LEADERS, 2, new ElectLeadersRequest().topicPartitions(null));
+
+        cluster.reassign("t", List.of(3, 1, 2));
+        advance(3_000);
+        assertThat(partition().leader()).isEqualTo(1);
+
+        handOver(1, 2, 3);
+        assertThat(partition().leader()).isEqualTo(3);
+        advance(1_000);
+        assertThat(response.get()).isNotNull();
+    }
+
+    @Test
     void electionThatTimesOutCompletesWaitingReassignment() {
         create(1, 2, 3);
         cluster.reassign("t", List.of(2, 3));
