@@ -63,6 +63,9 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
     private final LongSupplier brokerEpoch;
     // Whether the first image has been applied. The partitions in that image predate this process.
     private boolean started;
+
+    // Whether an image with the registration of this process has been applied.
+    private boolean isRegistered;
     // Partitions that were hosted until their log directory failed, with their topic IDs.
     private final Map<TopicPartition, Uuid> lost = new HashMap<>();
     // Partitions whose logs cannot be created yet. They wait for disk space, file descriptors, a
@@ -117,6 +120,10 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
         topics(changes.deleted()).forEach(topic -> removeMetersIfUnhosted(topic, image));
         reconfigureKeptTiered(image);
         boolean mayLead = !predatesRegistration(image);
+        if (!isRegistered && mayLead && image.broker(brokerId) != null) {
+            isRegistered = true;
+            correctDirectories(image);
+        }
         changes.leaders().forEach((id, replica) -> apply(id, replica, image, settings, mayLead));
         changes.followers().forEach((id, replica) -> apply(id, replica, image, settings, true));
         topics(changes.followers().keySet())
@@ -149,6 +156,35 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
                         directory,
                         () -> {});
             }
+        }
+    }
+
+    /// The previous process may have changed a replica's directory after the image in which this
+    /// one opened its log. A move that has resumed reports its own result.
+    private void correctDirectories(ClusterImage image) {
+        for (Partition partition : partitions.all()) {
+            TopicPartition id = partition.topicPartition();
+            var registration = image.topics().partition(partition.topicId(), id.partition());
+            if (registration != null && logs.future(id) == null) {
+                reportDirectory(partition.log(), registration.directory(brokerId));
+            }
+        }
+    }
+
+    /// Reports the directory of a log, unless it is the assigned one.
+    private void reportDirectory(PartitionLog records, @Nullable Uuid assigned) {
+        TopicPartition id = records.topicPartition();
+        Uuid directory = logs.directoryIdOf(records);
+        // A log created late may have been reported as lost, even if the image does not show that
+        // yet.
+        boolean mayCountAsOffline =
+                pendingCreation.contains(id)
+                        || DirectoryId.LOST.equals(assigned)
+                        || DirectoryId.isMissing(assigned, logs.directoryIds());
+        if (directory != null && mayCountAsOffline) {
+            assignments.restore(records.topicId(), id.partition(), directory);
+        } else if (directory != null && !directory.equals(assigned)) {
+            assignments.assign(records.topicId(), id.partition(), directory, () -> {});
         }
     }
 
@@ -428,18 +464,7 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
         } else {
             existing.reconfigure(keepTieredIfOutdated(existing, config, image));
         }
-        Uuid directory = logs.directoryIdOf(existing);
-        // A log created late may have been reported as lost, even if the image does not show that
-        // yet.
-        boolean mayCountAsOffline =
-                pendingCreation.contains(id)
-                        || DirectoryId.LOST.equals(assigned)
-                        || DirectoryId.isMissing(assigned, logs.directoryIds());
-        if (directory != null && mayCountAsOffline) {
-            assignments.restore(replica.topicId(), id.partition(), directory);
-        } else if (directory != null && !directory.equals(assigned)) {
-            assignments.assign(replica.topicId(), id.partition(), directory, () -> {});
-        }
+        reportDirectory(existing, assigned);
         var partition = new Partition(context, existing);
         partitions.add(partition);
         if (logs.future(id) != null) {

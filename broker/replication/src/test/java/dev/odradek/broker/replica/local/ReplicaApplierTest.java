@@ -164,6 +164,24 @@ class ReplicaApplierTest {
                 .containsExactly(DirectoryId.LOST);
     }
 
+    @Test
+    void correctsDirectoryThatPreviousProcessAssignedAfterFirstImage() {
+        apply(
+                level(MetadataVersion.V3_7_IV2),
+                shuttingDown(EPOCH - 1),
+                topic("t", FIRST),
+                follower(0, List.of(2)).directories(List.of(SECOND, DIRECTORY)));
+        var replaced = new Uuid(32, 1);
+
+        apply(follower(0, List.of(2)).partitionEpoch(2).directories(List.of(SECOND, replaced)));
+        apply(new RegisterBrokerRecord().brokerId(BROKER).brokerEpoch(EPOCH));
+        tasks.runDue();
+
+        assertThat(assigned)
+                .extracting(request -> request.directories().getFirst().id())
+                .containsExactly(DIRECTORY, DIRECTORY);
+    }
+
     private static Message shuttingDown(long epoch) {
         return new RegisterBrokerRecord()
                 .brokerId(BROKER)
