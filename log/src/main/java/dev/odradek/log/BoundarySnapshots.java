@@ -46,26 +46,19 @@ final class BoundarySnapshots {
         return content;
     }
 
-    /// Makes the snapshot at the base offset of a segment durable. If the disk has no space for it,
-    /// a later one serves a restart as well, once its records are committed and flushed.
+    /// Makes the snapshot at the base offset of a segment durable. A later one is no substitute:
+    /// recovery starts at the checkpointed recovery point, which cannot advance on a full disk.
     ///
-    /// @return false if a restart would lose producers
-    boolean makeDurable(long baseOffset, long recoveryPoint) throws IOException {
-        byte[] restored = read(baseOffset) == null ? restore(baseOffset) : null;
-        if (restored == null) {
-            force(baseOffset);
-            return true;
-        }
-        SegmentList segments = state.segments;
-        long offsetMax = Math.max(baseOffset, Math.min(state.highWatermark, recoveryPoint));
-        for (int i = segments.floor(baseOffset); i <= segments.floor(offsetMax); i++) {
-            long offset = segments.get(i).baseOffset();
-            if (read(offset) != null) {
-                force(offset);
-                return true;
+    /// @return false if the disk has no space for it, and a restart would lose producers
+    boolean makeDurable(long baseOffset) throws IOException {
+        if (read(baseOffset) == null) {
+            byte[] restored = restore(baseOffset);
+            if (read(baseOffset) == null) {
+                return List.of().equals(ProducerSnapshot.decode(restored));
             }
         }
-        return List.of().equals(ProducerSnapshot.decode(restored));
+        force(baseOffset);
+        return true;
     }
 
     private void force(long offset) throws IOException {

@@ -152,7 +152,7 @@ final class TieredRetention {
         long nextOffset = state.segments.get(1).baseOffset();
         // Recovery can no longer rebuild the leader epochs and producer state from these records.
         flush.flushUpTo(nextOffset);
-        if (!new BoundarySnapshots(state).makeDurable(nextOffset, flush.recoveryPoint())) {
+        if (!new BoundarySnapshots(state).makeDurable(nextOffset)) {
             log.warn(
                     "Keeping {}, because its disk has no space for the producer snapshot that must replace it. Free some space; the next retention check tries again",
                     first.logFile());

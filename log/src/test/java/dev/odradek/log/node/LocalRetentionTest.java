@@ -12,7 +12,6 @@ import dev.odradek.log.TieringConfig;
 import dev.odradek.log.epoch.EpochEntry;
 import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.index.AbortedTransaction;
-import dev.odradek.log.segment.SegmentFiles.Kind;
 import dev.odradek.log.segment.TimestampOffset;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -129,7 +128,6 @@ final class LocalRetentionTest {
     void fullDiskDoesNotPreventDeletion() throws IOException {
         tiered.appendSegments(3);
         tiered.log().maintenance().flush();
-        tiered.node.mount.delete(tiered.file(10, Kind.PRODUCER_SNAPSHOT));
         tiered.node.disk.capacityBytes(0);
         tiered.lease(0).close();
         tiered.tier(9);

@@ -18,7 +18,6 @@ import dev.odradek.log.epoch.EpochEntry;
 import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.index.AbortedTransaction;
 import dev.odradek.log.producer.AppendOrigin;
-import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.log.segment.SegmentFiles.Kind;
 import dev.odradek.sim.DiskCall;
 import dev.odradek.sim.DiskError;
@@ -292,21 +291,23 @@ final class TieredStartTest {
                 .containsExactly(new AbortedTransaction(8, 0, 1, 2));
     }
 
-    @Test
-    void keepsSegmentUntilItsProducersFitOnTheDisk() throws IOException {
-        tiered.appendSegments(1);
-        Path snapshot =
-                SegmentFiles.path(
-                        tiered.log().directory(), 10, SegmentFiles.Kind.PRODUCER_SNAPSHOT);
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void keepsSegmentUntilItsProducersFitOnTheDisk(int segments) throws IOException {
+        tiered.appendSegments(segments);
+        tiered.log().maintenance().flush();
+        Path snapshot = tiered.file(10, Kind.PRODUCER_SNAPSHOT);
         tiered.node.disk.mount().delete(snapshot);
-        tiered.node.disk.fail(DiskCall.WRITE, snapshot::equals, 1, DiskError.NO_SPACE);
+        tiered.node.disk.capacityBytes(0);
 
+        tiered.lease(0).close();
         tiered.tier(9);
-        assertThat(tiered.offsets()).containsExactly(0L, 0L, 10L);
+        assertThat(tiered.offsets()).containsExactly(0L, 0L, 10L * segments);
 
+        tiered.node.disk.capacityBytes(Long.MAX_VALUE);
         tiered.tier(9);
         tiered.cutPowerAndStart();
-        assertThat(tiered.offsets()).containsExactly(0L, 10L, 10L);
+        assertThat(tiered.offsets()).containsExactly(0L, 10L, 10L * segments);
         assertThat(tiered.log().activeProducers()).hasSize(1);
     }
 
