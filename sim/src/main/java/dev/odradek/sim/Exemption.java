@@ -68,6 +68,11 @@ public enum Exemption {
             "a replica that has lost unflushed records or files, until it is in sync again",
             "The controller learns of the loss only when the broker registers"),
 
+    OLD_COPY_BEFORE_REGISTRATION(
+            "CommittedOnAllInSync, CommittedIsFlushed",
+            "a log outside its assigned directory, on a broker that is still starting",
+            "One disk has returned with an old copy, and another has failed with the current one. The broker leaves the ISR and the ELR when it registers"),
+
     DELETION_MISSED(
             "DeletedRecordsStayDeleted",
             "a leader that was outside the ISR during the request, or has lost its checkpoint since",

@@ -6,6 +6,7 @@ import dev.odradek.broker.partition.Leadership;
 import dev.odradek.broker.partition.Leadership.Leading;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.log.PartitionLog;
+import dev.odradek.metadata.DirectoryId;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NamedInvariant;
@@ -320,7 +321,9 @@ final class ReplicationLedger {
                     && !Exemption.IMPAIRED_REPLICA.appliesIf(
                             seen.known.exposure.isImpaired(node.id))) {
                 for (Partition copy : node.partitions()) {
-                    if (isReplicaOf(copy, partition) && !isLater(copy, leading)) {
+                    if (isReplicaOf(copy, partition)
+                            && !isLater(copy, leading)
+                            && !isOldCopy(node, copy, leader)) {
                         // An earlier process may have flushed these records after its checkpoint.
                         boolean wasCommittedEarlier =
                                 (partition.log().highWatermark() == seen.highWatermark
@@ -343,6 +346,20 @@ final class ReplicationLedger {
     private static boolean isReplicaOf(Partition copy, Partition of) {
         return copy.topicId().equals(of.topicId())
                 && copy.topicPartition().equals(of.topicPartition());
+    }
+
+    private static boolean isOldCopy(ClusterNode node, Partition copy, ClusterNode leader) {
+        if (node.isServing()) {
+            return false;
+        }
+        var known =
+                leader.image()
+                        .topics()
+                        .partition(copy.topicId(), copy.topicPartition().partition());
+        Uuid assigned = known == null ? null : known.directory(node.id);
+        Uuid actual = node.directoryId(requireNonNull(copy.log().directory().getParent()));
+        return Exemption.OLD_COPY_BEFORE_REGISTRATION.appliesIf(
+                assigned != null && !DirectoryId.isReserved(assigned) && !assigned.equals(actual));
     }
 
     /// Whether a replica was removed and added again without this leader's knowledge, so that it is
