@@ -77,8 +77,12 @@ public final class TestLogs implements AutoCloseable {
 
     /// @param simulated runs the background work of the logs; null for real threads
     public TestLogs(Path path, Disk disk, @Nullable Tasks simulated) {
+        this(List.of(path), disk, simulated);
+    }
+
+    public TestLogs(List<Path> paths, Disk disk, @Nullable Tasks simulated) {
         handles = new HandleCache(disk, 100);
-        var base = LogDirectorySettings.defaults(List.of(path), null, -1);
+        var base = LogDirectorySettings.defaults(paths, null, -1);
         var settings =
                 new LogDirectorySettings(
                         base.directories(),

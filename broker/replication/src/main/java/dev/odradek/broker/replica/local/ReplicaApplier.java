@@ -392,7 +392,7 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
                 pendingCreation.add(id);
                 reportAsLost(id, replica);
             } else {
-                reportIfUnassigned(id, replica);
+                reportIfCountedAsOnline(id, replica);
             }
         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
             bugs.report("applying metadata to partition " + id, bug);
@@ -410,10 +410,13 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
     }
 
     /// The controller finds the replicas of a failed directory by their assignment. A replica whose
-    /// log could not be created has none, and would count as online forever.
-    private void reportIfUnassigned(TopicPartition id, LocalReplica replica) {
+    /// log could not be created has none, and that of an unfinished move may name its target. Both
+    /// would count as online forever.
+    private void reportIfCountedAsOnline(TopicPartition id, LocalReplica replica) {
         PartitionRegistration registration = replica.partition();
-        if (DirectoryId.UNASSIGNED.equals(registration.directory(brokerId))
+        Uuid assigned = registration.directory(brokerId);
+        boolean namesTarget = logs.future(id) != null && logs.directoryIds().contains(assigned);
+        if ((namesTarget || DirectoryId.UNASSIGNED.equals(assigned))
                 && !registration.isr().equals(List.of(brokerId))) {
             assignments.assign(replica.topicId(), id.partition(), DirectoryId.LOST, () -> {});
         }

@@ -78,7 +78,11 @@ class ReplicaApplierTest {
     @BeforeEach
     void open() throws IOException {
         MetaProperties.of("cluster", BROKER, DIRECTORY).write(new RealDisk(), path);
-        logs = new TestLogs(path);
+        start(List.of(path));
+    }
+
+    private void start(List<Path> directories) {
+        logs = new TestLogs(directories, new RealDisk(), null);
         applier =
                 new ReplicaApplier(
                         ReplicaContext.standalone(BROKER, logs.clock()),
@@ -180,6 +184,25 @@ class ReplicaApplierTest {
         assertThat(assigned)
                 .extracting(request -> request.directories().getFirst().id())
                 .containsExactly(DIRECTORY, DIRECTORY);
+    }
+
+    @Test
+    void reportsReplicaAsLostIfSourceOfItsMoveIsOffline(@TempDir Path other) throws IOException {
+        logs.logs.create(new TopicPartition("t", 0), FIRST, config);
+        logs.close();
+        Files.move(path.resolve("t-0"), path.resolve("t-0." + "a".repeat(32) + "-future"));
+        start(List.of(path, Files.createFile(other.resolve("offline"))));
+
+        apply(
+                level(MetadataVersion.V3_7_IV2),
+                topic("t", FIRST),
+                follower(0, List.of(2)).directories(List.of(SECOND, DIRECTORY)));
+        tasks.runDue();
+
+        assertThat(hosted("t", 0)).isNull();
+        assertThat(assigned)
+                .extracting(request -> request.directories().getFirst().id())
+                .containsExactly(DirectoryId.LOST);
     }
 
     private static Message shuttingDown(long epoch) {
