@@ -82,6 +82,7 @@ final class ClusterRun {
         try {
             cluster.timeline.awaitPassing(
                     CHECK_MS,
+                    () -> workloads.stream().mapToLong(Workload::progressMs).max().orElse(0),
                     () -> {
                         cluster.fleet.checkRecovered();
                         workloads.forEach(Workload::checkRecovered);

@@ -3,7 +3,10 @@ package dev.odradek.broker.simulation;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.TopicPartition;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -36,6 +39,8 @@ final class Topics implements Workload {
     private final List<Consumer<TopicPartition>> partitionListeners = new ArrayList<>();
     private final List<PartitionReader.Sink> committedSinks = new ArrayList<>();
     private long writeGapMs;
+    private final Set<Map<TopicPartition, Long>> seenPositions = new HashSet<>();
+    private long progressMs;
     private boolean writes = true;
 
     Topics(SimCluster cluster, Scenario scenario) {
@@ -227,7 +232,16 @@ final class Topics implements Workload {
     }
 
     @Override
+    public long progressMs() {
+        return progressMs;
+    }
+
+    @Override
     public void checkRecovered() {
+        // Beside idle readers on its connection, a reader gets one small segment per fetch wait.
+        if (seenPositions.add(history.unread())) {
+            progressMs = cluster.clock.monotonicMs();
+        }
         admin.findAddedPartitions(cluster.state.image());
         ViolationException.check(
                 areCreated() && areWritten() && history.isAllRead(),

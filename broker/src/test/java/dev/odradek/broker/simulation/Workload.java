@@ -30,6 +30,11 @@ interface Workload {
     /// @throws ViolationException if work is unfinished
     default void checkRecovered() {}
 
+    /// Returns when [#checkRecovered] last saw progress, which extends its time limit.
+    default long progressMs() {
+        return 0;
+    }
+
     /// Called if time is up, to tell lost work from slow work.
     default void explainTimeout() {}
 
