@@ -10,7 +10,7 @@ import java.util.SortedSet;
 /// @param slow the brokers that must not receive replicas or leaderships, although they are active
 /// @param paced the brokers that pace reassignments and follow directory moves, that is, those that
 ///   run this release of Odradek
-/// @param awaited the brokers whose first figures are expected shortly. They receive no replicas
+/// @param awaited the brokers whose current figures are expected shortly. They receive no replicas
 ///   until then, because their disks may be full
 /// @param starting the brokers that have only just become active. After a disk replacement, they
 ///   may still be recreating their replicas

@@ -56,6 +56,9 @@ public final class LoadTable implements HeartbeatHandler {
     /// directory.
     static final long STARTING_MS = 30_000;
 
+    /// Twice the interval at which a broker measures itself.
+    private static final long REPORT_GAP_MS_MAX = 10_000;
+
     /// The state of one registration of a broker.
     private static final class Broker {
         final int id;
@@ -71,6 +74,9 @@ public final class LoadTable implements HeartbeatHandler {
         boolean isComplete;
         @Nullable BrokerLoad load;
 
+        // A report is repeated until it arrives, so the first one after a gap is as old as the gap.
+        boolean followsGap;
+
         Broker(int id, long epoch) {
             this.id = id;
             this.epoch = epoch;
@@ -78,6 +84,10 @@ public final class LoadTable implements HeartbeatHandler {
 
         boolean reportsItself() {
             return equals(reporter);
+        }
+
+        boolean isOverdue(long nowMs) {
+            return reportsItself() && load != null && nowMs - load.reportedMs() > REPORT_GAP_MS_MAX;
         }
 
         boolean paces() {
@@ -131,15 +141,17 @@ public final class LoadTable implements HeartbeatHandler {
         return ids(image, Broker::paces);
     }
 
-    /// Returns the brokers that have just become active and have no complete figures yet, for
-    /// [dev.odradek.balance.BrokerConditions#awaited()].
+    /// Returns the brokers that have just become active and have no complete, current figures yet,
+    /// for [dev.odradek.balance.BrokerConditions#awaited()].
     public SortedSet<Integer> awaited(ClusterImage image, long nowMs) {
         var awaited = new TreeSet<Integer>();
         for (Broker broker : registered(image)) {
             // A broker reports no directories if one has stalled before its first measurement.
             if ((broker.load == null
                             || !broker.load.isComplete()
-                            || broker.load.directories().isEmpty())
+                            || broker.load.directories().isEmpty()
+                            || broker.followsGap
+                            || broker.isOverdue(nowMs))
                     && nowMs - broker.activeSinceMs < PlanSchedule.FIGURES_WAIT_MS) {
                 awaited.add(broker.id);
             }
@@ -239,6 +251,7 @@ public final class LoadTable implements HeartbeatHandler {
         broker.replicas = broker.replicas.with(resolve(image.topics(), report.replicas()));
         broker.appliedReport = report.number();
         broker.isComplete |= report.endsSample();
+        broker.followsGap = broker.isOverdue(nowMs);
         broker.load =
                 new BrokerLoad(
                         report.directories(),

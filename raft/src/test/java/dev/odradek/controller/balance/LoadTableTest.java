@@ -131,6 +131,21 @@ class LoadTableTest {
     }
 
     @Test
+    void awaitsSecondReportOfBrokerThatWasCutOff() {
+        directories.put(new Uuid(1, 1), new DirectoryLoad("/data", 1_000, 500, 0));
+        report(1, ReplicaRole.LEADER, 10, 30);
+        cluster.fence(1);
+        nowMs += 60_000;
+
+        report(1, ReplicaRole.LEADER, 10, 30);
+        cluster.unfence(1);
+        assertThat(table.awaited(cluster.image(), nowMs)).containsExactly(1);
+
+        report(1, ReplicaRole.LEADER, 10, 30);
+        assertThat(table.awaited(cluster.image(), nowMs)).isEmpty();
+    }
+
+    @Test
     void newLeaderInheritsRatesEvenIfOldReplicaIsRemoved() {
         report(1, ReplicaRole.LEADER, 10, 30);
         report(1, ReplicaRole.REMOVED, 0, 0);
