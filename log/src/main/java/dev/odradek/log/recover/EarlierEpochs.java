@@ -29,13 +29,18 @@ final class EarlierEpochs {
 
     /// Returns `known`, extended back to `startOffset` as far as the segments have epochs.
     static LeaderEpochs extend(
-            LeaderEpochs known, long startOffset, List<Segment> segments, HandleCache handles)
+            LeaderEpochs known,
+            long startOffset,
+            long endOffset,
+            List<Segment> segments,
+            HandleCache handles)
             throws IOException {
         EpochEntry earliest = known.earliest();
-        if (earliest == null || earliest.startOffset() <= startOffset) {
+        long knownFrom = earliest == null ? endOffset : earliest.startOffset();
+        if (knownFrom <= startOffset) {
             return known;
         }
-        var earlier = new EarlierEpochs(handles, earliest.startOffset());
+        var earlier = new EarlierEpochs(handles, knownFrom);
         for (int i = 0; i < segments.size(); i++) {
             boolean isDeleted =
                     i + 1 < segments.size() && segments.get(i + 1).baseOffset() <= startOffset;

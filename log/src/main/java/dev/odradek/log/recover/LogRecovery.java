@@ -664,7 +664,9 @@ public final class LogRecovery {
         if (request.trust() != Trust.CLEAN_STOP
                 || epochsOnDisk.isEmpty()
                 || startRule() == StartRule.CHECKPOINT) {
-            epochs = EarlierEpochs.extend(epochs, startOffset, segments, request.handles());
+            epochs =
+                    EarlierEpochs.extend(
+                            epochs, startOffset, endOffset, segments, request.handles());
         }
         epochs = epochs.truncateFromStart(startOffset);
         // Until the log start offset is checkpointed, the next recovery would take it from the

@@ -391,6 +391,24 @@ final class PowerCutTest {
     }
 
     @Test
+    void recoversLostEpochsIfOnlyAnEmptySegmentNeedsRecovery() throws IOException {
+        SimulatedNode node = node(1);
+        PartitionLog log = create(node);
+        append(log, 1, 12);
+        append(log, 3, 12);
+        log.roll();
+        log.maintenance().flush();
+        node.directories.checkpoints().writeRecoveryPoints();
+        var before = log.epochs().entries();
+        node.mount.delete(SimulatedNode.PARTITION.resolve("leader-epoch-checkpoint"));
+        node.mount.syncDirectory(SimulatedNode.PARTITION);
+
+        log = afterPowerCut(node);
+
+        assertThat(log.epochs().entries()).isEqualTo(before);
+    }
+
+    @Test
     void recoversEpochsOfRecordsWhoseDeletionWasNotCheckpointed() throws IOException {
         SimulatedNode node = node(1);
         PartitionLog log = create(node);
