@@ -50,6 +50,12 @@ public final class RemoteEpochs {
         for (RemoteSegment segment : segments.finishedAt(offset)) {
             LeaderEpochs own = LeaderEpochs.of(segment.epochs());
             LeaderEpochs earlier = own.truncateFromEnd(offset);
+            if (earlier.isEmpty()
+                    && endingIn(next.epoch(), segment.startOffset(), segments)
+                            instanceof LeaderEpochs same) {
+                // Its leader had a later log start, so the first offsets have no recorded epoch.
+                return same;
+            }
             if (earlier.isEmpty() || earlier.latestEpoch() > next.epoch()) {
                 continue;
             }
@@ -65,5 +71,17 @@ public final class RemoteEpochs {
                         && candidates.stream().map(LeaderEpochs::latestEpoch).distinct().count()
                                 == 1;
         return isCertain ? candidates.getFirst() : null;
+    }
+
+    /// Returns the epochs of a segment whose record before `offset` is of `epoch`, or null.
+    private static @Nullable LeaderEpochs endingIn(
+            int epoch, long offset, RemoteSegments segments) {
+        for (RemoteSegment segment : segments.finishedAt(offset)) {
+            LeaderEpochs earlier = LeaderEpochs.of(segment.epochs()).truncateFromEnd(offset);
+            if (earlier.latestEpoch() == epoch) {
+                return earlier;
+            }
+        }
+        return null;
     }
 }

@@ -50,4 +50,14 @@ class RemoteEpochsTest {
         assertThat(extend(TestSegments.of(segment(10, 2)).withDeletedUntil(20)))
                 .containsExactly(LOCAL);
     }
+
+    @Test
+    void crossesUnrecordedOffsetsOnlyWithinOneEpoch() {
+        var late = new EpochEntry(2, 15);
+        RemoteSegment partial = TestSegments.segment(10, 19, List.of(late));
+
+        assertThat(extend(TestSegments.of(segment(0, 2), partial)))
+                .containsExactly(new EpochEntry(2, 3), LOCAL);
+        assertThat(extend(TestSegments.of(segment(0, 1), partial))).containsExactly(late, LOCAL);
+    }
 }
