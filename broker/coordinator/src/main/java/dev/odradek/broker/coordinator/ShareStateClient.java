@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -227,6 +228,12 @@ final class ShareStateClient<Q extends Message, R extends Message, P, A> {
             return List.copyOf(taken.values());
         }
 
+        private synchronized List<PendingRequest> takeAll() {
+            List<PendingRequest> all = List.copyOf(queued);
+            queued.clear();
+            return all;
+        }
+
         private void onOutcome(List<PendingRequest> sent, PeerOutcome<R> outcome) {
             synchronized (this) {
                 inFlight--;
@@ -249,8 +256,10 @@ final class ShareStateClient<Q extends Message, R extends Message, P, A> {
                             api.api(),
                             broker.nodeId(),
                             failed.reason());
-                    sent.forEach(
-                            pendingRequest -> pendingRequest.failed(ErrorCode.NETWORK_EXCEPTION));
+                    // The queued ones are routed again too. Each group would otherwise wait for a
+                    // timeout of its own, even after its coordinator has moved.
+                    Stream.concat(sent.stream(), takeAll().stream())
+                            .forEach(each -> each.failed(ErrorCode.NETWORK_EXCEPTION));
                 }
             }
             send();

@@ -23,6 +23,7 @@ import dev.odradek.wire.message.WriteShareGroupStateResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// Covers a local share coordinator and a remote one, which the test simulates.
@@ -206,6 +207,17 @@ class ShareStateSenderTest {
         tasks.runDue();
 
         assertThat(errors).containsExactly(ErrorCode.FENCED_LEADER_EPOCH);
+    }
+
+    @Test
+    void queuedGroupsShareOneTimeoutOfSilentCoordinator() {
+        var responses = IntStream.range(0, 20).mapToObj(group -> read("g" + group, 0)).toList();
+        tasks.runDue();
+        peers.last().negotiateVersions(1, Apis.READ_SHARE_GROUP_STATE);
+
+        tasks.runForMs(12_000);
+
+        assertThat(responses).allMatch(each -> each.size() == 1);
     }
 
     @Test
