@@ -3,6 +3,7 @@ package dev.odradek.log;
 import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.wire.ErrorCode;
 import java.io.IOException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -12,11 +13,13 @@ import org.slf4j.LoggerFactory;
 final class LogStartCheckpoint {
     private static final Logger log = LoggerFactory.getLogger(LogStartCheckpoint.class);
     private static final RateLimitedLog failures = RateLimitedLog.forFailures(log);
+    private static final long RETRY_MS = 1_000;
 
     private final PartitionLog partitionLog;
     private final LogState state;
     private final EpochFile epochFile;
     private final PartitionLog.Checkpoints checkpoints;
+    private final AtomicBoolean isRetryScheduled = new AtomicBoolean();
     // Changed under the state lock.
     private volatile long durableOffset;
 
@@ -108,13 +111,24 @@ final class LogStartCheckpoint {
     }
 
     /// Like [#write], but only a failed log directory is an error. In particular a full disk must
-    /// not prevent the deletion of segments. The periodic checkpoint catches up later.
+    /// not prevent the deletion of segments. The write is retried, because a restart without it
+    /// would take expired records for missing remote ones.
     void writeIfPossible() {
         try {
             write();
         } catch (LogFailureException e) {
             state.health.checkNotFailed();
             log.debug("Could not checkpoint the log start offset: {}", e.toString());
+            if (!state.health.isClosed() && !isRetryScheduled.getAndSet(true)) {
+                state.environment.scheduler().schedule(RETRY_MS, this::retry);
+            }
+        }
+    }
+
+    private void retry() {
+        isRetryScheduled.set(false);
+        if (partitionLog.failure() == null) {
+            writeIfPossible();
         }
     }
 }

@@ -312,6 +312,22 @@ final class TieredStartTest {
     }
 
     @Test
+    void checkpointsExpiryAsSoonAsAFullDiskHasSpace() throws IOException {
+        tiered.appendSegments(3);
+        tiered.log().maintenance().flush();
+        tiered.tier(9);
+        tiered.node.disk.capacityBytes(0);
+        tiered.retention(-1, 1);
+        tiered.tier(9);
+        tiered.node.tasks.runForMs(2_000);
+
+        tiered.node.disk.capacityBytes(Long.MAX_VALUE);
+        tiered.node.tasks.runForMs(1_000);
+
+        assertThat(checkpoint().values()).containsExactly(20L);
+    }
+
+    @Test
     void restartWaitsUntilAFullDiskHasSpace() throws IOException {
         tiered.appendSegments(1);
         byte[] snapshot = snapshotWithOpenTransaction();
