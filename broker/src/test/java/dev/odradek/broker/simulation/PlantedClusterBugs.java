@@ -100,7 +100,7 @@ final class PlantedClusterBugs {
                                     "Redpanda #3038: a retried batch is not recognized as a duplicate")
                             .plantedBy(
                                     dropCall("log.producer.ProducerStates", "check", "duplicateOf"))
-                            .foundBy(IdempotentProducer.SEQUENCES_GAPLESS, 1, LONG),
+                            .foundBy(IdempotentProducer.SEQUENCES_GAPLESS, 2, LONG),
                     bug(36, "DUPLICATE_ANSWERED_WITH_ANOTHER_OFFSET")
                             .describedAs(
                                     "Redpanda #3038: the response to a retried batch has the wrong offset")

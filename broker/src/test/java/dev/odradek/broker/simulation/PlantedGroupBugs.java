@@ -87,7 +87,7 @@ final class PlantedGroupBugs {
                                             "onMemberChanged",
                                             "revoking",
                                             "groups.streams.PlantedTasks#revokedImmediately"))
-                            .foundBy(StreamsApplication.ONCE_IN_A_PROCESS, 98, SEARCH),
+                            .foundBy(StreamsApplication.ONCE_IN_A_PROCESS, 100, SEARCH),
                     bug(REBALANCES, "TASK_TWICE_IN_A_PROCESS")
                             .describedAs(
                                     "KAFKA-4175: threads of one process have the same standby task")

@@ -63,7 +63,7 @@ final class PlantedLossBugs {
                                     "a planned leader change loses records that were acknowledged with acks=1")
                             .plantedBy(
                                     dropLoad("broker.partition.Handover", "isHolding", "isHolding"))
-                            .foundBy(History.ACKNOWLEDGED_KEPT, 16, LONG));
+                            .foundBy(History.ACKNOWLEDGED_KEPT, 70, LONG));
 
     private PlantedLossBugs() {}
 }

@@ -152,7 +152,7 @@ final class PlantedTransactionBugs {
                                             "prepare",
                                             "whenCommitted",
                                             "groups.transaction.PlantedTransactions#skipCommitWait"))
-                            .foundBy(TransactionHistory.OFFSETS_MATCH_OUTPUT, 72, SEARCH));
+                            .foundBy(TransactionHistory.OFFSETS_MATCH_OUTPUT, 208, SEARCH));
 
     private PlantedTransactionBugs() {}
 }

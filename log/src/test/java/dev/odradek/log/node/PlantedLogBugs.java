@@ -105,7 +105,7 @@ final class PlantedLogBugs {
                                             "log.recover.LogRecovery",
                                             "run",
                                             "readUnflushedEpochs"))
-                            .foundBy(EPOCHS_MATCH, 5, BUILD)
+                            .foundBy(EPOCHS_MATCH, 18, BUILD)
                             .missedByUnitTests(),
                     bug(16, "EPOCHS_NOT_FLUSHED")
                             .describedAs(
@@ -116,7 +116,7 @@ final class PlantedLogBugs {
                                             "write",
                                             "write",
                                             "log.node.PlantedCode#writeWithoutFlush"))
-                            .foundBy(RECOVERY_REPEATABLE, 18, BUILD)
+                            .foundBy(RECOVERED_RECORDS_MATCH, 1956, BUILD)
                             .missedByUnitTests(),
                     bug(13, "HIGH_WATERMARK_NOT_FLUSHED")
                             .describedAs(
