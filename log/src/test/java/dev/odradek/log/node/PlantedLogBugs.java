@@ -107,17 +107,6 @@ final class PlantedLogBugs {
                                             "readUnflushedEpochs"))
                             .foundBy(EPOCHS_MATCH, 18, BUILD)
                             .missedByUnitTests(),
-                    bug(16, "EPOCHS_NOT_FLUSHED")
-                            .describedAs(
-                                    "KAFKA-16541: leader-epoch-checkpoint is renamed into place before it is flushed")
-                            .plantedBy(
-                                    replaceCall(
-                                            "log.checkpoint.EpochCheckpoint",
-                                            "write",
-                                            "write",
-                                            "log.node.PlantedCode#writeWithoutFlush"))
-                            .foundBy(RECOVERED_RECORDS_MATCH, 1956, BUILD)
-                            .missedByUnitTests(),
                     bug(13, "HIGH_WATERMARK_NOT_FLUSHED")
                             .describedAs(
                                     "KAFKA-1647: the checkpointed high watermark does not survive a hard stop")

@@ -7,6 +7,7 @@ import static dev.odradek.log.node.LogInvariant.PRODUCERS_MATCH;
 import static dev.odradek.log.node.LogInvariant.REMOTE_RECORDS_EXIST;
 import static dev.odradek.log.node.LogInvariant.REMOTE_RECORDS_KEPT;
 import static dev.odradek.sim.planted.CodeEdit.dropCall;
+import static dev.odradek.sim.planted.CodeEdit.replaceCall;
 import static dev.odradek.sim.planted.PlantedBug.Tier.BUILD;
 import static dev.odradek.sim.planted.PlantedBug.Tier.LONG;
 import static dev.odradek.sim.planted.PlantedBug.bug;
@@ -71,6 +72,16 @@ final class PlantedTieredLogBugs {
                                     "a power cut removes records from the log that are in remote storage")
                             .plantedBy(dropCall("log.CopyCandidates", "next", "flushUpTo"))
                             .foundBy(FLUSHED_RECORDS_KEPT, 214, LONG),
+                    bug(16, "EPOCHS_NOT_FLUSHED")
+                            .describedAs(
+                                    "KAFKA-16541: leader-epoch-checkpoint is renamed into place before it is flushed")
+                            .plantedBy(
+                                    replaceCall(
+                                            "log.checkpoint.EpochCheckpoint",
+                                            "write",
+                                            "write",
+                                            "log.node.PlantedCode#writeWithoutFlush"))
+                            .foundBy(EPOCHS_MATCH, 1, BUILD),
                     bug(16, "RESTART_WITHOUT_DURABLE_EPOCHS")
                             .describedAs(
                                     "like KAFKA-16541: a follower loses the epochs that it took from remote storage")
