@@ -10,8 +10,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +32,7 @@ public final class HaltingDisk implements Disk {
     public @Nullable Path unmovable;
 
     /// Descriptions of the changes so far.
-    public final List<String> changes = new ArrayList<>();
+    public final List<String> changes = new CopyOnWriteArrayList<>();
 
     /// Allows `count` more changes, and then fails every change, as after a crash.
     public synchronized void dieAfter(long count) {
