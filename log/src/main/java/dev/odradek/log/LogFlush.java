@@ -421,10 +421,15 @@ final class LogFlush {
     ///
     /// The caller holds the log's lock.
     void secureFirstSegment() throws IOException {
-        long baseOffset = state.segments.first().baseOffset();
+        if (state.segments.size() == 1) {
+            secureActiveName();
+        }
+    }
+
+    private void secureActiveName() throws IOException {
+        long baseOffset = state.end.segment().baseOffset();
         boolean isDurable =
-                state.segments.size() > 1
-                        || recoveryPoint > baseOffset
+                recoveryPoint > baseOffset
                         || (newestDurableName == baseOffset
                                 && truncationsAtDurableName == state.truncations);
         if (!isDurable) {
@@ -432,9 +437,9 @@ final class LogFlush {
         }
     }
 
-    /// Syncs the records of a compacted log's active segment before the next one is created. A
-    /// power failure could otherwise leave a gap between them, which recovery would take for
-    /// compaction.
+    /// Syncs the records and the name of a compacted log's active segment before the next one is
+    /// created. A power failure could otherwise leave a gap between them, which recovery would take
+    /// for compaction.
     ///
     /// The caller holds the log's lock.
     void secureCompactedSegment() throws IOException {
@@ -445,6 +450,7 @@ final class LogFlush {
                 failed |= !isRecoverable(e);
                 throw e;
             }
+            secureActiveName();
         }
     }
 

@@ -39,6 +39,15 @@ final class PlantedLogBugs {
                             .plantedBy(
                                     dropCall("log.LogAppender", "rollTo", "secureCompactedSegment"))
                             .foundBy(RECOVERED_RECORDS_MATCH, 6, BUILD),
+                    bug(17, "COMPACTED_SEGMENT_NAME_NOT_SYNCED")
+                            .describedAs(
+                                    "like KAFKA-3968: a power loss drops a segment, which passes for compaction")
+                            .plantedBy(
+                                    dropCall(
+                                            "log.LogFlush",
+                                            "secureCompactedSegment",
+                                            "secureActiveName"))
+                            .foundBy(RECOVERED_RECORDS_MATCH, 613, BUILD),
                     bug(17, "PARTITION_NAME_NOT_SYNCED")
                             .describedAs(
                                     "KAFKA-3968: a flush does not sync the name of a new log's directory")
