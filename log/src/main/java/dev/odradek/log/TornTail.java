@@ -1,5 +1,6 @@
 package dev.odradek.log;
 
+import dev.odradek.log.checkpoint.TruncationMark;
 import dev.odradek.log.segment.Segment;
 import dev.odradek.wire.record.BatchScanner;
 import io.netty.buffer.ByteBuf;
@@ -13,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Until that sync, a power failure could restore the removed bytes. Part of a batch is harmless,
 /// because recovery drops it. A whole batch could reappear in place of a later one, so in that case
-/// the log rejects appends until the truncation is durable.
+/// the log rejects appends until the truncation is durable, and a [TruncationMark] makes the next
+/// process complete it.
 ///
 /// Callers must hold the log's lock, except for [#force].
 final class TornTail {
@@ -60,12 +62,22 @@ final class TornTail {
         if (segment == null) {
             return;
         }
+        if (endsWithWholeBatch(segment)) {
+            TruncationMark.set(state.environment.disk(), state.directory);
+        }
         long cutBytes = segment.isRetired() ? 0 : segment.truncateTornTail();
         torn = null;
         if (cutBytes > 0) {
             unforced.set(new Truncation(segment, cutBytes >= firstBatchBytes));
             state.environment.scheduler().run(this::forceInBackground);
         }
+    }
+
+    private boolean endsWithWholeBatch(Segment segment) throws IOException {
+        return !segment.isRetired()
+                && segment.file().isCreated()
+                && state.environment.disk().sizeBytes(segment.logFile()) - segment.sizeBytes()
+                        >= firstBatchBytes;
     }
 
     private void forceInBackground() {
@@ -94,6 +106,17 @@ final class TornTail {
                 throw e;
             }
         }
-        unforced.compareAndSet(cut, null);
+        state.lock.lock();
+        try {
+            // The mark of a failed log may stand for another truncation.
+            if (unforced.compareAndSet(cut, null)
+                    && cut.removedWholeBatch()
+                    && state.health.failure() == null
+                    && !state.health.isClosed()) {
+                TruncationMark.clear(state.environment.disk(), state.directory);
+            }
+        } finally {
+            state.lock.unlock();
+        }
     }
 }

@@ -185,8 +185,7 @@ final class UnforcedAppendTest {
         assertThat(log.epochs().entries()).hasSize(6).isEqualTo(epochs);
     }
 
-    @Test
-    void rejectsAppendsUntilCompleteBatchOfFailedWriteIsDurablyRemoved() throws IOException {
+    private void failAfterCompleteBatch() {
         start(1, MetadataOrder.JOURNALLED);
         append(0, 0);
         ByteBuf two = Unpooled.wrappedBuffer(batch().of("a"), batch().of("b"));
@@ -195,6 +194,20 @@ final class UnforcedAppendTest {
                 assertThatThrownBy(() -> log.appendAsLeader(two, 0, AppendOrigin.COORDINATOR))
                         .isInstanceOf(LogFailureException.class));
         node.disk.capacityBytes(Long.MAX_VALUE);
+    }
+
+    @Test
+    void nextProcessDurablyRemovesCompleteBatchOfFailedWrite() {
+        failAfterCompleteBatch();
+        node.disk.kill();
+
+        assertThat(forcesOf(node::boot))
+                .contains("FORCE " + SimulatedNode.PARTITION.resolve("00000000000000000000.log"));
+    }
+
+    @Test
+    void rejectsAppendsUntilCompleteBatchOfFailedWriteIsDurablyRemoved() throws IOException {
+        failAfterCompleteBatch();
         // Time passes, but the workers of the node do not run.
         new SimTasks(node.clock, new SplittableRandom(1)).runForMs(100);
 
