@@ -36,13 +36,11 @@ final class BoundarySnapshots {
     /// necessary.
     byte[] at(long baseOffset) throws IOException {
         byte[] content = read(baseOffset);
-        return content == null ? restore(baseOffset) : content;
-    }
-
-    private byte[] restore(long baseOffset) throws IOException {
-        log.info("Rebuilding the missing or corrupt producer snapshot {}", path(baseOffset));
-        byte[] content = rebuild(baseOffset);
-        write(baseOffset, content);
+        if (content == null) {
+            content = rebuild(baseOffset);
+            // A copy needs only the content, so a full disk does not matter.
+            write(baseOffset, content);
+        }
         return content;
     }
 
@@ -52,8 +50,8 @@ final class BoundarySnapshots {
     /// @return false if the disk has no space for it, and a restart would lose producers
     boolean makeDurable(long baseOffset) throws IOException {
         if (read(baseOffset) == null) {
-            byte[] restored = restore(baseOffset);
-            if (read(baseOffset) == null) {
+            byte[] restored = rebuild(baseOffset);
+            if (!write(baseOffset, restored)) {
                 return List.of().equals(ProducerSnapshot.decode(restored));
             }
         }
@@ -80,6 +78,7 @@ final class BoundarySnapshots {
 
     /// Replays the local records from the latest valid snapshot before `offset`.
     private byte[] rebuild(long offset) throws IOException {
+        log.info("Rebuilding the missing or corrupt producer snapshot {}", path(offset));
         LogEnvironment environment = state.environment;
         SegmentList segments = state.segments;
         var producers = new ProducerStates(disk, state.directory, environment.producers());
@@ -95,16 +94,18 @@ final class BoundarySnapshots {
         return ProducerSnapshot.encode(producers.entries());
     }
 
-    /// A full disk is tolerated, because a copy needs only the content.
-    private void write(long offset, byte[] content) throws IOException {
+    /// @return false if the disk is full
+    private boolean write(long offset, byte[] content) throws IOException {
         state.lock.lock();
         try {
             state.producers.addSnapshot(offset, content);
+            return true;
         } catch (IOException e) {
             if (DiskFailureKind.of(e) != DiskFailureKind.FULL) {
                 throw e;
             }
             log.warn("Could not write {}, continuing without it: {}", path(offset), e.toString());
+            return false;
         } finally {
             state.lock.unlock();
         }

@@ -46,6 +46,9 @@ public final class RemoteEpochs {
     /// Returns the epochs that directly precede `next`, or null if they are unknown.
     private static @Nullable LeaderEpochs before(EpochEntry next, RemoteSegments segments) {
         long offset = next.startOffset();
+        if (endingIn(next.epoch(), offset, segments) instanceof LeaderEpochs same) {
+            return same;
+        }
         List<LeaderEpochs> candidates = new ArrayList<>();
         for (RemoteSegment segment : segments.finishedAt(offset)) {
             LeaderEpochs own = LeaderEpochs.of(segment.epochs());
@@ -59,8 +62,7 @@ public final class RemoteEpochs {
             if (earlier.isEmpty() || earlier.latestEpoch() > next.epoch()) {
                 continue;
             }
-            if (earlier.latestEpoch() == next.epoch()
-                    || own.epochForOffset(offset) == next.epoch()) {
+            if (own.epochForOffset(offset) == next.epoch()) {
                 return earlier;
             }
             candidates.add(earlier);
