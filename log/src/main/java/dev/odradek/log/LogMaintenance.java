@@ -161,6 +161,7 @@ public final class LogMaintenance {
             if (!isUsable() || state.health.isFrozen()) {
                 return 0;
             }
+            startCheckpoint.retireMark();
             trimmer.confirmExpiry();
             return state.isTiered()
                     ? tieredRetention().apply()

@@ -1,9 +1,9 @@
 package dev.odradek.log;
 
 import dev.odradek.base.logging.RateLimitedLog;
+import dev.odradek.log.checkpoint.LogStartMark;
 import dev.odradek.wire.ErrorCode;
 import java.io.IOException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -13,13 +13,14 @@ import org.slf4j.LoggerFactory;
 final class LogStartCheckpoint {
     private static final Logger log = LoggerFactory.getLogger(LogStartCheckpoint.class);
     private static final RateLimitedLog failures = RateLimitedLog.forFailures(log);
-    private static final long RETRY_MS = 1_000;
+    private static final long UNREAD = -1;
 
     private final PartitionLog partitionLog;
     private final LogState state;
     private final EpochFile epochFile;
     private final PartitionLog.Checkpoints checkpoints;
-    private final AtomicBoolean isRetryScheduled = new AtomicBoolean();
+    // The offset of the LogStartMark. Changed under the segments lock.
+    private long markedOffset = UNREAD;
     // Changed under the state lock.
     private volatile long durableOffset;
 
@@ -111,24 +112,67 @@ final class LogStartCheckpoint {
     }
 
     /// Like [#write], but only a failed log directory is an error. In particular a full disk must
-    /// not prevent the deletion of segments. The write is retried, because a restart without it
-    /// would take expired records for missing remote ones.
+    /// not prevent the deletion of segments. A [LogStartMark] then records the offset, because a
+    /// restart without it would take expired records for missing remote ones.
     void writeIfPossible() {
         try {
             write();
         } catch (LogFailureException e) {
             state.health.checkNotFailed();
             log.debug("Could not checkpoint the log start offset: {}", e.toString());
-            if (!state.health.isClosed() && !isRetryScheduled.getAndSet(true)) {
-                state.environment.scheduler().schedule(RETRY_MS, this::retry);
-            }
+            markIfPossible();
         }
     }
 
-    private void retry() {
-        isRetryScheduled.set(false);
-        if (partitionLog.failure() == null) {
-            writeIfPossible();
+    private void markIfPossible() {
+        state.segmentsLock.lock();
+        try {
+            if (!state.health.isClosed()) {
+                mark(state.startOffset);
+            }
+        } catch (IOException e) {
+            LogFailureException failure = state.health.failed("marking the log start offset", e);
+            state.health.checkNotFailed();
+            failures.warn(() ->
+                    "Failed to record the log start offset of %s. Free some space, or a restart may report expired records as missing from remote storage: %s"
+                            .formatted(state.topicPartition, failure.getMessage()));
+        } finally {
+            state.segmentsLock.unlock();
         }
+    }
+
+    /// Replaces a [LogStartMark] with the checkpoint if the disk has space again. Kafka would not
+    /// lower the mark when it truncates the log. The caller holds the segments lock.
+    void retireMark() throws IOException {
+        if (state.startOffset == 0 || markedOffset() == 0) {
+            return;
+        }
+        try {
+            write();
+            mark(0);
+        } catch (LogFailureException e) {
+            state.health.checkNotFailed();
+        }
+    }
+
+    /// Called with the segments lock before the log start offset may drop to `offset`.
+    void lowerMark(long offset) throws IOException {
+        if (offset < state.startOffset && offset < markedOffset()) {
+            mark(offset);
+        }
+    }
+
+    private void mark(long offset) throws IOException {
+        markedOffset = UNREAD;
+        LogStartMark.set(state.environment.disk(), state.directory, offset);
+        markedOffset = offset;
+    }
+
+    private long markedOffset() throws IOException {
+        state.segmentsLock.checkHeld();
+        if (markedOffset == UNREAD) {
+            markedOffset = LogStartMark.offsetIn(state.environment.disk().list(state.directory));
+        }
+        return markedOffset;
     }
 }

@@ -536,6 +536,7 @@ public final class PartitionLog {
                         offset,
                         state.highWatermark);
             }
+            startCheckpoint.lowerMark(offset);
             if (offset < state.segments.first().baseOffset()) {
                 trimmer.restartAt(Math.min(offset, state.startOffset));
             } else {
@@ -560,19 +561,20 @@ public final class PartitionLog {
     /// Replaces the content of the log, which then starts at `startOffset`.
     void restart(long startOffset, Replacement replacement) {
         lowerCheckpoints(startOffset);
-        replace(replacement);
+        replace(startOffset, replacement);
         lowerCheckpoints(startOffset);
         if (state.mayLoadAsTiered()) {
             startCheckpoint.writeIfPossible();
         }
     }
 
-    private void replace(Replacement replacement) {
+    private void replace(long startOffset, Replacement replacement) {
         state.segmentsLock.lock();
         state.lock.lock();
         try {
             state.truncating(true);
             state.health.checkWritable();
+            startCheckpoint.lowerMark(startOffset);
             replacement.run(trimmer);
         } catch (IOException e) {
             throw state.health.failedPartway("full truncation", e);

@@ -2,6 +2,7 @@ package dev.odradek.log.recover;
 
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskFile;
+import dev.odradek.log.checkpoint.LogStartMark;
 import dev.odradek.log.segment.BatchFileScan;
 import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.log.segment.SegmentFiles.Kind;
@@ -49,7 +50,9 @@ final class LeftoverFiles {
     /// @param segments the base offsets of the segments
     /// @param snapshots the offsets of the producer state snapshots
     /// @param orphans the indexes without a segment, for [#deleteOrphans]
-    record RemainingFiles(TreeSet<Long> segments, TreeSet<Long> snapshots, List<Name> orphans) {
+    /// @param markedStart the offset of the [LogStartMark], or 0
+    record RemainingFiles(
+            TreeSet<Long> segments, TreeSet<Long> snapshots, List<Name> orphans, long markedStart) {
         Set<Long> orphanOffsets() {
             return orphans.stream().map(Name::offset).collect(Collectors.toSet());
         }
@@ -59,10 +62,11 @@ final class LeftoverFiles {
         long firstCleaned = Long.MAX_VALUE;
         List<Name> cleaned = new ArrayList<>();
         List<Name> swaps = new ArrayList<>();
-        List<Name> found = names();
+        List<String> fileNames = disk.list(directory);
+        List<Name> found = parse(fileNames);
         boolean tidy = found.stream().allMatch(name -> name.suffix() == Suffix.NONE);
         if (!tidy) {
-            completeDeletions(found);
+            completeDeletions(found, collectRemaining(fileNames).orphans());
         }
         for (Name name : found) {
             switch (name.suffix()) {
@@ -102,14 +106,14 @@ final class LeftoverFiles {
         if (!swaps.isEmpty()) {
             disk.syncDirectory(directory);
         }
-        return collectRemaining(tidy ? found : names());
+        return collectRemaining(tidy ? fileNames : disk.list(directory));
     }
 
     /// Deletes the indexes of `.deleted` segments first, because without those files they would
     /// look like the remains of lost segments.
-    private void completeDeletions(List<Name> names) throws IOException {
+    private void completeDeletions(List<Name> names, List<Name> orphans) throws IOException {
         boolean deletedAny = false;
-        for (Name orphan : collectRemaining(names).orphans()) {
+        for (Name orphan : orphans) {
             if (names.contains(new Name(orphan.offset(), Kind.LOG, Suffix.DELETED))
                     && !names.contains(new Name(orphan.offset(), Kind.LOG, Suffix.SWAP))) {
                 delete(orphan);
@@ -131,7 +135,8 @@ final class LeftoverFiles {
         }
     }
 
-    private static RemainingFiles collectRemaining(List<Name> names) {
+    private static RemainingFiles collectRemaining(List<String> fileNames) {
+        List<Name> names = parse(fileNames);
         var orphans = new ArrayList<Name>();
         var segments = new TreeSet<Long>();
         var snapshots = new TreeSet<Long>();
@@ -153,7 +158,7 @@ final class LeftoverFiles {
                 orphans.add(name);
             }
         }
-        return new RemainingFiles(segments, snapshots, orphans);
+        return new RemainingFiles(segments, snapshots, orphans, LogStartMark.offsetIn(fileNames));
     }
 
     /// Deletes the segments that the swap file replaces.
@@ -167,7 +172,7 @@ final class LeftoverFiles {
                 }
             }
         }
-        for (Name name : names()) {
+        for (Name name : parse(disk.list(directory))) {
             boolean replaced =
                     name.suffix() == Suffix.NONE
                             && name.offset() >= swap.offset()
@@ -180,9 +185,9 @@ final class LeftoverFiles {
         }
     }
 
-    private List<Name> names() throws IOException {
+    private static List<Name> parse(List<String> fileNames) {
         var names = new ArrayList<Name>();
-        for (String fileName : disk.list(directory)) {
+        for (String fileName : fileNames) {
             Name name = SegmentFiles.parse(fileName);
             if (name != null
                     && fileName.equals(

@@ -58,6 +58,8 @@ public final class LogRecovery {
     private final LostRecords lost;
     private final DamagedFiles damagedFiles;
     private Trust trust;
+    // The later of the checkpointed and the marked log start offset.
+    private long recordedStart;
     private final Disk disk;
     private final Path directory;
     private final ProducerStates producers;
@@ -110,7 +112,8 @@ public final class LogRecovery {
         }
         var leftovers = new LeftoverFiles(disk, directory);
         LeftoverFiles.RemainingFiles files = leftovers.cleanUp();
-        lost.markMissing(files.segments(), files.orphanOffsets(), trust);
+        recordedStart = Math.max(request.logStartOffset(), files.markedStart());
+        lost.markMissing(files.segments(), files.orphanOffsets(), recordedStart, trust);
         leftovers.deleteOrphans(files);
         producers.setSnapshots(files.snapshots());
         readEpochs();
@@ -146,7 +149,7 @@ public final class LogRecovery {
         check.atEnd(endOffset);
         long checkpointedStart = plausibleStart(endOffset);
         if (segments.isEmpty()) {
-            endOffset = startOver(request.logStartOffset());
+            endOffset = startOver(recordedStart);
         } else if (endOffset < checkpointedStart) {
             request.beforeRepair().onRepair();
             log.warn(
@@ -154,12 +157,14 @@ public final class LogRecovery {
                             + " start offset {}",
                     directory,
                     endOffset,
-                    request.logStartOffset());
-            endOffset = startOver(request.logStartOffset());
+                    recordedStart);
+            endOffset = startOver(recordedStart);
         }
         long startOffset =
                 startRule()
                         .startOffset(checkpointedStart, segments.getFirst().baseOffset(), epochs);
+        // The mark also applies to a log that the checkpoint does not list.
+        startOffset = Math.max(startOffset, Math.min(files.markedStart(), checkpointedStart));
         boolean scanned = firstUntrusted < found.size();
         finishEpochs(startOffset, endOffset);
         finishProducers(startOffset, endOffset, scanned);
@@ -207,12 +212,12 @@ public final class LogRecovery {
                         && truncatedBytes == 0
                         && request.recoveryPoint() > 0
                         && endOffset >= request.recoveryPoint();
-        if (request.logStartOffset() <= endOffset || !hasItsTail) {
-            return request.logStartOffset();
+        if (recordedStart <= endOffset || !hasItsTail) {
+            return recordedStart;
         }
         log.error(
                 "Ignoring the checkpointed log start offset {} of {}, which is beyond its log end offset {}. Records that were deleted with DeleteRecords may have to be deleted again",
-                request.logStartOffset(),
+                recordedStart,
                 directory,
                 endOffset);
         return 0;
@@ -239,8 +244,7 @@ public final class LogRecovery {
         int first = 0;
         for (int i = 0; i < found.size(); i++) {
             // Segments below the log start offset need no recovery.
-            if (found.get(i).baseOffset()
-                    <= Math.max(request.recoveryPoint(), request.logStartOffset())) {
+            if (found.get(i).baseOffset() <= Math.max(request.recoveryPoint(), recordedStart)) {
                 first = i;
             }
         }
@@ -586,7 +590,7 @@ public final class LogRecovery {
         // Ignore snapshots from before the first segment, because the records between such a
         // snapshot and that segment can no longer be replayed.
         long first = segments.isEmpty() ? offset : segments.getFirst().baseOffset();
-        producers.reload(Math.max(request.logStartOffset(), first - 1), offset, request.nowMs());
+        producers.reload(Math.max(recordedStart, first - 1), offset, request.nowMs());
         var replay = new ProducerReplay(request.handles(), producers);
         replay.replayTo(segments, offset);
         scannedBytes += replay.readBytes();

@@ -49,14 +49,15 @@ final class LostRecords {
     ///
     /// @param segments the base offsets of the segments; receives those of the placeholders
     /// @param orphans the base offsets of indexes whose segment was not visibly being deleted
-    void markMissing(TreeSet<Long> segments, Set<Long> orphans, Trust trust) throws IOException {
+    void markMissing(TreeSet<Long> segments, Set<Long> orphans, long startOffset, Trust trust)
+            throws IOException {
         var candidates = new TreeSet<>(orphans);
         candidates.addAll(summaries.keySet());
         candidates.removeAll(segments);
         for (long baseOffset : candidates.reversed()) {
             Long previous = segments.lower(baseOffset);
             Long next = segments.higher(baseOffset);
-            if (next == null || next <= request.logStartOffset() || !hadRecords(baseOffset)) {
+            if (next == null || next <= startOffset || !hadRecords(baseOffset)) {
                 continue;
             }
             // A power failure may keep any part of an unsynced creation or deletion.

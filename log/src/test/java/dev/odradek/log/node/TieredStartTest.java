@@ -311,20 +311,56 @@ final class TieredStartTest {
         assertThat(tiered.log().activeProducers()).hasSize(1);
     }
 
-    @Test
-    void checkpointsExpiryAsSoonAsAFullDiskHasSpace() throws IOException {
+    private void expireOnAFullDisk() throws IOException {
         tiered.appendSegments(3);
         tiered.log().maintenance().flush();
         tiered.tier(9);
         tiered.node.disk.capacityBytes(0);
         tiered.retention(-1, 1);
         tiered.tier(9);
-        tiered.node.tasks.runForMs(2_000);
-
+        assertThat(checkpoint().values()).containsExactly(0L);
         tiered.node.disk.capacityBytes(Long.MAX_VALUE);
-        tiered.node.tasks.runForMs(1_000);
+        tiered.retention(-1, -1);
+    }
+
+    @Test
+    void expiryOnAFullDiskSurvivesAPowerCut() throws IOException {
+        expireOnAFullDisk();
+
+        tiered.cutPowerAndStart();
+
+        assertThat(tiered.offsets()).containsExactly(20L, 20L, 30L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void checkpointReplacesTheMarkOfAFullDisk(boolean restarts) throws IOException {
+        expireOnAFullDisk();
+        if (restarts) {
+            tiered.cutPowerAndStart();
+        }
+        Path mark = tiered.log().directory().resolve(".odradek-start-20");
+        assertThat(tiered.node.mount.exists(mark)).isTrue();
+
+        tiered.log().maintenance().applyRetention();
 
         assertThat(checkpoint().values()).containsExactly(20L);
+        assertThat(tiered.node.mount.exists(mark)).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void truncationLowersTheMarkOfAFullDisk(boolean fully) throws IOException {
+        expireOnAFullDisk();
+        if (fully) {
+            tiered.log().truncateFullyAndStartAt(10);
+        } else {
+            tiered.log().truncateTo(10);
+        }
+
+        tiered.cutPowerAndStart();
+
+        assertThat(tiered.offsets()).containsExactly(10L, 10L, 10L);
     }
 
     @Test
