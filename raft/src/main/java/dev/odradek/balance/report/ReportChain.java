@@ -19,6 +19,10 @@ import org.jspecify.annotations.Nullable;
 final class ReportChain {
     private static final int REPORT_BYTES_MAX = LoadField.BYTES_MAX - LoadField.LENGTH_BYTES_MAX;
 
+    /// After a longer outage the report is replaced, because the controller would take it as
+    /// current.
+    private static final int SAMPLES_BEHIND_MAX = 1;
+
     private final int brokerId;
     private final LongSupplier numbers;
 
@@ -30,6 +34,7 @@ final class ReportChain {
     private @Nullable LoadSample latest;
     private boolean hasNewSample;
     private @Nullable LoadReport inFlight;
+    private int samplesWithoutResponse;
     private long acknowledged = LoadReport.NONE;
     private boolean isComplete;
 
@@ -42,11 +47,15 @@ final class ReportChain {
     void onSample(@Nullable LoadSample sample) {
         latest = sample;
         hasNewSample = true;
+        if (inFlight != null && ++samplesWithoutResponse > SAMPLES_BEHIND_MAX) {
+            restart();
+        }
     }
 
     /// @param applied the number of the last report that the controller has applied
     /// @return whether the chain has advanced or restarted
     boolean onAcknowledgment(long applied) {
+        samplesWithoutResponse = 0;
         if (inFlight != null && applied == inFlight.number()) {
             acknowledged = applied;
             isComplete |= inFlight.endsSample();
@@ -56,6 +65,11 @@ final class ReportChain {
         if (applied == acknowledged || acknowledged == LoadReport.NONE) {
             return false;
         }
+        restart();
+        return true;
+    }
+
+    private void restart() {
         reported = ReplicaTable.EMPTY;
         backlog.clear();
         sending = null;
@@ -63,7 +77,6 @@ final class ReportChain {
         inFlight = null;
         acknowledged = LoadReport.NONE;
         isComplete = false;
-        return true;
     }
 
     /// Whether the controller is waiting for a part of its first sample.
@@ -71,8 +84,8 @@ final class ReportChain {
         return !isComplete && pending() != null;
     }
 
-    /// Returns the report to send, which stays the same until it is acknowledged, or null if the
-    /// controller is up to date.
+    /// Returns the report to send, which stays the same until it is acknowledged or outdated, or
+    /// null if the controller is up to date.
     @Nullable LoadReport pending() {
         if (inFlight == null && sending == null && hasNewSample && latest != null) {
             List<ReplicaReport> changes = ReplicaChanges.between(reported, latest.replicas());
@@ -83,6 +96,7 @@ final class ReportChain {
         }
         if (inFlight == null && sending != null) {
             inFlight = nextReport(sending);
+            samplesWithoutResponse = 0;
             sending = backlog.isEmpty() ? null : sending;
         }
         return inFlight;

@@ -74,9 +74,6 @@ public final class LoadTable implements HeartbeatHandler {
         boolean isComplete;
         @Nullable BrokerLoad load;
 
-        // A report is repeated until it arrives, so the first one after a gap is as old as the gap.
-        boolean followsGap;
-
         Broker(int id, long epoch) {
             this.id = id;
             this.epoch = epoch;
@@ -150,7 +147,6 @@ public final class LoadTable implements HeartbeatHandler {
             if ((broker.load == null
                             || !broker.load.isComplete()
                             || broker.load.directories().isEmpty()
-                            || broker.followsGap
                             || broker.isOverdue(nowMs))
                     && nowMs - broker.activeSinceMs < PlanSchedule.FIGURES_WAIT_MS) {
                 awaited.add(broker.id);
@@ -251,7 +247,7 @@ public final class LoadTable implements HeartbeatHandler {
         broker.replicas = broker.replicas.with(resolve(image.topics(), report.replicas()));
         broker.appliedReport = report.number();
         broker.isComplete |= report.endsSample();
-        broker.followsGap = broker.isOverdue(nowMs);
+
         broker.load =
                 new BrokerLoad(
                         report.directories(),

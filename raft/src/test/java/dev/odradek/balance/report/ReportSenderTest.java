@@ -135,6 +135,20 @@ class ReportSenderTest {
     }
 
     @Test
+    void replacesReportThatAgedDuringAnOutage() {
+        sample(List.of(replica(1, 1, 1), replica(2, 1, 1)));
+        deliverAll();
+        sample(List.of(replica(1, 100, 1), replica(2, 1, 1)));
+        assertThat(pending().getFirst().replicas()).containsExactly(replica(1, 100, 1));
+
+        sample(List.of(replica(1, 200, 1), replica(2, 1, 1)));
+        sample(List.of(replica(1, 300, 1), replica(2, 1, 1)));
+
+        assertThat(pending().getFirst().replicas())
+                .containsExactly(replica(1, 300, 1), replica(2, 1, 1));
+    }
+
+    @Test
     void withholdsOldSampleFromNewControllerAfterFailedMeasurement() {
         sample(List.of(replica(1, 1, 1)));
         deliverAll();

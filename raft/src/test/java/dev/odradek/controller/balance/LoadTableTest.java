@@ -131,13 +131,13 @@ class LoadTableTest {
     }
 
     @Test
-    void awaitsSecondReportOfBrokerThatWasCutOff() {
+    void awaitsNewReportOfBrokerThatWasCutOff() {
         directories.put(new Uuid(1, 1), new DirectoryLoad("/data", 1_000, 500, 0));
         report(1, ReplicaRole.LEADER, 10, 30);
         cluster.fence(1);
         nowMs += 60_000;
 
-        report(1, ReplicaRole.LEADER, 10, 30);
+        assigned(1);
         cluster.unfence(1);
         assertThat(table.awaited(cluster.image(), nowMs)).containsExactly(1);
 
