@@ -39,6 +39,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +60,7 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
     private final LogDirectories logs;
     private final Partitions partitions;
     private final LogConfigs configs;
-    private final DirectoryAssignments assignments;
+    private final DirectoryReports directories;
     private final LongSupplier brokerEpoch;
     // Whether the first image has been applied. The partitions in that image predate this process.
     private boolean started;
@@ -103,16 +104,13 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
         this.restores = new RestoreHolds(brokerId);
         this.partitions = partitions;
         this.configs = configs;
-        this.assignments = assignments;
+        this.directories = new DirectoryReports(brokerId, logs, assignments);
         this.brokerEpoch = brokerEpoch;
     }
 
     @Override
     public void onImage(ImageDelta delta, ClusterImage image) {
-        image.features()
-                .metadataVersion()
-                .ifPresent(
-                        level -> assignments.setSupported(level.isDirectoryAssignmentSupported()));
+        directories.onImage(image);
         LocalReplicaChanges changes = LocalReplicaChanges.of(delta.topics(), brokerId);
         Function<String, LogConfig> settings = settings(image);
         changes.deleted().forEach(this::close);
@@ -122,7 +120,9 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
         boolean mayLead = !predatesRegistration(image);
         if (!isRegistered && mayLead && image.broker(brokerId) != null) {
             isRegistered = true;
-            correctDirectories(image);
+            // The previous process may have changed a replica's directory after the image in which
+            // this one opened its log. A move that has resumed reports its own result.
+            correctDirectories(image, id -> logs.future(id) == null);
         }
         changes.leaders().forEach((id, replica) -> apply(id, replica, image, settings, mayLead));
         changes.followers().forEach((id, replica) -> apply(id, replica, image, settings, true));
@@ -134,57 +134,25 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
                 });
         replicator.apply();
         logMissingLogs(image);
-        if (started && !recordsDirectories(delta.before()) && recordsDirectories(image)) {
-            reportDirectories();
+        if (started
+                && !DirectoryReports.areRecorded(delta.before())
+                && DirectoryReports.areRecorded(image)) {
+            correctDirectories(image, _ -> true);
         }
         started = true;
     }
 
-    private static boolean recordsDirectories(ClusterImage image) {
-        return image.features().metadataVersionOrMinimum().isDirectoryAssignmentSupported();
-    }
-
-    /// Reports the log directory of each replica after an upgrade to a metadata version that
-    /// supports directory assignments. The controller could not record them before.
-    private void reportDirectories() {
-        for (Partition partition : partitions.all()) {
-            Uuid directory = logs.directoryIdOf(partition.log());
-            if (directory != null) {
-                assignments.assign(
-                        partition.topicId(),
-                        partition.topicPartition().partition(),
-                        directory,
-                        () -> {});
-            }
-        }
-    }
-
-    /// The previous process may have changed a replica's directory after the image in which this
-    /// one opened its log. A move that has resumed reports its own result.
-    private void correctDirectories(ClusterImage image) {
+    /// Reports the directories of the selected replicas where the image has others.
+    private void correctDirectories(ClusterImage image, Predicate<TopicPartition> selected) {
         for (Partition partition : partitions.all()) {
             TopicPartition id = partition.topicPartition();
             var registration = image.topics().partition(partition.topicId(), id.partition());
-            if (registration != null && logs.future(id) == null) {
-                reportDirectory(partition.log(), registration.directory(brokerId));
+            if (registration != null && selected.test(id)) {
+                directories.report(
+                        partition.log(),
+                        registration.directory(brokerId),
+                        pendingCreation.contains(id));
             }
-        }
-    }
-
-    /// Reports the directory of a log, unless it is the assigned one.
-    private void reportDirectory(PartitionLog records, @Nullable Uuid assigned) {
-        TopicPartition id = records.topicPartition();
-        Uuid directory = logs.directoryIdOf(records);
-        // A log created late may have been reported as lost, even if the image does not show that
-        // yet.
-        boolean mayCountAsOffline =
-                pendingCreation.contains(id)
-                        || DirectoryId.LOST.equals(assigned)
-                        || DirectoryId.isMissing(assigned, logs.directoryIds());
-        if (directory != null && mayCountAsOffline) {
-            assignments.restore(records.topicId(), id.partition(), directory);
-        } else if (directory != null && !directory.equals(assigned)) {
-            assignments.assign(records.topicId(), id.partition(), directory, () -> {});
         }
     }
 
@@ -357,7 +325,7 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
             if (partition == null) {
                 pendingCreation.add(id);
                 if (logs.changes().isStalled(id)) {
-                    reportAsLost(id, replica);
+                    directories.reportAsLost(id, replica);
                 }
                 return;
             }
@@ -390,35 +358,13 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
             if (e.getCause() instanceof IOException cause
                     && DiskFailureKind.of(cause).isTransient()) {
                 pendingCreation.add(id);
-                reportAsLost(id, replica);
+                directories.reportAsLost(id, replica);
             } else {
-                reportIfCountedAsOnline(id, replica);
+                directories.reportIfCountedAsOnline(id, replica);
             }
         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
             bugs.report("applying metadata to partition " + id, bug);
             takeOffline(id);
-        }
-    }
-
-    /// Assigns the replica to the lost directory until it has a log, so that another replica
-    /// becomes leader and the high watermark does not wait for this replica.
-    private void reportAsLost(TopicPartition id, LocalReplica replica) {
-        PartitionRegistration registration = replica.partition();
-        if (registration.isr().contains(brokerId) && registration.isr().size() > 1) {
-            assignments.assign(replica.topicId(), id.partition(), DirectoryId.LOST, () -> {});
-        }
-    }
-
-    /// The controller finds the replicas of a failed directory by their assignment. A replica whose
-    /// log could not be created has none, and that of an unfinished move may name its target. Both
-    /// would count as online forever.
-    private void reportIfCountedAsOnline(TopicPartition id, LocalReplica replica) {
-        PartitionRegistration registration = replica.partition();
-        Uuid assigned = registration.directory(brokerId);
-        boolean namesTarget = logs.future(id) != null && logs.directoryIds().contains(assigned);
-        if ((namesTarget || DirectoryId.UNASSIGNED.equals(assigned))
-                && !registration.isr().equals(List.of(brokerId))) {
-            assignments.assign(replica.topicId(), id.partition(), DirectoryId.LOST, () -> {});
         }
     }
 
@@ -467,7 +413,7 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
         } else {
             existing.reconfigure(keepTieredIfOutdated(existing, config, image));
         }
-        reportDirectory(existing, assigned);
+        directories.report(existing, assigned, pendingCreation.contains(id));
         var partition = new Partition(context, existing);
         partitions.add(partition);
         if (logs.future(id) != null) {
