@@ -140,18 +140,18 @@ final class DelayedProduce {
                 pending.baseOffset(appended.baseOffset())
                         .logAppendTimeMs(appended.logAppendTimeMs())
                         .logStartOffset(appended.logStartOffset());
-                awaitAcknowledgement(
-                        new PartitionWaiter(partition, pending, arrival),
-                        leaderEpoch,
-                        appended.lastOffset() + 1);
+                if (acks != ACKS_NONE) {
+                    awaitAcknowledgement(
+                            new PartitionWaiter(partition, pending, arrival),
+                            leaderEpoch,
+                            appended.lastOffset() + 1);
+                }
             }
         }
     }
 
     private void awaitAcknowledgement(PartitionWaiter waiter, int leaderEpoch, long endOffset) {
-        if (acks == ACKS_NONE) {
-            return;
-        }
+
         Partition partition = waiter.partition;
         waiting.add(waiter);
         if (acks == ACKS_ALL) {
