@@ -70,7 +70,7 @@ public enum Exemption {
 
     OLD_COPY_BEFORE_REGISTRATION(
             "CommittedOnAllInSync, CommittedIsFlushed",
-            "a log outside its assigned directory, on a broker that is still starting",
+            "a log outside its assigned directory, whose disk has had a fault, on a broker that is still starting",
             "One disk has returned with an old copy, and another has failed with the current one. The broker leaves the ISR and the ELR when it registers"),
 
     DELETION_MISSED(

@@ -6,7 +6,6 @@ import dev.odradek.broker.partition.Leadership;
 import dev.odradek.broker.partition.Leadership.Leading;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.log.PartitionLog;
-import dev.odradek.metadata.DirectoryId;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NamedInvariant;
@@ -293,10 +292,7 @@ final class ReplicationLedger {
                 || log.epochs().epochForOffset(log.logEndOffset() - 1) >= 0) {
             return false;
         }
-        PartitionRegistration known =
-                node.image()
-                        .topics()
-                        .partition(partition.topicId(), partition.topicPartition().partition());
+        PartitionRegistration known = registration(node, partition);
         return Exemption.INTERRUPTED_REMOTE_START.appliesIf(
                 known == null || !(known.isr().contains(node.id) || known.elr().contains(node.id)));
     }
@@ -352,14 +348,15 @@ final class ReplicationLedger {
         if (node.isServing()) {
             return false;
         }
-        var known =
-                leader.image()
-                        .topics()
-                        .partition(copy.topicId(), copy.topicPartition().partition());
+        var known = registration(leader, copy);
         Uuid assigned = known == null ? null : known.directory(node.id);
         Uuid actual = node.directoryId(requireNonNull(copy.log().directory().getParent()));
         return Exemption.OLD_COPY_BEFORE_REGISTRATION.appliesIf(
-                assigned != null && !DirectoryId.isReserved(assigned) && !assigned.equals(actual));
+                !actual.equals(assigned)
+                        && node.logDirs().stream()
+                                .filter(node::hasHadDiskTrouble)
+                                .map(node::directoryId)
+                                .anyMatch(each -> each.equals(assigned)));
     }
 
     /// Whether a replica was removed and added again without this leader's knowledge, so that it is
@@ -368,14 +365,18 @@ final class ReplicationLedger {
         return copy.leadership().epoch() > leading.epoch();
     }
 
+    private static @Nullable PartitionRegistration registration(
+            ClusterNode node, Partition partition) {
+        return node.image()
+                .topics()
+                .partition(partition.topicId(), partition.topicPartition().partition());
+    }
+
     /// Returns the partition's registration in the leader's metadata, or null if its partition
     /// epoch differs from the leader's.
     private static @Nullable PartitionRegistration registration(
             ClusterNode leader, Partition partition, Leading leading) {
-        PartitionRegistration known =
-                leader.image()
-                        .topics()
-                        .partition(partition.topicId(), partition.topicPartition().partition());
+        PartitionRegistration known = registration(leader, partition);
         return known != null && known.partitionEpoch() == leading.partitionEpoch() ? known : null;
     }
 
