@@ -431,6 +431,20 @@ final class CleanerTest {
     }
 
     @Test
+    void checkpointBeyondTheLogEndDoesNotApplyToLaterRecords() throws IOException {
+        node.stop();
+        Files.writeString(path.resolve("cleaner-offset-checkpoint"), "0\n1\norders 0 2\n");
+        log = node.start();
+        append(log, batch().pairs("a=1"), batch().pairs("a=2"), batch().pairs("b=1"));
+        log.roll();
+        log = node.restart();
+
+        clean(node);
+
+        assertThat(pairs(log)).containsExactly("a=2", "b=1");
+    }
+
+    @Test
     void recreatedTopicIsDirtyFromLogStart() throws IOException {
         append(log, batch().pairs("a=1"), batch().pairs("a=2"));
         log.roll();

@@ -33,8 +33,8 @@ final class CleanerOffsets implements CleanerCheckpoints {
     @GuardedBy("this")
     private final Map<LogDirectory, Map<TopicPartition, Long>> offsets = new LinkedHashMap<>();
 
-    /// Reads the checkpoint files. Entries for unknown logs, or beyond a log's end offset, are
-    /// dropped.
+    /// Reads the checkpoint files. An entry for an unknown log is dropped, and one beyond its log's
+    /// end offset is reset, on disk too: it would look valid again once a log has grown.
     ///
     /// @param logs looks up the current log of a partition
     /// @param futures looks up the future log of a partition
@@ -56,20 +56,29 @@ final class CleanerOffsets implements CleanerCheckpoints {
                         directory.path().resolve(OffsetCheckpoint.CLEANER.fileName()),
                         e.toString());
             }
-            found.entrySet()
-                    .removeIf(entry -> !isValidEntry(directory, entry.getKey(), entry.getValue()));
-            offsets.put(directory, found);
+            Map<TopicPartition, Long> valid = validEntries(directory, found);
+            offsets.put(directory, valid);
+            if (!valid.equals(found)) {
+                writeIfPossible(directory);
+            }
         }
     }
 
-    private boolean isValidEntry(LogDirectory directory, TopicPartition partition, long offset) {
-        return isValidEntry(directory, logs.apply(partition), offset)
-                || isValidEntry(directory, futures.apply(partition), offset);
-    }
-
-    private static boolean isValidEntry(
-            LogDirectory directory, @Nullable PartitionLog found, long offset) {
-        return found != null && directory.contains(found) && offset <= found.logEndOffset();
+    private Map<TopicPartition, Long> validEntries(
+            LogDirectory directory, Map<TopicPartition, Long> found) {
+        var valid = new HashMap<TopicPartition, Long>();
+        found.forEach((partition, offset) -> {
+            for (var lookup : List.of(futures, logs)) {
+                if (lookup.apply(partition) instanceof PartitionLog each
+                        && directory.contains(each)) {
+                    // The entry stays, because it tells recovery that gaps are due to compaction.
+                    valid.put(
+                            partition,
+                            offset <= each.logEndOffset() ? offset : each.logStartOffset());
+                }
+            }
+        });
+        return valid;
     }
 
     @Override
@@ -151,13 +160,15 @@ final class CleanerOffsets implements CleanerCheckpoints {
                 return;
             }
         }
+        writeIfPossible(directory);
+    }
+
+    private void writeIfPossible(LogDirectory directory) {
         try {
             write(directory);
         } catch (IOException e) {
-            // The stale offset is harmless: it is either beyond the new log's end offset, or it
-            // leaves some records uncleaned.
             log.warn(
-                    "Failed to write {}; the cleaner may repeat some work after a restart: {}",
+                    "Failed to write {}; the cleaner may skip some records if the broker restarts before its next write: {}",
                     directory.path().resolve(OffsetCheckpoint.CLEANER.fileName()),
                     e.toString());
         }
