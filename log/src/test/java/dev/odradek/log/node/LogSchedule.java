@@ -477,7 +477,7 @@ final class LogSchedule implements DiskSchedule {
     private void retry() {
         for (ModelProducers.Producer producer : model.producers().byId.values()) {
             ModelBatch last = producer.lastBatch;
-            if (last != null && last.baseOffset() >= model.startReached()) {
+            if (last != null && last.baseOffset() >= model.startReached() && !isForgotten(last)) {
                 assertThat(
                                 log.appendAsLeader(
                                         last.bytes(), model.leaderEpoch(), AppendOrigin.CLIENT))
@@ -770,6 +770,13 @@ final class LogSchedule implements DiskSchedule {
                 assertThat(seen).as("producers").contains(producer.id);
             }
         }
+    }
+
+    private boolean isForgotten(ModelBatch last) {
+        return Exemption.PRODUCER_CLEANED_AND_TRUNCATED.appliesIf(
+                model.areProducersForgotten()
+                        && model.batches().stream()
+                                .noneMatch(each -> each.lastOffset() == last.lastOffset()));
     }
 
     private boolean isForgotten(
