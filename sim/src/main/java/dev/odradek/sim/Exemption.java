@@ -22,7 +22,7 @@ public enum Exemption {
 
     PRODUCER_CLEANED_AND_TRUNCATED(
             "PRODUCERS_MATCH",
-            "A producer whose last remaining batch was cleaned away before a truncation",
+            "A producer whose last batch, or the first of its transaction, was cleaned away before a truncation",
             "No batch is left to rebuild its state from"),
 
     // Consumer lag

@@ -760,7 +760,9 @@ final class LogSchedule implements DiskSchedule {
                     || producer.transactionFirstOffset >= model.startReached()) {
                 assertThat(found.transactionFirstOffset())
                         .as("open transaction: %s", found)
-                        .isEqualTo(producer.transactionFirstOffset);
+                        .isIn(
+                                producer.transactionFirstOffset,
+                                remainingTransactionStart(producer, now));
             }
         }
         for (ModelProducers.Producer producer : expected.values()) {
@@ -770,6 +772,18 @@ final class LogSchedule implements DiskSchedule {
                 assertThat(seen).as("producers").contains(producer.id);
             }
         }
+    }
+
+    /// A truncation can reopen a transaction whose first batches the cleaner has removed.
+    private long remainingTransactionStart(
+            ModelProducers.Producer written, ModelProducers.Producer left) {
+        long offset = written.transactionFirstOffset;
+        return Exemption.PRODUCER_CLEANED_AND_TRUNCATED.appliesIf(
+                        model.areProducersForgotten()
+                                && offset >= 0
+                                && offset < left.transactionFirstOffset)
+                ? left.transactionFirstOffset
+                : offset;
     }
 
     private boolean isForgotten(ModelBatch last) {
