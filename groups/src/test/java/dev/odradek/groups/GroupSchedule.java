@@ -51,7 +51,7 @@ final class GroupSchedule {
     private final List<Member> members = new ArrayList<>();
     private final List<CapturedResponse<?>> responses = new ArrayList<>();
 
-    /// The partitions assigned to each member, by shard incarnation and generation.
+    /// The partitions assigned to each member, by incarnation of the group and generation.
     private final Map<String, Map<String, Set<String>>> owned = new HashMap<>();
 
     private int incarnation;
@@ -212,6 +212,10 @@ final class GroupSchedule {
 
     private void checkLog() {
         CapturedResponse<DescribeGroupsResponse> pending = scenario.sendDescribe();
+        if (pending.isDone() && described(pending).groupState().equals("Dead")) {
+            // An expired group starts again at generation 1.
+            incarnation++;
+        }
         if (!pending.isDone() || !described(pending).groupState().equals("Stable")) {
             responses.add(pending);
             return;
