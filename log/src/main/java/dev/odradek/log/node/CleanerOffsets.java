@@ -127,12 +127,13 @@ final class CleanerOffsets implements CleanerCheckpoints {
     void truncated(LogDirectory directory, TopicPartition partition, long offset)
             throws IOException {
         synchronized (this) {
-            Long before = offsetsIn(directory).get(partition);
-            if (before == null || before <= offset) {
+            if (offsetsIn(directory)
+                            .computeIfPresent(partition, (_, before) -> Math.min(before, offset))
+                    == null) {
                 return;
             }
-            offsetsIn(directory).put(partition, offset);
         }
+        // Also if nothing has changed now, because an earlier attempt may have failed.
         write(directory);
     }
 
@@ -178,7 +179,7 @@ final class CleanerOffsets implements CleanerCheckpoints {
         directory.write(OffsetCheckpoint.CLEANER, () -> copyOf(directory));
     }
 
-    private synchronized Map<TopicPartition, Long> copyOf(LogDirectory directory) {
+    synchronized Map<TopicPartition, Long> copyOf(LogDirectory directory) {
         return new HashMap<>(offsetsIn(directory));
     }
 

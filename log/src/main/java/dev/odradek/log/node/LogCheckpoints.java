@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /// Writes the offsets of the logs to the checkpoint files of their directories, for the next
@@ -25,11 +26,15 @@ import java.util.function.ToLongFunction;
 final class LogCheckpoints {
     private final DirectoryPlacement placement;
     private final Function<LogDirectory, Collection<PartitionLog>> logs;
+    private final CleanerOffsets cleanerOffsets;
 
     /// @param placement supplies the online directories
     /// @param logs returns the logs and future logs in a directory
     LogCheckpoints(
-            DirectoryPlacement placement, Function<LogDirectory, Collection<PartitionLog>> logs) {
+            DirectoryPlacement placement,
+            Function<LogDirectory, Collection<PartitionLog>> logs,
+            CleanerOffsets cleanerOffsets) {
+        this.cleanerOffsets = cleanerOffsets;
         this.placement = placement;
         this.logs = logs;
     }
@@ -95,6 +100,9 @@ final class LogCheckpoints {
             writeRecoveryPoints(directory);
             writeHighWatermarks(directory);
         }
+        if (directory.wasCleaned(partition)) {
+            write(directory, OffsetCheckpoint.CLEANER, () -> cleanerOffsets.copyOf(directory));
+        }
     }
 
     /// Applies `write` to all online directories. A failure is thrown after the other directories
@@ -118,11 +126,18 @@ final class LogCheckpoints {
             OffsetCheckpoint kind,
             ToLongFunction<PartitionLog> offset,
             Predicate<PartitionLog> included) {
+        write(directory, kind, () -> offsets(directory, offset, included));
+    }
+
+    private static void write(
+            LogDirectory directory,
+            OffsetCheckpoint kind,
+            Supplier<Map<TopicPartition, Long>> offsets) {
         if (directory.health().failure() != null) {
             return;
         }
         try {
-            directory.write(kind, () -> offsets(directory, offset, included));
+            directory.write(kind, offsets);
         } catch (IOException e) {
             String message = "failed to write " + kind.fileName();
             directory.handleIoError(message, e);

@@ -103,7 +103,7 @@ public final class LogDirectories {
         this.renames = new PartitionRenames(environment, directories);
         this.futures = new FutureLogs(environment, loading, renames, logs);
         this.cleanerOffsets = new CleanerOffsets(directories, logs::get, futures::get);
-        this.checkpoints = new LogCheckpoints(placement, this::allIn);
+        this.checkpoints = new LogCheckpoints(placement, this::allIn, cleanerOffsets);
         this.moves =
                 new LogMoves(
                         this,
