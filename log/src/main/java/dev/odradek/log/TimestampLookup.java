@@ -74,7 +74,10 @@ final class TimestampLookup {
 
     private @Nullable TimestampOffset findFirst(long timestampMs) throws IOException {
         long start = state.startOffset;
-        for (Segment segment : state.segments.all()) {
+        SegmentList segments = state.segments;
+        // Recovery does not repair the segments before the log start, which await deletion.
+        for (int i = Math.max(0, segments.floor(start)); i < segments.size(); i++) {
+            Segment segment = segments.get(i);
             // The timestamps of damaged records are unknown, so they may match.
             if (segment.sizeBytes() > 0
                     && (segment.largestTimestampMs() >= timestampMs
@@ -93,9 +96,7 @@ final class TimestampLookup {
     /// Whether the segment is damaged, and the next one does not begin before `timestampMs`.
     private boolean mayHide(Segment segment, long timestampMs) throws IOException {
         Segment next = segment.isDamaged() ? after(segment) : null;
-        return next != null
-                && next.baseOffset() > state.startOffset
-                && next.firstTimestampMs() >= timestampMs;
+        return next != null && next.firstTimestampMs() >= timestampMs;
     }
 
     private @Nullable Segment after(Segment segment) {

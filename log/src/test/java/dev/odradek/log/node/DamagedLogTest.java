@@ -380,4 +380,15 @@ final class DamagedLogTest {
         assertThatThrownBy(() -> countFrom(20)).isInstanceOf(LogFailureException.class);
         assertThat(node.partitionPath()).isDirectoryNotContaining("glob:**.deleted");
     }
+
+    @Test
+    void timestampLookupIgnoresDamageBeforeTheLogStart() throws IOException {
+        log.highWatermark(40);
+        log.deleteRecordsBefore(10);
+        Damage.CUT_WITHIN_BATCH.apply(file(0, Kind.LOG));
+
+        assertThat(log.offsetForTimestamp(NOW_MS))
+                .extracting(found -> found.offset())
+                .isEqualTo(10L);
+    }
 }
