@@ -548,7 +548,8 @@ public final class LogRecovery {
     private void recordEpoch(RecordBatchView batch) {
         int epoch = batch.partitionLeaderEpoch();
         if (readsToTheEnd && epoch >= 0) {
-            epochs = epochs.confirm(epoch, batch.baseOffset());
+            // An epoch of truncated records may start inside the batch that replaced them.
+            epochs = epochs.confirm(epoch, batch.baseOffset()).confirm(epoch, batch.lastOffset());
         } else if (epoch > epochs.latestEpoch()) {
             epochs = epochs.assign(epoch, batch.baseOffset());
         }

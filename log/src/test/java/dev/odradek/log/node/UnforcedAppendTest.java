@@ -218,4 +218,20 @@ final class UnforcedAppendTest {
         append(0, 1);
         assertThat(TestNode.values(log)).containsExactly("value", "value");
     }
+
+    @Test
+    void recoveryDropsTruncatedEpochThatStartsInsideTheLastBatch() {
+        start(1, MetadataOrder.JOURNALLED);
+        append(0, 0);
+        append(0, 0);
+        append(1, 0);
+        log.maintenance().flush();
+        log.truncateTo(1);
+        log.appendAsLeader(batch().at(SimClock.WALL_START_MS).of("a", "b"), 0, AppendOrigin.CLIENT);
+
+        node.disk.kill();
+        log = Objects.requireNonNull(node.boot());
+
+        assertThat(log.epochs().entries()).containsExactly(new EpochEntry(0, 0));
+    }
 }
