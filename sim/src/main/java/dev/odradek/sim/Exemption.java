@@ -15,8 +15,13 @@ public enum Exemption {
             "A detached append that rolls a compacted log, or any log before its first flush",
             "The new segment must not exist without the previous one, and the loop continues on another thread"),
 
+    TRUNCATED_INTO_GAP(
+            "RECOVERY_REPEATABLE",
+            "A compacted log that was truncated into a gap, until its next append",
+            "Only the manifest records that end offset. Without it the log ends after its last batch, as in Kafka"),
+
     STATE_OF_DELETED_RECORDS(
-            "PRODUCERS_MATCH",
+            "RECOVERY_REPEATABLE, PRODUCERS_MATCH",
             "A producer whose last batch or open transaction is below an earlier log start offset",
             "Its state is deleted with the records, even if a crash brings them back"),
 

@@ -428,7 +428,8 @@ final class LogModel {
         // A truncation into an offset gap leaves a log end offset that no batch reflects.
         long last = 0;
         for (ModelBatch batch : version.batches) {
-            last = batch.baseOffset() < safe ? batch.nextOffset() : last;
+            boolean mayBeCleaned = batch.nextOffset() <= Math.min(startReached(), cleanedTo);
+            last = batch.baseOffset() < safe && !mayBeCleaned ? batch.nextOffset() : last;
         }
         return Math.min(safe, last);
     }
@@ -523,5 +524,11 @@ final class LogModel {
             }
         }
         return entries;
+    }
+
+    /// Whether no batch reflects the log end offset, after a truncation into a cleaned range.
+    boolean endsInGap() {
+        return producersForgotten
+                && current.batches.stream().noneMatch(batch -> batch.nextOffset() == end);
     }
 }
