@@ -104,7 +104,7 @@ final class PlantedLogBugs {
                                             "complete",
                                             "heldBack",
                                             "log.node.PlantedCode#notHeldBack"))
-                            .foundBy(LOOKUPS_MATCH, 153, LONG)
+                            .foundBy(LOOKUPS_MATCH, 361, LONG)
                             .missedByUnitTests(),
                     bug(16, "EPOCHS_OF_ROLLED_SEGMENTS_LOST")
                             .describedAs(
@@ -151,7 +151,7 @@ final class PlantedLogBugs {
                             .plantedBy(
                                     dropStore("log.LogFlush", "force", "failed"),
                                     dropCall("log.LogFlush", "flushRolledSoon", "failed"))
-                            .foundBy(LOOKUPS_MATCH, 988, LONG)
+                            .foundBy(LOOKUPS_MATCH, 9729, LONG)
                             .missedByUnitTests(),
                     bug(25, "EPOCHS_OF_LOST_RECORDS")
                             .describedAs(
@@ -162,8 +162,16 @@ final class PlantedLogBugs {
                                             "recordEpoch",
                                             "confirm",
                                             "log.node.PlantedCode#onlyLaterEpochs"))
-                            .foundBy(RECOVERY_REPEATABLE, 333, LONG)
-                            .missedByUnitTests(),
+                            .foundBy(EPOCHS_MATCH, 6, BUILD),
+                    bug(17, "PRODUCERS_ONLY_FROM_THE_MANIFEST")
+                            .describedAs(
+                                    "like KAFKA-9892: a clean startup without a manifest forgets the producers")
+                            .plantedBy(
+                                    dropCall(
+                                            "log.recover.LogRecovery",
+                                            "finishProducers",
+                                            "rebuildProducersTo"))
+                            .foundBy(RECOVERY_REPEATABLE, 1, BUILD),
                     bug(3, "TRUNCATION_NOT_FLUSHED")
                             .describedAs("KAFKA-7164: truncated records reappear after newer ones")
                             .plantedBy(dropCall("log.LogTrimmer", "truncateTo", "forceTruncation"))
