@@ -310,7 +310,9 @@ final class ReplicationLedger {
         if (registration == null) {
             seen.lacksEligible = true;
         } else {
-            eligible.addAll(registration.elr());
+            // A leader applies a lower minimum ISR before it publishes the image that clears the
+            // ELR.
+            registration.elr().stream().filter(seen.known::isEligible).forEach(eligible::add);
         }
         for (ClusterNode node : nodes) {
             if (eligible.contains(node.id)
