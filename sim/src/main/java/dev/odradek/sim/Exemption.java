@@ -110,6 +110,11 @@ public enum Exemption {
             "A sequence error for a retried batch of a compacted log that later batches have followed",
             "As in Kafka, the cleaner keeps only a producer's last batch, so a replica that replays the log cannot recognize the retry"),
 
+    ISR_CHANGE_LEARNED_LATE(
+            "CompactionKeepsLatestValues",
+            "A replica that left the ISR, if an in-sync replica kept committing for delete.retention.ms without that metadata",
+            "A follower learns the ISR only from the metadata log, as planned-moves.md states. Kafka never waits for a replica"),
+
     COMPACTED_RECORDS_LOST(
             "CompactionKeepsLatestValues, AbortedRecordsUnread",
             "a compacted partition after a permitted loss",

@@ -33,6 +33,7 @@ final class CompactionWorkload implements Workload, PartitionReader.RecordSink {
     private final boolean hasTransactions;
     // Every batch that was ever committed.
     private final KeyValueLog committed = new KeyValueLog();
+    private final UnnoticedLag lag = new UnnoticedLag(PARTITION);
     private long readTo;
     private boolean isStopped;
 
@@ -70,9 +71,15 @@ final class CompactionWorkload implements Workload, PartitionReader.RecordSink {
     private void recordCommits() {
         for (ClusterNode node : cluster.state.nodes()) {
             for (Partition each : node.partitions()) {
-                if (each.topicPartition().equals(PARTITION)
-                        && each.log().highWatermark() > committed.endOffset()
-                        && !hasLostRecords()) {
+                if (!each.topicPartition().equals(PARTITION)) {
+                    continue;
+                }
+                lag.inspect(
+                        node,
+                        each.log().highWatermark(),
+                        cluster.state.nodes(),
+                        cluster.clock.monotonicMs());
+                if (each.log().highWatermark() > committed.endOffset() && !hasLostRecords()) {
                     ReplicaFiles.scan(
                             node.machine.disk(),
                             each.log(),
@@ -189,6 +196,10 @@ final class CompactionWorkload implements Workload, PartitionReader.RecordSink {
         cluster.timeline.awaitPassing(CHECK_MS, this::checkRecovered);
         replicas()
                 .forEach((id, log) -> {
+                    if (Exemption.ISR_CHANGE_LEARNED_LATE.appliesIf(
+                            lag.longestMs(id) > log.config().compaction().deleteRetentionMs())) {
+                        return;
+                    }
                     var copy = new KeyValueLog();
                     var scanner =
                             new BatchScanner()
