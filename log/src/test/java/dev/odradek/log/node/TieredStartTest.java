@@ -324,6 +324,19 @@ final class TieredStartTest {
     }
 
     @Test
+    void expiryFreesADiskThatIsTooFullForTheMark() throws IOException {
+        tiered.node.disk.fail(
+                DiskCall.OPEN, path -> path.endsWith(".odradek-start-20"), 1, DiskError.NO_SPACE);
+
+        expireOnAFullDisk();
+
+        assertThat(tiered.node.mount.list(tiered.log().directory()))
+                .doesNotContain(".odradek-start-20");
+        assertThat(tiered.log().failure()).isNull();
+        assertThat(tiered.offsets()).containsExactly(20L, 20L, 30L);
+    }
+
+    @Test
     void expiryOnAFullDiskSurvivesAPowerCut() throws IOException {
         expireOnAFullDisk();
 
