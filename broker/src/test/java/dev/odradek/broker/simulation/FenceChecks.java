@@ -1,5 +1,7 @@
 package dev.odradek.broker.simulation;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.odradek.broker.simulation.MetadataTail.Change;
 import dev.odradek.broker.simulation.MetadataTail.Epoch;
 import dev.odradek.metadata.PartitionRegistration;
@@ -116,6 +118,7 @@ final class FenceChecks {
                 contacts.lastHeartbeatMs(brokerId, epoch.controllerId(), change.earliestMs());
         if (refusesConnections
                 || brokerId == epoch.controllerId()
+                || requireNonNull(change.before().broker(brokerId)).inControlledShutdown()
                 || contacts.hasWantedFence(brokerId, heartbeatMs)) {
             return false;
         }

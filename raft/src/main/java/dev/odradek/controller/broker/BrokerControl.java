@@ -151,7 +151,8 @@ public final class BrokerControl {
             boolean mayUnfence) {
         return switch (state(broker)) {
             case FENCED -> {
-                if (request.wantShutDown()) {
+                // A heartbeat from before the shutdown may arrive late, over an old connection.
+                if (request.wantShutDown() || broker.inControlledShutdown()) {
                     yield BrokerControlState.SHUTDOWN_NOW;
                 }
                 yield !request.wantFence() && mayUnfence

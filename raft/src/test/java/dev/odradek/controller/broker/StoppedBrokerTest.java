@@ -113,4 +113,15 @@ class StoppedBrokerTest {
 
         assertThat(cluster.partition("new", 0).isr()).containsExactlyInAnyOrder(1, 2, 3);
     }
+
+    @Test
+    void lateHeartbeatDoesNotUnfenceTheBroker() {
+        cluster.heartbeat(1, _ -> {});
+        cluster.heartbeat(2, _ -> {});
+        assertThat(cluster.heartbeat(3, request -> request.wantShutDown(true)).shouldShutDown())
+                .isTrue();
+
+        assertThat(cluster.heartbeat(3, _ -> {}).isFenced()).isTrue();
+        assertThat(cluster.broker(3).fenced()).isTrue();
+    }
 }
