@@ -1,5 +1,6 @@
 package dev.odradek.broker.simulation;
 
+import io.netty.util.concurrent.FastThreadLocal;
 import dev.odradek.sim.FaultKind;
 import dev.odradek.sim.ViolationException;
 import java.util.ArrayList;
@@ -65,7 +66,11 @@ final class ClusterRun {
             workloads.forEach(Workload::check);
             new ReplicaContents().check(cluster.state.nodes());
             workloads.forEach(Workload::checkShutdown);
-        }
+        } finally {
+// Netty's allocators keep memory for each thread until it ends. This thread stands in
+// for those of all nodes, and a long sweep would run out of direct memory.
+FastThreadLocal.removeAll();
+}
     }
 
     private void runWithFaults() {

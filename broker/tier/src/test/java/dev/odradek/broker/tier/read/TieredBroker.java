@@ -1,5 +1,6 @@
 package dev.odradek.broker.tier.read;
 
+import io.netty.util.concurrent.FastThreadLocal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.disk.ColdReads;
@@ -202,6 +203,8 @@ final class TieredBroker implements AutoCloseable {
         } finally {
             reads.close();
             logs.close();
+// A thread that has used a page pool keeps one of its chunks until it ends.
+FastThreadLocal.removeAll();
         }
     }
 
