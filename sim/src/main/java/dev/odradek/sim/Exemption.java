@@ -170,6 +170,11 @@ public enum Exemption {
             "A member whose session or rebalance timeout may have passed",
             "The coordinator may have removed it, and it learns that only from its next heartbeat"),
 
+    TASK_STARTED_AFTER_REPORT(
+            "ONE_WORKER, ONCE_IN_A_PROCESS",
+            "An assigned task that a member reported as not owned, and then started before it got a response",
+            "As in Kafka, such a task moves without a revocation. Commits for it in the old member epoch are rejected"),
+
     HEARTBEAT_TO_REPLACED_COORDINATOR(
             "OneOwnerPerPartition, OneRolePerProcess",
             "A member whose latest heartbeats went to a coordinator that does not know of its successor yet",

@@ -1,8 +1,8 @@
 package dev.odradek.broker.simulation;
 
-import io.netty.util.concurrent.FastThreadLocal;
 import dev.odradek.sim.FaultKind;
 import dev.odradek.sim.ViolationException;
+import io.netty.util.concurrent.FastThreadLocal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -67,10 +67,10 @@ final class ClusterRun {
             new ReplicaContents().check(cluster.state.nodes());
             workloads.forEach(Workload::checkShutdown);
         } finally {
-// Netty's allocators keep memory for each thread until it ends. This thread stands in
-// for those of all nodes, and a long sweep would run out of direct memory.
-FastThreadLocal.removeAll();
-}
+            // Netty's allocators keep memory for each thread until it ends. This thread stands in
+            // for those of all nodes, and a long sweep would run out of direct memory.
+            FastThreadLocal.removeAll();
+        }
     }
 
     private void runWithFaults() {

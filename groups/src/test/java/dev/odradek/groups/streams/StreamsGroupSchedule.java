@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Runs stream threads that join, process, pause, crash and leave in random order, while the log is
@@ -67,6 +68,10 @@ final class StreamsGroupSchedule {
         /// The tasks last reported as owned, or null if they must be reported again.
         @Nullable TaskSet reported;
 
+        /// The assigned tasks that the member reported as not owned, until a response confirms them
+        /// or finds them closed.
+        final Set<TaskId> unconfirmed = new HashSet<>();
+
         @Nullable CapturedResponse<StreamsGroupHeartbeatResponse> heartbeat;
 
         /// Whether [#heartbeat] reports the owned tasks. Like Kafka's client, the member reports
@@ -97,6 +102,7 @@ final class StreamsGroupSchedule {
             owned = TaskSet.NONE;
             assigned = TaskSet.NONE;
             reported = null;
+            unconfirmed.clear();
             heartbeat = null;
             sentAtMs = Long.MAX_VALUE;
             ackPendingSinceMs = Long.MAX_VALUE;
@@ -201,6 +207,7 @@ final class StreamsGroupSchedule {
                     .standbyTasks(taskIds(member.owned.standby()))
                     .warmupTasks(List.of());
             member.reported = member.owned;
+            member.unconfirmed.addAll(difference(member.assigned, member.owned));
         }
         member.sentAtMs = Math.min(member.sentAtMs, nowMs());
         member.heartbeat =
@@ -241,6 +248,7 @@ final class StreamsGroupSchedule {
                             tasks(response.standbyTasks()),
                             Set.of());
         }
+        member.unconfirmed.retainAll(difference(member.owned, member.assigned));
         if (response.activeTasks() != null) {
             member.ackPendingSinceMs = Math.min(member.ackPendingSinceMs, member.lastAckedSentAtMs);
         } else if (member.reportsTasks && member.assigned.equals(member.reported)) {
@@ -253,6 +261,14 @@ final class StreamsGroupSchedule {
         all.forEach(each ->
                 each.partitions().forEach(p -> tasks.add(new TaskId(each.subtopologyId(), p))));
         return tasks;
+    }
+
+    /// Returns the tasks of `some` that `others` lacks in the same role.
+    private static List<TaskId> difference(TaskSet some, TaskSet others) {
+        return Stream.concat(
+                        some.active().stream().filter(task -> !others.active().contains(task)),
+                        some.standby().stream().filter(task -> !others.standby().contains(task)))
+                .toList();
     }
 
     /// Applies the last assignment.
@@ -306,16 +322,16 @@ final class StreamsGroupSchedule {
             if (Exemption.MEMBER_MAY_HAVE_EXPIRED.appliesIf(!isWithinTimeouts(member))) {
                 continue;
             }
-            for (TaskId task : member.owned.active()) {
-                Member other = workers.put(task, member);
-                require(
-                        GroupInvariant.ONE_WORKER,
-                        other == null,
-                        task + " is active on " + member.memberId + " and another member");
-            }
             var all = new ArrayList<>(member.owned.active());
             all.addAll(member.owned.standby());
+            all.removeIf(task ->
+                    Exemption.TASK_STARTED_AFTER_REPORT.appliesIf(
+                            member.unconfirmed.contains(task)));
             for (TaskId task : all) {
+                require(
+                        GroupInvariant.ONE_WORKER,
+                        !member.owned.active().contains(task) || workers.put(task, member) == null,
+                        task + " is active on " + member.memberId + " and another member");
                 require(
                         GroupInvariant.ONCE_IN_A_PROCESS,
                         places.add(member.processId + " " + task),

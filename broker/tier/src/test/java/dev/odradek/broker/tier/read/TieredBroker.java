@@ -1,6 +1,5 @@
 package dev.odradek.broker.tier.read;
 
-import io.netty.util.concurrent.FastThreadLocal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.disk.ColdReads;
@@ -40,6 +39,7 @@ import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import io.netty.buffer.ByteBuf;
+import io.netty.util.concurrent.FastThreadLocal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -203,8 +203,8 @@ final class TieredBroker implements AutoCloseable {
         } finally {
             reads.close();
             logs.close();
-// A thread that has used a page pool keeps one of its chunks until it ends.
-FastThreadLocal.removeAll();
+            // A thread that has used a page pool keeps one of its chunks until it ends.
+            FastThreadLocal.removeAll();
         }
     }
 
