@@ -1,6 +1,7 @@
 package dev.odradek.broker.training;
 
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.ReplicaIds;
 import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.compress.Codec;
@@ -168,7 +169,7 @@ final class TrainingTraffic {
         client.call(
                 Apis.LIST_OFFSETS,
                 new ListOffsetsRequest()
-                        .replicaId(-1)
+                        .replicaId(ReplicaIds.CONSUMER)
                         .timeoutMs(TIMEOUT_MS)
                         .topics(
                                 List.of(

@@ -1,5 +1,6 @@
 package dev.odradek.groups.assignor;
 
+import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.codec.Uuid;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -14,13 +15,11 @@ import java.util.Set;
 /// one, preferably of members that already own that many. Members above their quota release
 /// partitions, and members below it take unassigned partitions.
 final class HomogeneousAssignment {
-    private record UnassignedPartition(Uuid topicId, int partition) {}
-
     private record UnfilledMember(Map<Uuid, Set<Integer>> assignment, int missing) {}
 
     private final GroupSpec group;
     private final Set<Uuid> topicIds;
-    private final List<UnassignedPartition> unassigned = new ArrayList<>();
+    private final List<PartitionId> unassigned = new ArrayList<>();
     private final List<UnfilledMember> unfilledMembers = new ArrayList<>();
     private final Map<String, Map<Uuid, Set<Integer>>> assignments = new HashMap<>();
 
@@ -89,7 +88,7 @@ final class HomogeneousAssignment {
             for (int partition = takenOfTopic.nextClearBit(0);
                     partition < count;
                     partition = takenOfTopic.nextClearBit(partition + 1)) {
-                unassigned.add(new UnassignedPartition(topicId, partition));
+                unassigned.add(new PartitionId(topicId, partition));
             }
             sum += count;
         }
@@ -129,7 +128,7 @@ final class HomogeneousAssignment {
                     kept.computeIfAbsent(topic.getKey(), _ -> new HashSet<>()).add(partition);
                     count++;
                 } else {
-                    unassigned.add(new UnassignedPartition(topic.getKey(), partition));
+                    unassigned.add(new PartitionId(topic.getKey(), partition));
                 }
             }
         }
@@ -140,7 +139,7 @@ final class HomogeneousAssignment {
         int next = 0;
         for (UnfilledMember unfilled : unfilledMembers) {
             int until = Math.min(next + unfilled.missing(), unassigned.size());
-            for (UnassignedPartition each : unassigned.subList(next, until)) {
+            for (PartitionId each : unassigned.subList(next, until)) {
                 unfilled.assignment()
                         .computeIfAbsent(each.topicId(), _ -> new HashSet<>())
                         .add(each.partition());

@@ -1,5 +1,6 @@
 package dev.odradek.groups.assignor;
 
+import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.codec.Uuid;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,8 +17,6 @@ import java.util.stream.IntStream;
 /// Source of the results: Kafka 4.3.1 SimpleAssignor.
 public final class SimpleAssignor {
     public static final String NAME = "simple";
-
-    private record Partition(Uuid topicId, int index) {}
 
     private final GroupSpec group;
     private final Map<Uuid, Set<Integer>> assignable;
@@ -60,8 +59,8 @@ public final class SimpleAssignor {
 
     /// Handles homogeneous subscriptions by balancing the partitions of all topics together.
     private void assignHomogeneous(Set<Uuid> topicIds) {
-        var partitions = new ArrayList<Partition>();
-        topicIds.forEach(id -> assignable(id).forEach(p -> partitions.add(new Partition(id, p))));
+        var partitions = new ArrayList<PartitionId>();
+        topicIds.forEach(id -> assignable(id).forEach(p -> partitions.add(new PartitionId(id, p))));
         List<Integer> allMembers = IntStream.range(0, members.size()).boxed().toList();
         var shared = new SharedPartitions<>(members.size(), allMembers, partitions);
         for (int member : allMembers) {
@@ -71,18 +70,18 @@ public final class SimpleAssignor {
                     .forEach((id, before) -> {
                         if (topicIds.contains(id)) {
                             assignment.put(id, new HashSet<>());
-                            before.forEach(p -> shared.addExisting(member, new Partition(id, p)));
+                            before.forEach(p -> shared.addExisting(member, new PartitionId(id, p)));
                         }
                     });
             assignments.add(assignment);
         }
-        List<Set<Partition>> held = shared.assign();
+        List<Set<PartitionId>> held = shared.assign();
         for (int member : allMembers) {
-            for (Partition partition : held.get(member)) {
+            for (PartitionId partition : held.get(member)) {
                 assignments
                         .get(member)
                         .computeIfAbsent(partition.topicId(), _ -> new HashSet<>())
-                        .add(partition.index());
+                        .add(partition.partition());
             }
         }
     }

@@ -10,6 +10,7 @@ import dev.odradek.groups.shard.ClientContext;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.groups.shard.ResponseFuture;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.coordinator.ConsumerGroupMemberMetadataValue.ClassicMemberMetadata;
 import dev.odradek.wire.coordinator.ConsumerGroupMemberMetadataValue.ClassicProtocol;
 import dev.odradek.wire.coordinator.ConsumerProtocolSubscription;
@@ -161,7 +162,7 @@ public final class ClassicMembers {
         }
         MemberProfile profile = profile(before.profile(), client, request, subscription);
         boolean subscriptionChanged = members.update(group, before, profile, client, view, result);
-        Set<TopicPartitionId> owned = EmbeddedProtocol.owned(subscription, view);
+        Set<PartitionId> owned = EmbeddedProtocol.owned(subscription, view);
 
         List<ConsumerMember> all = List.copyOf(group.members());
         if (holder != null && !holder.usesClassicProtocol() && migration.isDowngradeDue(all)) {
@@ -309,7 +310,7 @@ public final class ClassicMembers {
         }
         for (var topic : target.entrySet()) {
             for (int partition : topic.getValue()) {
-                var id = new TopicPartitionId(topic.getKey(), partition);
+                var id = new PartitionId(topic.getKey(), partition);
                 if (!member.current().assigned().containsKey(id) && group.isOwned(id)) {
                     return true;
                 }

@@ -15,6 +15,7 @@ import dev.odradek.groups.shard.UndoLog;
 import dev.odradek.groups.shard.UndoMap;
 import dev.odradek.groups.shard.UndoValue;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.codec.Uuid;
 import java.util.Collection;
 import java.util.HashSet;
@@ -44,7 +45,7 @@ public final class ConsumerGroup extends HeartbeatGroup {
 
     /// The number of members that own each partition, whether assigned or pending revocation. It
     /// can exceed one while a shard loads, if compaction removes the record that released it.
-    private final UndoMap<TopicPartitionId, Integer> owners;
+    private final UndoMap<PartitionId, Integer> owners;
 
     private final UndoValue<GroupEpochs> epochs;
 
@@ -156,7 +157,7 @@ public final class ConsumerGroup extends HeartbeatGroup {
         }
     }
 
-    boolean isOwned(TopicPartitionId partition) {
+    boolean isOwned(PartitionId partition) {
         return owners.contains(partition);
     }
 
@@ -336,7 +337,7 @@ public final class ConsumerGroup extends HeartbeatGroup {
         if (member == null || caller.generationOrEpoch() >= member.epoch()) {
             return ErrorCode.NONE;
         }
-        var id = new TopicPartitionId(topicId, partition);
+        var id = new PartitionId(topicId, partition);
         CurrentAssignment current = member.current();
         Integer since = current.assigned().getOrDefault(id, current.revoking().get(id));
         return OffsetChecks.checkStaleEpoch(caller, member, since);

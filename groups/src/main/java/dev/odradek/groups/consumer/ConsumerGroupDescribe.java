@@ -3,6 +3,7 @@ package dev.odradek.groups.consumer;
 import dev.odradek.groups.directory.GroupDirectory;
 import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.ConsumerGroupDescribeRequest;
 import dev.odradek.wire.message.ConsumerGroupDescribeResponse;
@@ -69,9 +70,9 @@ public final class ConsumerGroupDescribe {
         MemberProfile profile = member.profile();
         CurrentAssignment current = member.current();
         // Partitions pending revocation still belong to the member.
-        Set<TopicPartitionId> assigned = new TreeSet<>(current.assigned().keySet());
+        Set<PartitionId> assigned = new TreeSet<>(current.assigned().keySet());
         assigned.addAll(current.revoking().keySet());
-        List<TopicPartitionId> target = TopicPartitionId.all(group.target(member.memberId()));
+        List<PartitionId> target = PartitionId.all(group.target(member.memberId()));
         target.sort(null);
         return new ConsumerGroupDescribeResponse.Member()
                 .memberId(member.memberId())
@@ -89,9 +90,9 @@ public final class ConsumerGroupDescribe {
     }
 
     private static ConsumerGroupDescribeResponse.Assignment assignment(
-            Collection<TopicPartitionId> partitions, TopicsView view) {
+            Collection<PartitionId> partitions, TopicsView view) {
         var byTopic = new TreeMap<Uuid, ConsumerGroupDescribeResponse.TopicPartitions>();
-        for (TopicPartitionId partition : partitions) {
+        for (PartitionId partition : partitions) {
             String name = view.nameOf(partition.topicId());
             if (name != null) {
                 byTopic.computeIfAbsent(

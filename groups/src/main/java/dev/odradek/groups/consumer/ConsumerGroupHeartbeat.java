@@ -13,6 +13,7 @@ import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.shard.ClientContext;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.ConsumerGroupHeartbeatRequest;
 import dev.odradek.wire.message.ConsumerGroupHeartbeatResponse;
@@ -226,7 +227,7 @@ public final class ConsumerGroupHeartbeat {
 
     private static @Nullable HeartbeatError checkEpoch(
             ConsumerMember member, ConsumerGroupHeartbeatRequest request) {
-        Set<TopicPartitionId> owned = owned(request);
+        Set<PartitionId> owned = owned(request);
         CurrentAssignment current = member.current();
         if (current.state() == MemberState.UNKNOWN && (owned == null || !owned.isEmpty())) {
             return new HeartbeatError(
@@ -275,7 +276,7 @@ public final class ConsumerGroupHeartbeat {
         ConsumerGroup group = getOrCreateGroup(request.groupId(), known, view, result);
         String memberId = request.memberId().isEmpty() ? newMemberId.get() : request.memberId();
         ConsumerMember before = memberFor(group, memberId, request, result);
-        Set<TopicPartitionId> owned = owned(request);
+        Set<PartitionId> owned = owned(request);
 
         boolean subscriptionChanged =
                 members.update(
@@ -383,21 +384,20 @@ public final class ConsumerGroupHeartbeat {
                 null);
     }
 
-    private static @Nullable Set<TopicPartitionId> owned(ConsumerGroupHeartbeatRequest request) {
+    private static @Nullable Set<PartitionId> owned(ConsumerGroupHeartbeatRequest request) {
         List<ConsumerGroupHeartbeatRequest.TopicPartitions> topics = request.topicPartitions();
         if (topics == null) {
             return null;
         }
-        var owned = new HashSet<TopicPartitionId>();
+        var owned = new HashSet<PartitionId>();
         topics.forEach(topic ->
-                topic.partitions()
-                        .forEach(p -> owned.add(new TopicPartitionId(topic.topicId(), p))));
+                topic.partitions().forEach(p -> owned.add(new PartitionId(topic.topicId(), p))));
         return owned;
     }
 
     private static ConsumerGroupHeartbeatResponse.Assignment assignment(ConsumerMember member) {
         var byTopic = new TreeMap<Uuid, ConsumerGroupHeartbeatResponse.TopicPartitions>();
-        for (TopicPartitionId partition : member.current().assigned().keySet()) {
+        for (PartitionId partition : member.current().assigned().keySet()) {
             byTopic.computeIfAbsent(
                             partition.topicId(),
                             id -> new ConsumerGroupHeartbeatResponse.TopicPartitions().topicId(id))

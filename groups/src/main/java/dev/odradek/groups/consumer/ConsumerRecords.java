@@ -1,6 +1,7 @@
 package dev.odradek.groups.consumer;
 
 import dev.odradek.groups.shard.CoordinatorRecord;
+import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.coordinator.ConsumerGroupCurrentMemberAssignmentKey;
@@ -194,7 +195,7 @@ final class ConsumerRecords {
     }
 
     private static List<ConsumerGroupCurrentMemberAssignmentValue.TopicPartitions> byTopic(
-            Map<TopicPartitionId, Integer> partitions) {
+            Map<PartitionId, Integer> partitions) {
         var topics = new TreeMap<Uuid, ConsumerGroupCurrentMemberAssignmentValue.TopicPartitions>();
         partitions.forEach((partition, epoch) -> {
             var topic =
@@ -214,16 +215,16 @@ final class ConsumerRecords {
     }
 
     /// @param memberEpoch the fallback for assignment epochs, which Kafka before 4.3 did not write
-    private static Map<TopicPartitionId, Integer> epochs(
+    private static Map<PartitionId, Integer> epochs(
             List<ConsumerGroupCurrentMemberAssignmentValue.TopicPartitions> topics,
             int memberEpoch) {
-        var partitions = new HashMap<TopicPartitionId, Integer>();
+        var partitions = new HashMap<PartitionId, Integer>();
         for (var topic : topics) {
             List<Integer> epochs = topic.assignmentEpochs();
             boolean hasEpochs = epochs != null && epochs.size() == topic.partitions().size();
             for (int i = 0; i < topic.partitions().size(); i++) {
                 partitions.put(
-                        new TopicPartitionId(topic.topicId(), topic.partitions().get(i)),
+                        new PartitionId(topic.topicId(), topic.partitions().get(i)),
                         hasEpochs && epochs != null ? epochs.get(i) : Math.max(memberEpoch, 0));
             }
         }

@@ -1,5 +1,6 @@
 package dev.odradek.groups.consumer;
 
+import dev.odradek.wire.PartitionId;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
@@ -18,8 +19,8 @@ record CurrentAssignment(
         int epoch,
         int previousEpoch,
         MemberState state,
-        Map<TopicPartitionId, Integer> assigned,
-        Map<TopicPartitionId, Integer> revoking) {
+        Map<PartitionId, Integer> assigned,
+        Map<PartitionId, Integer> revoking) {
     static final CurrentAssignment EMPTY =
             new CurrentAssignment(0, -1, MemberState.STABLE, Map.of(), Map.of());
 

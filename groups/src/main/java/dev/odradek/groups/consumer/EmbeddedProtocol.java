@@ -1,6 +1,7 @@
 package dev.odradek.groups.consumer;
 
 import dev.odradek.groups.heartbeat.TopicsView;
+import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.codec.MalformedMessageException;
 import dev.odradek.wire.codec.MessageReader;
 import dev.odradek.wire.codec.MessageWriter;
@@ -65,17 +66,14 @@ public final class EmbeddedProtocol {
     }
 
     /// Returns the owned partitions of a subscription, omitting topics that do not exist.
-    static Set<TopicPartitionId> owned(
-            ConsumerProtocolSubscription subscription, TopicsView topics) {
-        var owned = new HashSet<TopicPartitionId>();
+    static Set<PartitionId> owned(ConsumerProtocolSubscription subscription, TopicsView topics) {
+        var owned = new HashSet<PartitionId>();
         subscription
                 .ownedPartitions()
                 .forEach(topic ->
                         topic.partitions()
                                 .forEach(p ->
-                                        owned.add(
-                                                new TopicPartitionId(
-                                                        topics.idOf(topic.topic()), p))));
+                                        owned.add(new PartitionId(topics.idOf(topic.topic()), p))));
         owned.removeIf(partition -> partition.topicId().isZero());
         return owned;
     }
@@ -83,9 +81,9 @@ public final class EmbeddedProtocol {
     /// @param subscription the member's subscription, whose version determines the version of the
     ///   assignment
     static byte[] assignment(
-            Collection<TopicPartitionId> partitions, byte[] subscription, TopicsView topics) {
+            Collection<PartitionId> partitions, byte[] subscription, TopicsView topics) {
         var byName = new TreeMap<String, ConsumerProtocolAssignment.TopicPartition>();
-        for (TopicPartitionId partition : partitions) {
+        for (PartitionId partition : partitions) {
             String name = topics.nameOf(partition.topicId());
             if (name != null) {
                 byName.computeIfAbsent(

@@ -6,6 +6,7 @@ import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.shard.ClientContext;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.codec.Uuid;
 import java.util.HashMap;
 import java.util.List;
@@ -152,7 +153,7 @@ final class Members {
             ConsumerGroup group,
             ConsumerMember member,
             boolean subscriptionChanged,
-            @Nullable Set<TopicPartitionId> owned,
+            @Nullable Set<PartitionId> owned,
             TopicsView view,
             CoordinatorResult result) {
         if (!subscriptionChanged && member.current().isReconciledTo(group.epochs().assignment())) {

@@ -10,6 +10,7 @@ import dev.odradek.groups.heartbeat.TopicsHash;
 import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.coordinator.ConsumerGroupMemberMetadataValue;
 import dev.odradek.wire.coordinator.ConsumerGroupMemberMetadataValue.ClassicMemberMetadata;
@@ -138,7 +139,7 @@ final class Migration {
                 result);
         for (ConsumerMember member : members) {
             var target = new HashMap<Uuid, Set<Integer>>();
-            for (TopicPartitionId partition : member.current().assigned().keySet()) {
+            for (PartitionId partition : member.current().assigned().keySet()) {
                 target.computeIfAbsent(partition.topicId(), _ -> new HashSet<>())
                         .add(partition.partition());
             }
@@ -204,16 +205,16 @@ final class Migration {
                 : EmbeddedProtocol.assignment(member.assignment());
     }
 
-    private static Map<TopicPartitionId, Integer> assigned(
+    private static Map<PartitionId, Integer> assigned(
             MemberSnapshot member, int epoch, TopicsView topics) {
-        var assigned = new HashMap<TopicPartitionId, Integer>();
+        var assigned = new HashMap<PartitionId, Integer>();
         ConsumerProtocolAssignment assignment = assignment(member);
         if (assignment != null) {
             for (var topic : assignment.assignedPartitions()) {
                 Uuid topicId = topics.idOf(topic.topic());
                 if (!topicId.isZero()) {
                     topic.partitions()
-                            .forEach(p -> assigned.put(new TopicPartitionId(topicId, p), epoch));
+                            .forEach(p -> assigned.put(new PartitionId(topicId, p), epoch));
                 }
             }
         }
@@ -291,7 +292,7 @@ final class Migration {
                 protocols.isEmpty()
                         ? NO_ASSIGNMENT
                         : EmbeddedProtocol.assignment(
-                                TopicPartitionId.all(group.target(member.memberId())),
+                                PartitionId.all(group.target(member.memberId())),
                                 protocols.getFirst().metadata(),
                                 topics));
     }

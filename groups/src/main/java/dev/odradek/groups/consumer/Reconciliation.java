@@ -1,6 +1,7 @@
 package dev.odradek.groups.consumer;
 
 import dev.odradek.groups.heartbeat.TopicsView;
+import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.codec.Uuid;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,7 +19,7 @@ final class Reconciliation {
     private final ConsumerGroup group;
     private final ConsumerMember member;
     private final TopicsView topics;
-    private final @Nullable Set<TopicPartitionId> owned;
+    private final @Nullable Set<PartitionId> owned;
     private final Set<Uuid> subscribed = new HashSet<>();
 
     /// @param owned the partitions that the member reports as owned, or null if not reported
@@ -26,7 +27,7 @@ final class Reconciliation {
             ConsumerGroup group,
             ConsumerMember member,
             TopicsView topics,
-            @Nullable Set<TopicPartitionId> owned) {
+            @Nullable Set<PartitionId> owned) {
         this.group = group;
         this.member = member;
         this.topics = topics;
@@ -58,10 +59,10 @@ final class Reconciliation {
     private CurrentAssignment advance() {
         CurrentAssignment current = member.current();
         int epoch = group.epochs().assignment();
-        var assigned = new HashMap<TopicPartitionId, Integer>();
+        var assigned = new HashMap<PartitionId, Integer>();
         var revoking = new HashMap<>(current.assigned());
         boolean isComplete = true;
-        for (TopicPartitionId partition : targetPartitions()) {
+        for (PartitionId partition : targetPartitions()) {
             Integer since = revoking.remove(partition);
             if (since != null) {
                 assigned.put(partition, since);
@@ -112,13 +113,13 @@ final class Reconciliation {
                 mustRevoke ? revoking : current.revoking());
     }
 
-    private Set<TopicPartitionId> targetPartitions() {
-        var targetPartitions = new HashSet<TopicPartitionId>();
+    private Set<PartitionId> targetPartitions() {
+        var targetPartitions = new HashSet<PartitionId>();
         Map<Uuid, Set<Integer>> target = group.target(member.memberId());
         if (target != null) {
             target.forEach((topicId, partitions) -> {
                 if (subscribed.contains(topicId)) {
-                    partitions.forEach(p -> targetPartitions.add(new TopicPartitionId(topicId, p)));
+                    partitions.forEach(p -> targetPartitions.add(new PartitionId(topicId, p)));
                 }
             });
         }
@@ -126,11 +127,11 @@ final class Reconciliation {
     }
 
     /// Returns whether the member may still own any of these partitions.
-    private boolean mayOwnAny(Map<TopicPartitionId, Integer> partitions) {
+    private boolean mayOwnAny(Map<PartitionId, Integer> partitions) {
         if (partitions.isEmpty() || owned == null) {
             return !partitions.isEmpty();
         }
-        for (TopicPartitionId partition : owned) {
+        for (PartitionId partition : owned) {
             if (partitions.containsKey(partition)) {
                 return true;
             }

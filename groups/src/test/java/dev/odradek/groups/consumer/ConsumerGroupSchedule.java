@@ -7,6 +7,7 @@ import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.ConsumerGroupHeartbeatRequest;
 import dev.odradek.wire.message.ConsumerGroupHeartbeatResponse;
@@ -57,18 +58,18 @@ final class ConsumerGroupSchedule {
         int epoch;
 
         /// The partitions that the member consumes, with their positions.
-        final Map<TopicPartitionId, Long> owned = new HashMap<>();
+        final Map<PartitionId, Long> owned = new HashMap<>();
 
         /// The last assignment received, or null once the member has applied it.
-        @Nullable Set<TopicPartitionId> assigned;
+        @Nullable Set<PartitionId> assigned;
 
         /// The last assignment received, kept until the next one arrives.
-        Set<TopicPartitionId> target = Set.of();
+        Set<PartitionId> target = Set.of();
 
         @Nullable CapturedResponse<ConsumerGroupHeartbeatResponse> heartbeat;
 
         /// The owned partitions when [#heartbeat] was sent.
-        Set<TopicPartitionId> reported = Set.of();
+        Set<PartitionId> reported = Set.of();
 
         /// Whether a response was lost, so that the next heartbeat must be a full one.
         boolean needsFullHeartbeat;
@@ -111,7 +112,7 @@ final class ConsumerGroupSchedule {
     private GroupScenario scenario = new GroupScenario();
     private final List<Member> members = new ArrayList<>();
     private final List<CapturedResponse<?>> responses = new ArrayList<>();
-    private final Map<TopicPartitionId, Long> committed = new HashMap<>();
+    private final Map<PartitionId, Long> committed = new HashMap<>();
     private final ReplayedGroup replayed = new ReplayedGroup();
     private int memberIdCount;
 
@@ -195,7 +196,7 @@ final class ConsumerGroupSchedule {
     }
 
     /// Whether the metadata lacks the topic, so that clients neither consume nor commit it.
-    private boolean isLost(TopicPartitionId partition) {
+    private boolean isLost(PartitionId partition) {
         return scenario.topics().view().nameOf(partition.topicId()) == null;
     }
 
@@ -217,7 +218,7 @@ final class ConsumerGroupSchedule {
         } else if (member.needsFullHeartbeat || member.needsAck) {
             member.needsAck = member.assigned != null;
             var owned = new HashMap<String, ConsumerGroupHeartbeatRequest.TopicPartitions>();
-            for (TopicPartitionId partition : member.owned.keySet()) {
+            for (PartitionId partition : member.owned.keySet()) {
                 owned.computeIfAbsent(
                                 partition.topicId().toString(),
                                 _ ->
@@ -254,14 +255,13 @@ final class ConsumerGroupSchedule {
         member.lastAckedSentAtMs = member.sentAtMs;
         member.sentAtMs = Long.MAX_VALUE;
         if (response.assignment() != null) {
-            var assigned = new HashSet<TopicPartitionId>();
+            var assigned = new HashSet<PartitionId>();
             response.assignment()
                     .topicPartitions()
                     .forEach(topic ->
                             topic.partitions()
                                     .forEach(p ->
-                                            assigned.add(
-                                                    new TopicPartitionId(topic.topicId(), p))));
+                                            assigned.add(new PartitionId(topic.topicId(), p))));
             member.assigned = assigned;
             member.target = assigned;
             member.needsAck = true;
@@ -274,7 +274,7 @@ final class ConsumerGroupSchedule {
 
     /// Applies the last assignment: first revokes partitions, then acquires new ones.
     private void applyAssignment(Member member) {
-        Set<TopicPartitionId> assigned = member.assigned;
+        Set<PartitionId> assigned = member.assigned;
         if (assigned == null || member.epoch == 0) {
             return;
         }
@@ -283,7 +283,7 @@ final class ConsumerGroupSchedule {
             member.owned.keySet().retainAll(assigned);
             return;
         }
-        for (TopicPartitionId partition : assigned) {
+        for (PartitionId partition : assigned) {
             if (!member.owned.containsKey(partition) && !isLost(partition)) {
                 long offset = fetch(member, partition);
                 if (offset >= 0) {
@@ -297,7 +297,7 @@ final class ConsumerGroupSchedule {
     }
 
     /// Returns the offset to start from, or -1 if the fetch fails or is still pending.
-    private long fetch(Member member, TopicPartitionId partition) {
+    private long fetch(Member member, PartitionId partition) {
         String topic = scenario.topics().view().nameOf(partition.topicId());
         var group =
                 new OffsetFetchRequest.OffsetFetchRequestGroup()
@@ -330,7 +330,7 @@ final class ConsumerGroupSchedule {
             return;
         }
         var partitions = List.copyOf(member.owned.keySet());
-        TopicPartitionId partition = partitions.get(random.nextInt(partitions.size()));
+        PartitionId partition = partitions.get(random.nextInt(partitions.size()));
         if (isLost(partition)) {
             return;
         }
@@ -392,10 +392,10 @@ final class ConsumerGroupSchedule {
     // Invariant checks.
 
     private void check() {
-        var owners = new HashMap<TopicPartitionId, Member>();
+        var owners = new HashMap<PartitionId, Member>();
         for (Member member : members) {
             if (!Exemption.MEMBER_MAY_HAVE_EXPIRED.appliesIf(!isWithinTimeouts(member))) {
-                for (TopicPartitionId partition : member.owned.keySet()) {
+                for (PartitionId partition : member.owned.keySet()) {
                     Member other = owners.put(partition, member);
                     require(
                             GroupInvariant.ONE_OWNER,
@@ -405,12 +405,12 @@ final class ConsumerGroupSchedule {
             }
         }
 
-        var assigned = new HashMap<TopicPartitionId, String>();
+        var assigned = new HashMap<PartitionId, String>();
         for (Object each : replayed.state(scenario.log()).values()) {
             if (each instanceof ConsumerMember member) {
                 var all = new HashSet<>(member.current().assigned().keySet());
                 all.addAll(member.current().revoking().keySet());
-                for (TopicPartitionId partition : all) {
+                for (PartitionId partition : all) {
                     String other = assigned.put(partition, member.memberId());
                     require(
                             GroupInvariant.REVOKED_BEFORE_ASSIGNED,
@@ -442,7 +442,7 @@ final class ConsumerGroupSchedule {
         for (var topic : pending.get().groups().getFirst().topics()) {
             for (var partition : topic.partitions()) {
                 var id =
-                        new TopicPartitionId(
+                        new PartitionId(
                                 ScenarioTopics.id(topic.name()), partition.partitionIndex());
                 missing.remove(id);
                 Long before = committed.put(id, partition.committedOffset());
@@ -474,7 +474,7 @@ final class ConsumerGroupSchedule {
             }
             check();
         }
-        var owned = new HashSet<TopicPartitionId>();
+        var owned = new HashSet<PartitionId>();
         members.forEach(member -> owned.addAll(member.owned.keySet()));
         var view = scenario.topics().view();
         int partitions = 0;

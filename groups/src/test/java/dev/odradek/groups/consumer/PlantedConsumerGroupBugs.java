@@ -16,6 +16,7 @@ import dev.odradek.groups.shard.UndoMap;
 import dev.odradek.sim.planted.CodeEdit;
 import dev.odradek.sim.planted.PlantedBug;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.PartitionId;
 import java.util.HashSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -143,10 +144,10 @@ final class PlantedConsumerGroupBugs {
         var field = ConsumerGroup.class.getDeclaredField("owners");
         field.setAccessible(true);
         @SuppressWarnings("unchecked") // the declared type of the field
-        var owners = (UndoMap<TopicPartitionId, Integer>) field.get(group);
+        var owners = (UndoMap<PartitionId, Integer>) field.get(group);
         var partitions = new HashSet<>(member.current().assigned().keySet());
         partitions.addAll(member.current().revoking().keySet());
-        for (TopicPartitionId partition : partitions) {
+        for (PartitionId partition : partitions) {
             Integer epoch = owners.get(partition);
             if (delta > 0 && (epoch == null || epoch < member.epoch())) {
                 owners.put(partition, member.epoch());

@@ -5,6 +5,7 @@ import dev.odradek.groups.consumer.ConsumerGroupSchedule.GroupInvariant;
 import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.codec.MessageWriter;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.coordinator.ConsumerProtocolSubscription;
@@ -40,7 +41,7 @@ final class SubscriptionSchedule {
         int epoch;
         List<String> topics = List.of();
         String pattern = "";
-        List<TopicPartitionId> owned = List.of();
+        List<PartitionId> owned = List.of();
 
         Member(@Nullable String instanceId) {
             this.instanceId = instanceId;
@@ -144,7 +145,7 @@ final class SubscriptionSchedule {
 
     private static ConsumerGroupHeartbeatRequest heartbeat(Member member) {
         var owned = new ArrayList<TopicPartitions>();
-        for (TopicPartitionId each : member.owned) {
+        for (PartitionId each : member.owned) {
             owned.add(
                     new TopicPartitions()
                             .topicId(each.topicId())
@@ -170,8 +171,7 @@ final class SubscriptionSchedule {
         member.epoch = response.memberEpoch();
         member.owned = new ArrayList<>();
         for (var topic : Objects.requireNonNull(response.assignment()).topicPartitions()) {
-            topic.partitions()
-                    .forEach(p -> member.owned.add(new TopicPartitionId(topic.topicId(), p)));
+            topic.partitions().forEach(p -> member.owned.add(new PartitionId(topic.topicId(), p)));
         }
     }
 
@@ -202,22 +202,22 @@ final class SubscriptionSchedule {
                 Objects.requireNonNull(EmbeddedProtocol.assignment(synced.assignment()))
                         .assignedPartitions()) {
             Uuid id = scenario.topics().view().idOf(topic.topic());
-            topic.partitions().forEach(p -> member.owned.add(new TopicPartitionId(id, p)));
+            topic.partitions().forEach(p -> member.owned.add(new PartitionId(id, p)));
         }
     }
 
     private void checkOwners() {
         TopicsView view = scenario.topics().view();
-        var subscribed = new TreeSet<TopicPartitionId>();
+        var subscribed = new TreeSet<PartitionId>();
         for (String topic : view.names()) {
             if (members.stream().anyMatch(member -> member.subscribesTo(topic))) {
                 Uuid id = view.idOf(topic);
                 for (int p = 0; p < view.partitionCount(id); p++) {
-                    subscribed.add(new TopicPartitionId(id, p));
+                    subscribed.add(new PartitionId(id, p));
                 }
             }
         }
-        List<TopicPartitionId> owned =
+        List<PartitionId> owned =
                 members.stream()
                         .filter(member -> member.isRunning)
                         .flatMap(member -> member.owned.stream())

@@ -13,6 +13,7 @@ import dev.odradek.metadata.Endpoint;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.ListOffsetsMessages;
+import dev.odradek.wire.ReplicaIds;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.Apis;
@@ -32,7 +33,6 @@ import java.util.function.Supplier;
 /// Source: Kafka 4.3.1 NetworkPartitionMetadataClient.
 @OwnedBy("any thread")
 public final class LeaderEndOffsets implements EndOffsets {
-    private static final int CONSUMER = -1;
 
     private final int brokerId;
     private final String listener;
@@ -94,7 +94,7 @@ public final class LeaderEndOffsets implements EndOffsets {
             List<TopicPartition> partitions,
             Consumer<Map<TopicPartition, OffsetQuery>> then) {
         ListOffsetsRequest request =
-                ListOffsetsMessages.request(CONSUMER, partitions, OffsetForTime.LATEST);
+                ListOffsetsMessages.request(ReplicaIds.CONSUMER, partitions, OffsetForTime.LATEST);
         if (leader == brokerId) {
             var results = new HashMap<TopicPartition, OffsetQuery>();
             partitions.forEach(

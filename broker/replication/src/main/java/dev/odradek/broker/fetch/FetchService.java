@@ -9,6 +9,7 @@ import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.broker.partition.ReplicationThrottle;
 import dev.odradek.log.ReadBound;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.ReplicaIds;
 import dev.odradek.wire.message.FetchRequest;
 import dev.odradek.wire.message.FetchResponse;
 import java.util.function.Consumer;
@@ -21,12 +22,6 @@ import org.jspecify.annotations.Nullable;
 /// worker threads of [ColdReads].
 public final class FetchService {
     private static final byte READ_COMMITTED = 1;
-
-    /// The replica ID of a consumer.
-    private static final int CONSUMER = -1;
-
-    /// The replica ID of a debugging tool that reads like a follower without being one.
-    private static final int DEBUGGING_CONSUMER = -2;
 
     private static final int FIRST_VERSION_WITH_RACK = 11;
     private static final int FIRST_VERSION_BY_ID = 13;
@@ -100,7 +95,7 @@ public final class FetchService {
             TaskQueue loop,
             Consumer<FetchResponse> onResponse) {
         int replicaId = replicaId(request, version);
-        if (replicaId < DEBUGGING_CONSUMER || request.maxBytes() < 0) {
+        if (replicaId < ReplicaIds.DEBUGGING_CONSUMER || request.maxBytes() < 0) {
             onResponse.accept(new FetchResponse().errorCode(ErrorCode.INVALID_REQUEST.code()));
             return null;
         }
@@ -109,8 +104,9 @@ public final class FetchService {
                 new Fetcher(
                         replicaId,
                         version >= 15 ? request.replicaState().replicaEpoch() : -1,
-                        replicaId == DEBUGGING_CONSUMER
-                                || (replicaId == CONSUMER && version >= FIRST_VERSION_WITH_RACK),
+                        replicaId == ReplicaIds.DEBUGGING_CONSUMER
+                                || (replicaId == ReplicaIds.CONSUMER
+                                        && version >= FIRST_VERSION_WITH_RACK),
                         request.rackId());
         FetchContext context =
                 FetchContext.open(
@@ -145,7 +141,7 @@ public final class FetchService {
     }
 
     private static ReadBound bound(FetchRequest request, int replicaId) {
-        if (replicaId != CONSUMER) {
+        if (replicaId != ReplicaIds.CONSUMER) {
             return ReadBound.LOG_END;
         }
         return request.isolationLevel() == READ_COMMITTED

@@ -16,6 +16,7 @@ import dev.odradek.metadata.ClusterImage;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.ListOffsetsMessages;
+import dev.odradek.wire.ReplicaIds;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.message.Apis;
@@ -48,9 +49,6 @@ final class BrokerPoller {
     static final int FAILURES_BEFORE_WARNING = 3;
 
     private static final int TIMEOUT_MS = 10_000;
-
-    /// The replica ID for which followers respond too, with their log end offset.
-    private static final int DEBUGGING_CONSUMER = -2;
 
     private record Replica(LogGrowth growth, ReplicaMeter meter) {}
 
@@ -159,7 +157,8 @@ final class BrokerPoller {
                 Map<TopicPartition, PolledLog> page, long timestamp, Runnable then) {
             send(
                     Apis.LIST_OFFSETS,
-                    ListOffsetsMessages.request(DEBUGGING_CONSUMER, page.keySet(), timestamp),
+                    ListOffsetsMessages.request(
+                            ReplicaIds.DEBUGGING_CONSUMER, page.keySet(), timestamp),
                     response -> {
                         for (var topic : response.topics()) {
                             for (var partition : topic.partitions()) {

@@ -2,6 +2,7 @@ package dev.odradek.broker.partition;
 
 import dev.odradek.log.PartitionLog;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.ReplicaIds;
 import dev.odradek.wire.message.ListOffsetsRequest;
 
 /// The limit of the offsets that a ListOffsets request may see.
@@ -10,12 +11,11 @@ import dev.odradek.wire.message.ListOffsetsRequest;
 /// @param isLagging whether this is a new leader that does not know yet how far its predecessor had
 ///   committed (KIP-207)
 record OffsetBound(long endOffset, int leaderEpoch, boolean isLagging) {
-    private static final int CONSUMER = -1;
     private static final byte READ_COMMITTED = 1;
 
     static OffsetBound of(Partition partition, ListOffsetsRequest request) {
         PartitionLog log = partition.log();
-        if (request.replicaId() != CONSUMER) {
+        if (request.replicaId() != ReplicaIds.CONSUMER) {
             return new OffsetBound(log.logEndOffset(), partition.leadership().epoch(), false);
         }
         long endOffset =

@@ -5,6 +5,7 @@ import dev.odradek.base.retry.ExponentialBackoff;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.partition.IsrProposals;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.PrivateTag;
 import dev.odradek.wire.codec.RawTaggedField;
 import dev.odradek.wire.codec.Uuid;
@@ -34,7 +35,7 @@ public final class AlterPartitionSender implements IsrProposals {
     private final LongSupplier brokerEpoch;
     private final TaskQueue queue;
     private final Controller controller;
-    private final Map<PartitionKey, PendingProposal> pending = new LinkedHashMap<>();
+    private final Map<PartitionId, PendingProposal> pending = new LinkedHashMap<>();
     private final ExponentialBackoff backoff = new ExponentialBackoff(RETRY_MS, RETRY_MS_MAX);
     private boolean isInFlight;
     // Only the first of consecutive rejections is logged.
@@ -46,8 +47,6 @@ public final class AlterPartitionSender implements IsrProposals {
         /// @param result receives exactly one response, on any thread
         void alter(AlterPartitionRequest request, Consumer<AlterPartitionResponse> result);
     }
-
-    private record PartitionKey(Uuid topicId, int partition) {}
 
     private record PendingProposal(Proposal proposal, Consumer<Result> onResult) {}
 
@@ -64,7 +63,7 @@ public final class AlterPartitionSender implements IsrProposals {
         run(() -> {
             // A partition has one proposal at a time, so this supersedes any earlier one.
             pending.put(
-                    new PartitionKey(proposal.topicId(), proposal.partition()),
+                    new PartitionId(proposal.topicId(), proposal.partition()),
                     new PendingProposal(proposal, onResult));
             sendPending();
         });
@@ -81,11 +80,11 @@ public final class AlterPartitionSender implements IsrProposals {
             return;
         }
         isInFlight = true;
-        Map<PartitionKey, PendingProposal> sent = new LinkedHashMap<>(pending);
+        Map<PartitionId, PendingProposal> sent = new LinkedHashMap<>(pending);
         controller.alter(request(sent), response -> run(() -> onResponse(sent, response)));
     }
 
-    private AlterPartitionRequest request(Map<PartitionKey, PendingProposal> sent) {
+    private AlterPartitionRequest request(Map<PartitionId, PendingProposal> sent) {
         var request =
                 new AlterPartitionRequest().brokerId(brokerId).brokerEpoch(brokerEpoch.getAsLong());
         Map<Uuid, AlterPartitionRequest.TopicData> topics = new LinkedHashMap<>();
@@ -122,7 +121,7 @@ public final class AlterPartitionSender implements IsrProposals {
     }
 
     private void onResponse(
-            Map<PartitionKey, PendingProposal> sent, AlterPartitionResponse response) {
+            Map<PartitionId, PendingProposal> sent, AlterPartitionResponse response) {
         ErrorCode error = ErrorCode.of(response.errorCode());
         boolean failed = error != ErrorCode.NONE;
         if (failed && !isRejected) {
@@ -137,7 +136,7 @@ public final class AlterPartitionSender implements IsrProposals {
         }
         for (AlterPartitionResponse.TopicData topic : response.topics()) {
             for (AlterPartitionResponse.PartitionData partition : topic.partitions()) {
-                var key = new PartitionKey(topic.topicId(), partition.partitionIndex());
+                var key = new PartitionId(topic.topicId(), partition.partitionIndex());
                 PendingProposal sentProposal = sent.get(key);
                 if (!failed && sentProposal != null) {
                     pending.remove(key, sentProposal);

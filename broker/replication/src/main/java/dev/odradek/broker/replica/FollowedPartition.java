@@ -9,8 +9,8 @@ import dev.odradek.log.LogTiering.Restart;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.epoch.EpochEndOffset;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.codec.BufferedRecords;
-import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.FetchResponse.PartitionData;
 import dev.odradek.wire.record.BatchLayout;
 import io.netty.buffer.ByteBuf;
@@ -31,7 +31,7 @@ final class FollowedPartition {
     private final Partition partition;
     private final int leaderEpoch;
     private final int leaderId;
-    private final Key key;
+    private final PartitionId key;
     private final FetchedEpochs epochs;
     private final FetchState state = new FetchState();
     private final SentPosition sent = new SentPosition();
@@ -56,9 +56,6 @@ final class FollowedPartition {
     private volatile long lag = -1;
     private volatile boolean isRetired;
 
-    /// Identifies a partition in fetch requests.
-    record Key(Uuid topicId, int partition) {}
-
     /// The fetch offset, and the values that the leader validates.
     record Position(long fetchOffset, int lastFetchedEpoch, long logStartOffset) {}
 
@@ -67,7 +64,7 @@ final class FollowedPartition {
         this.leaderEpoch = leaderEpoch;
         this.leaderId = partition.leadership().leaderId();
         this.epochs = new FetchedEpochs(leaderEpoch);
-        this.key = new Key(partition.topicId(), partition.topicPartition().partition());
+        this.key = new PartitionId(partition.topicId(), partition.topicPartition().partition());
     }
 
     /// Cancels the log changes of this instance that have not started yet. Another fetcher may take
@@ -161,7 +158,7 @@ final class FollowedPartition {
         return sent;
     }
 
-    Key key() {
+    PartitionId key() {
         return key;
     }
 

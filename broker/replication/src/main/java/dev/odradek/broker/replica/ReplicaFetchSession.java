@@ -2,8 +2,8 @@ package dev.odradek.broker.replica;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.broker.peer.PeerChannel;
-import dev.odradek.broker.replica.FollowedPartition.Key;
 import dev.odradek.broker.replica.FollowedPartition.Position;
+import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.message.FetchRequest;
 import dev.odradek.wire.message.FetchResponse;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ final class ReplicaFetchSession {
 
     private final FetcherSettings settings;
     private final Set<FollowedPartition> changed = new LinkedHashSet<>();
-    private final Set<Key> forgotten = new LinkedHashSet<>();
+    private final Set<PartitionId> forgotten = new LinkedHashSet<>();
     private int id;
     private int epoch = INITIAL_EPOCH;
     // Whether the leader had no room for a session.
@@ -159,7 +159,7 @@ final class ReplicaFetchSession {
 
     private List<FetchRequest.ForgottenTopic> forgottenTopics() {
         Map<Object, FetchRequest.ForgottenTopic> topics = new LinkedHashMap<>();
-        for (Key key : forgotten) {
+        for (PartitionId key : forgotten) {
             topics.computeIfAbsent(
                             key.topicId(),
                             _ -> new FetchRequest.ForgottenTopic().topicId(key.topicId()))

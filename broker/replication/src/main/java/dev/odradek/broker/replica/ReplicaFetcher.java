@@ -15,12 +15,12 @@ import dev.odradek.broker.peer.PeerChannel;
 import dev.odradek.broker.peer.PeerOutcome;
 import dev.odradek.broker.replica.BusyDirectories.Directory;
 import dev.odradek.broker.replica.FetchedAppends.Append;
-import dev.odradek.broker.replica.FollowedPartition.Key;
 import dev.odradek.log.AppendOutcome;
 import dev.odradek.log.LogFailureException;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.epoch.EpochEndOffset;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.FetchResponse;
 import dev.odradek.wire.message.FetchResponse.FetchableTopicResponse;
@@ -73,7 +73,7 @@ final class ReplicaFetcher
     private final FetchedAppends appends;
     // Partitions in fetch order. Those served most recently come last, because a leader without a
     // session fills its response in order.
-    private final SequencedMap<Key, FollowedPartition> partitions = new LinkedHashMap<>();
+    private final SequencedMap<PartitionId, FollowedPartition> partitions = new LinkedHashMap<>();
     private int inFlight;
     // Whether the leader's session lacks a partition or its new log start offset.
     private boolean hasUrgentChanges;
@@ -127,7 +127,7 @@ final class ReplicaFetcher
     }
 
     /// Stops following a partition.
-    void remove(Key key) {
+    void remove(PartitionId key) {
         run(() -> {
             FollowedPartition removed = partitions.remove(key);
             if (removed != null) {
@@ -312,7 +312,7 @@ final class ReplicaFetcher
 
     private void onPartition(FetchableTopicResponse topic, PartitionData data, long request) {
         FollowedPartition partition =
-                partitions.get(new Key(topic.topicId(), data.partitionIndex()));
+                partitions.get(new PartitionId(topic.topicId(), data.partitionIndex()));
         if (partition == null || !partition.state().isFetching()) {
             return;
         }

@@ -9,6 +9,7 @@ import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.ReplicationThrottle;
 import dev.odradek.log.compact.CompactionConfig;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.codec.Uuid;
@@ -181,17 +182,17 @@ class ReplicaFetcherTest {
         follow(orders(0), payments(), orders(1));
         assertThat(leader.requestedPartitions())
                 .containsExactly(
-                        new FollowedPartition.Key(ReplicaCluster.TOPIC_ID, 0),
-                        new FollowedPartition.Key(PAYMENTS, 0),
-                        new FollowedPartition.Key(ReplicaCluster.TOPIC_ID, 1));
+                        new PartitionId(ReplicaCluster.TOPIC_ID, 0),
+                        new PartitionId(PAYMENTS, 0),
+                        new PartitionId(ReplicaCluster.TOPIC_ID, 1));
 
         respond(0, record(0, 0));
 
         assertThat(leader.requestedPartitions())
                 .containsExactly(
-                        new FollowedPartition.Key(PAYMENTS, 0),
-                        new FollowedPartition.Key(ReplicaCluster.TOPIC_ID, 1),
-                        new FollowedPartition.Key(ReplicaCluster.TOPIC_ID, 0));
+                        new PartitionId(PAYMENTS, 0),
+                        new PartitionId(ReplicaCluster.TOPIC_ID, 1),
+                        new PartitionId(ReplicaCluster.TOPIC_ID, 0));
     }
 
     @Test

@@ -4,6 +4,7 @@ import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.peer.PeerChannel;
 import dev.odradek.broker.peer.PeerOutcome;
 import dev.odradek.wire.Api;
+import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.FetchRequest;
@@ -37,13 +38,11 @@ final class ScriptedLeader implements PeerChannel {
     }
 
     /// Returns the partitions of the oldest pending request, in request order.
-    List<FollowedPartition.Key> requestedPartitions() {
+    List<PartitionId> requestedPartitions() {
         return waiting.element().request().topics().stream()
                 .flatMap(topic ->
                         topic.partitions().stream()
-                                .map(each ->
-                                        new FollowedPartition.Key(
-                                                topic.topicId(), each.partition())))
+                                .map(each -> new PartitionId(topic.topicId(), each.partition())))
                 .toList();
     }
 

@@ -1,7 +1,7 @@
 package dev.odradek.broker.share;
 
-import dev.odradek.broker.share.ShareSession.PartitionId;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.message.ShareAcknowledgeRequest;
 import dev.odradek.wire.message.ShareFetchRequest;
 import java.util.ArrayList;

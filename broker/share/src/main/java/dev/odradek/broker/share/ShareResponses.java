@@ -1,7 +1,7 @@
 package dev.odradek.broker.share;
 
 import dev.odradek.broker.share.Acknowledgements.Result;
-import dev.odradek.broker.share.ShareSession.PartitionId;
+import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.ShareAcknowledgeResponse;

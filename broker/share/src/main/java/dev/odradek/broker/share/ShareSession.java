@@ -2,7 +2,7 @@ package dev.odradek.broker.share;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.broker.dispatch.ConnectionState;
-import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.PartitionId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -21,9 +21,6 @@ final class ShareSession {
     private final Set<PartitionId> unreported;
     private int epoch = 1;
     private boolean isClosed;
-
-    /// A partition as identified in requests, by topic ID and index.
-    record PartitionId(Uuid topicId, int partition) {}
 
     ShareSession(
             String groupId,

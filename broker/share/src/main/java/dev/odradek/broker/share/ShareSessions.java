@@ -1,8 +1,8 @@
 package dev.odradek.broker.share;
 
 import dev.odradek.broker.dispatch.ConnectionState;
-import dev.odradek.broker.share.ShareSession.PartitionId;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.message.ShareFetchResponse.PartitionData;
 import java.util.List;
 import java.util.Map;

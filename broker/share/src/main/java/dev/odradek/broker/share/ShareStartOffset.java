@@ -9,6 +9,7 @@ import dev.odradek.broker.partition.OffsetSearch;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.log.OffsetForTime;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.ReplicaIds;
 import dev.odradek.wire.message.ListOffsetsRequest;
 import java.time.Duration;
 import java.util.Set;
@@ -18,7 +19,6 @@ import java.util.concurrent.CompletableFuture;
 /// (`share.auto.offset.reset`).
 final class ShareStartOffset {
     private static final String BY_DURATION = "by_duration:";
-    private static final int CONSUMER = -1;
     private static final long RETRY_BACKOFF_MS = 500;
 
     /// The errors of a search while the store is failing or its metadata is loading.
@@ -85,6 +85,6 @@ final class ShareStartOffset {
     }
 
     private static ListOffsetsRequest consumerRequest() {
-        return new ListOffsetsRequest().replicaId(CONSUMER);
+        return new ListOffsetsRequest().replicaId(ReplicaIds.CONSUMER);
     }
 }

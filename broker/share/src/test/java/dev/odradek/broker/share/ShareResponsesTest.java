@@ -3,8 +3,8 @@ package dev.odradek.broker.share;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.share.Acknowledgements.Result;
-import dev.odradek.broker.share.ShareSession.PartitionId;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.ShareAcknowledgeResponse;
 import dev.odradek.wire.message.ShareFetchResponse;

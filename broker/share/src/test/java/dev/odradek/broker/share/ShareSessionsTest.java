@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.TestConnection;
-import dev.odradek.broker.share.ShareSession.PartitionId;
 import dev.odradek.broker.share.ShareSessions.Current;
 import dev.odradek.broker.share.ShareSessions.Outcome;
 import dev.odradek.broker.share.ShareSessions.Rejected;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.codec.Uuid;
 import java.util.List;
 import java.util.Random;

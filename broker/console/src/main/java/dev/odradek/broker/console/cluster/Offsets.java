@@ -7,6 +7,7 @@ import dev.odradek.broker.partition.Partition;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.ReplicaIds;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.ListOffsetsRequest;
@@ -30,7 +31,6 @@ import org.jspecify.annotations.Nullable;
 public final class Offsets {
     public static final Range UNKNOWN = new Range(null, null);
 
-    private static final int CONSUMER = -1;
     private static final int ANY_EPOCH = -1;
     private static final long END_OFFSETS_TIMEOUT_MS = 3_000;
 
@@ -138,7 +138,10 @@ public final class Offsets {
                                     .currentLeaderEpoch(ANY_EPOCH)
                                     .timestamp(timestampMs));
         }
-        var request = new ListOffsetsRequest().replicaId(CONSUMER).timeoutMs(SEARCH_TIMEOUT_MS);
+        var request =
+                new ListOffsetsRequest()
+                        .replicaId(ReplicaIds.CONSUMER)
+                        .timeoutMs(SEARCH_TIMEOUT_MS);
         request.topics().add(requestTopic);
         return request;
     }

@@ -17,6 +17,7 @@ import dev.odradek.metadata.TopicsImage;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.ListOffsetsMessages;
+import dev.odradek.wire.ReplicaIds;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.MalformedMessageException;
 import dev.odradek.wire.codec.Message;
@@ -44,7 +45,6 @@ record PeerUsage(ConsoleNode node, Executor workers) {
     static final String NO_RESPONSE = "did not respond";
 
     private static final int TIMEOUT_MS = 10_000;
-    private static final int CONSUMER = -1;
 
     /// Limits the time for which one ListOffsets request occupies a thread of the other broker.
     private static final int PARTITIONS_PER_REQUEST = 1_000;
@@ -166,7 +166,9 @@ record PeerUsage(ConsoleNode node, Executor workers) {
                                     broker,
                                     Apis.LIST_OFFSETS,
                                     ListOffsetsMessages.request(
-                                            CONSUMER, partitions.subList(from, to), timestamp))
+                                            ReplicaIds.CONSUMER,
+                                            partitions.subList(from, to),
+                                            timestamp))
                             .thenAccept(response -> addOffsets(response, offsets, replicas)));
         }
         return CompletableFuture.allOf(pending.toArray(CompletableFuture<?>[]::new))

@@ -5,6 +5,7 @@ import dev.odradek.broker.peer.PeerChannel;
 import dev.odradek.broker.peer.PeerOutcome;
 import dev.odradek.log.OffsetForTime;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.ReplicaIds;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.ListOffsetsRequest;
@@ -30,8 +31,6 @@ final class LeaderRanges {
 
     static final byte READ_UNCOMMITTED = 0;
     static final byte READ_COMMITTED = 1;
-
-    private static final int CONSUMER = -1;
 
     private enum Bound {
         START(OffsetForTime.EARLIEST, READ_UNCOMMITTED),
@@ -104,7 +103,7 @@ final class LeaderRanges {
             }
         }
         return new ListOffsetsRequest()
-                .replicaId(CONSUMER)
+                .replicaId(ReplicaIds.CONSUMER)
                 .isolationLevel(bound.isolation)
                 .topics(new ArrayList<>(topics.values()));
     }

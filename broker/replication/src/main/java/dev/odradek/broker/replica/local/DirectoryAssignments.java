@@ -4,6 +4,7 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.retry.ExponentialBackoff;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.AssignReplicasToDirsRequest;
 import dev.odradek.wire.message.AssignReplicasToDirsResponse;
@@ -39,22 +40,19 @@ public final class DirectoryAssignments {
     private final BiConsumer<AssignReplicasToDirsRequest, Consumer<AssignReplicasToDirsResponse>>
             controller;
     private final LongSupplier brokerEpoch;
-    private final Map<Replica, Uuid> pending = new LinkedHashMap<>();
+    private final Map<PartitionId, Uuid> pending = new LinkedHashMap<>();
     // The callbacks of the pending assignments. Sets, because some callers repeat an assignment
     // until it is acknowledged.
-    private final Map<Replica, Set<Runnable>> listeners = new HashMap<>();
+    private final Map<PartitionId, Set<Runnable>> listeners = new HashMap<>();
     // The pending assignments that must be sent a second time after the controller has responded.
     // See [#restore].
-    private final Set<Replica> repeated = new HashSet<>();
+    private final Set<PartitionId> repeated = new HashSet<>();
     private final ExponentialBackoff backoff = new ExponentialBackoff(RETRY_MS, RETRY_MS_MAX);
     // Used to log a repeated error only once.
     private ErrorCode lastError = ErrorCode.NONE;
     private boolean isInFlight;
     private volatile int pendingCount;
     private volatile boolean isSupported = true;
-
-    /// A replica of this broker.
-    private record Replica(Uuid topicId, int partition) {}
 
     /// @param controller sends a request; the response may arrive on any thread
     public DirectoryAssignments(
@@ -82,7 +80,7 @@ public final class DirectoryAssignments {
     /// @param done runs on the queue once the controller has accepted or permanently rejected the
     ///   replica's latest assignment
     public void assign(Uuid topicId, int partition, Uuid directory, Runnable done) {
-        submit(new Replica(topicId, partition), directory, false, done);
+        submit(new PartitionId(topicId, partition), directory, false, done);
     }
 
     /// Like [#assign], for a replica that may be assigned to a lost or replaced directory. The
@@ -90,10 +88,10 @@ public final class DirectoryAssignments {
     /// that restores its directory. Without the second request, a partition with no other in-sync
     /// replica would stay without a leader.
     public void restore(Uuid topicId, int partition, Uuid directory) {
-        submit(new Replica(topicId, partition), directory, true, () -> {});
+        submit(new PartitionId(topicId, partition), directory, true, () -> {});
     }
 
-    private void submit(Replica replica, Uuid directory, boolean isRepeated, Runnable done) {
+    private void submit(PartitionId replica, Uuid directory, boolean isRepeated, Runnable done) {
         queue.execute(() -> {
             if (isRepeated) {
                 repeated.add(replica);
@@ -122,8 +120,8 @@ public final class DirectoryAssignments {
             retryAfter(UNREGISTERED_BACKOFF_MS);
             return;
         }
-        Map<Replica, Uuid> sent = new LinkedHashMap<>();
-        for (Map.Entry<Replica, Uuid> entry : pending.entrySet()) {
+        Map<PartitionId, Uuid> sent = new LinkedHashMap<>();
+        for (Map.Entry<PartitionId, Uuid> entry : pending.entrySet()) {
             if (sent.size() == ASSIGNMENTS_MAX) {
                 break;
             }
@@ -137,7 +135,7 @@ public final class DirectoryAssignments {
         }
     }
 
-    private AssignReplicasToDirsRequest request(Map<Replica, Uuid> assignments) {
+    private AssignReplicasToDirsRequest request(Map<PartitionId, Uuid> assignments) {
         var request =
                 new AssignReplicasToDirsRequest()
                         .brokerId(brokerId)
@@ -175,7 +173,7 @@ public final class DirectoryAssignments {
                 });
     }
 
-    private void onResponse(Map<Replica, Uuid> sent, AssignReplicasToDirsResponse response) {
+    private void onResponse(Map<PartitionId, Uuid> sent, AssignReplicasToDirsResponse response) {
         ErrorCode error = ErrorCode.of(response.errorCode());
         if (error != ErrorCode.NONE && error != ErrorCode.UNSUPPORTED_VERSION) {
             if (error != lastError) {
@@ -197,7 +195,7 @@ public final class DirectoryAssignments {
         complete(sent);
     }
 
-    private void complete(Map<Replica, Uuid> sent) {
+    private void complete(Map<PartitionId, Uuid> sent) {
         isInFlight = false;
         sent.forEach((replica, directory) -> {
             if (directory.equals(pending.get(replica)) && !repeated.remove(replica)) {

@@ -11,6 +11,7 @@ import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.ReplicaIds;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.Apis;
@@ -28,8 +29,6 @@ import java.util.Set;
 /// partition's log directory. It may continue in remote storage ([DelayedListOffsets]).
 public final class ListOffsetsHandler
         implements RequestHandler<ListOffsetsRequest, ListOffsetsResponse> {
-    /// The replica ID of a tool that compares replicas, and may therefore query followers.
-    private static final int DEBUGGING_CONSUMER = -2;
 
     private static final int FIRST_VERSION_NOT_AVAILABLE = 5;
 
@@ -127,7 +126,8 @@ public final class ListOffsetsHandler
             DelayedListOffsets delayed) {
         ErrorCode replicaError =
                 partition.checkReplica(
-                        requested.currentLeaderEpoch(), request.replicaId() == DEBUGGING_CONSUMER);
+                        requested.currentLeaderEpoch(),
+                        request.replicaId() == ReplicaIds.DEBUGGING_CONSUMER);
         if (replicaError != ErrorCode.NONE) {
             result.errorCode(replicaError.code());
         } else if (OffsetQuery.isSearch(requested.timestamp())) {

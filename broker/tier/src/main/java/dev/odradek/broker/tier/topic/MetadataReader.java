@@ -5,6 +5,7 @@ import dev.odradek.broker.tier.topic.Brokers.Lane;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.InternalTopics;
+import dev.odradek.wire.ReplicaIds;
 import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.codec.UnsupportedVersionException;
@@ -164,7 +165,9 @@ final class MetadataReader {
                                 .currentLeaderEpoch(leader.epoch())
                                 .timestamp(timestamp));
         var request =
-                new ListOffsetsRequest().replicaId(-1).topics(new ArrayList<>(List.of(topic)));
+                new ListOffsetsRequest()
+                        .replicaId(ReplicaIds.CONSUMER)
+                        .topics(new ArrayList<>(List.of(topic)));
         send(
                 leader.brokerId(),
                 Apis.LIST_OFFSETS,
