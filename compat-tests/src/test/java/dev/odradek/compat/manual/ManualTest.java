@@ -77,11 +77,13 @@ class ManualTest {
     }
 
     @Test
-    void readmeLinksToEveryPage() throws IOException {
-        String readme = read(ROOT.resolve("README.md"));
+    void indexLinksToEveryPage() throws IOException {
+        Path index = DOCS.resolve("README.md");
+        String links = read(index);
 
         assertThat(files(DOCS, ".md"))
-                .filteredOn(page -> !readme.contains("(" + ROOT.relativize(page)))
+                .filteredOn(page -> !page.equals(index))
+                .filteredOn(page -> !links.contains("(" + DOCS.relativize(page)))
                 .isEmpty();
     }
 
