@@ -32,8 +32,6 @@ import org.slf4j.LoggerFactory;
 ///
 /// Thread-safe. Submitted tasks run on the pool.
 public final class ColdReads implements AutoCloseable {
-    /// A directory whose reads make no progress for this long counts as stalled.
-    static final long STALLED_MS = 1000;
 
     /// The number of read queues ([Lane]) in addition to one per log directory: one for the
     /// metadata log, and one for partitions that were removed during a fetch.
@@ -110,8 +108,8 @@ public final class ColdReads implements AutoCloseable {
         return busyLanes.get() == 0;
     }
 
-    /// Whether the log directory of a partition has reads in flight, and none has completed for a
-    /// second.
+    /// Whether the log directory of a partition has reads in flight, and none has completed for
+    /// [DiskThresholds#NO_PROGRESS_MS].
     public boolean isStalled(Path partition) {
         Lane lane = isIdle() ? null : lanes.get(logDirectory(partition));
         return lane != null && lane.isStalled();
@@ -209,7 +207,7 @@ public final class ColdReads implements AutoCloseable {
         private volatile long progressMs;
 
         boolean isStalled() {
-            return running > 0 && clock.monotonicMs() - progressMs > STALLED_MS;
+            return running > 0 && clock.monotonicMs() - progressMs > DiskThresholds.NO_PROGRESS_MS;
         }
 
         synchronized boolean add(Runnable task) {

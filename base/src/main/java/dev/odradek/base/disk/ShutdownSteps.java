@@ -13,8 +13,6 @@ import org.slf4j.LoggerFactory;
 ///
 /// Not thread-safe.
 public final class ShutdownSteps implements AutoCloseable {
-    /// How long a directory must have been stalled before a shutdown continues without it.
-    public static final long STALL_TIMEOUT_MS = 10_000;
 
     private static final Logger log = LoggerFactory.getLogger(ShutdownSteps.class);
     private static final long CHECK_MS = 500;
@@ -45,7 +43,8 @@ public final class ShutdownSteps implements AutoCloseable {
     }
 
     private static boolean hasStallTimedOut(Collection<DiskActivity> directories) {
-        return directories.stream().anyMatch(each -> each.stalledMs() >= STALL_TIMEOUT_MS);
+        return directories.stream()
+                .anyMatch(each -> each.stalledMs() >= DiskThresholds.SHUTDOWN_WAIT_MS);
     }
 
     @Override

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Detects that a directory is stalled: a call has made no progress for [#STALL_MS].
+/// Detects that a directory is stalled: a call has made no progress for [DiskThresholds#STALL_MS].
 ///
 /// Time is counted in samples and not read from a clock, so a pause of the process (by the garbage
 /// collector or the virtual machine, for example) counts as only one sample. No samples are taken
@@ -21,14 +21,8 @@ import org.slf4j.LoggerFactory;
 /// counts a completed probe as progress.
 @OwnedBy("its queue")
 public final class StallWatchdog {
-    /// Time without progress after which a directory is stalled.
-    public static final long STALL_MS = 3_000;
 
     static final long SAMPLE_MS = 500;
-
-    /// A flush, deletion or close that takes this long counts as stalled, even if the directory
-    /// responds to probes.
-    static final long LARGE_CALL_MS_MAX = 10 * 60_000;
 
     private static final Logger log = LoggerFactory.getLogger(StallWatchdog.class);
     private static final long PROBE_AFTER_MS = 1_000;
@@ -82,7 +76,8 @@ public final class StallWatchdog {
         for (DiskActivity.Call call : calls) {
             long blockedMs = (call.samples++ - call.samplesAtProgress) * SAMPLE_MS;
             needsProbe |= blockedMs >= PROBE_AFTER_MS && mayBeLarge(call);
-            if (blockedMs >= (longest == null ? STALL_MS : longest.durationMs() + 1)) {
+            if (blockedMs
+                    >= (longest == null ? DiskThresholds.STALL_MS : longest.durationMs() + 1)) {
                 longest = new Stall(call.operation, call.file, blockedMs);
             }
         }
@@ -104,7 +99,8 @@ public final class StallWatchdog {
     }
 
     private static boolean mayBeLarge(DiskActivity.Call call) {
-        return call.operation.mayBeLarge() && call.samples * SAMPLE_MS < LARGE_CALL_MS_MAX;
+        return call.operation.mayBeLarge()
+                && call.samples * SAMPLE_MS < DiskThresholds.LARGE_CALL_MS_MAX;
     }
 
     /// Runs on the `prober` pool.

@@ -19,15 +19,13 @@ import org.slf4j.LoggerFactory;
 ///
 /// The queue is limited in bytes, so that a stalled directory cannot use up the request memory that
 /// other directories need. Writes above the limit wait as long as the queue makes progress. They
-/// are rejected when the queue has stalled for a second or its oldest write has waited for five
-/// seconds.
+/// are rejected when the queue exceeds [DiskThresholds#NO_PROGRESS_MS] or
+/// [DiskThresholds#BACKLOG_MS].
 ///
 /// Writes are not ordered, so a caller must submit its next write to a log only after the previous
 /// one has completed. Thread-safe and lock-free, because all event loops use the queue
 /// concurrently.
 public final class WriteLane {
-    static final long STALL_MS = 1000;
-    static final long BACKLOG_MS = 5000;
 
     private static final RateLimitedLog failures =
             RateLimitedLog.forFailures(LoggerFactory.getLogger(WriteLane.class));
@@ -129,7 +127,8 @@ public final class WriteLane {
         long nowMs = clock.monotonicMs();
         Submission first = queued.peek();
         return first != null
-                && (nowMs - lastProgressMs >= STALL_MS || nowMs - first.queuedAtMs >= BACKLOG_MS);
+                && (nowMs - lastProgressMs >= DiskThresholds.NO_PROGRESS_MS
+                        || nowMs - first.queuedAtMs >= DiskThresholds.BACKLOG_MS);
     }
 
     /// @return false if a worker has already taken the write
@@ -221,7 +220,7 @@ public final class WriteLane {
             }
             notifyDelayed();
             if (admission == Admission.ABOVE_LIMIT) {
-                loop.schedule(STALL_MS, this::recheckOverload);
+                loop.schedule(DiskThresholds.NO_PROGRESS_MS, this::recheckOverload);
             }
             try {
                 if (!workers.tryExecute(WriteLane.this::runFirst)) {
@@ -242,7 +241,7 @@ public final class WriteLane {
             if (isOverloaded()) {
                 rejectIfQueued();
             } else if (isQueued) {
-                loop.schedule(STALL_MS, this::recheckOverload);
+                loop.schedule(DiskThresholds.NO_PROGRESS_MS, this::recheckOverload);
             }
         }
 

@@ -15,9 +15,9 @@ final class WritePace {
     static final long SLOW_FOR_MS = 1000;
     static final int LATE_IN_A_ROW = 3;
 
-    /// A write is late if it takes longer than a millisecond plus the time to write its bytes at
-    /// 250 MB/s.
-    private static final long LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    /// A write is late if it takes longer than this plus the time to write its bytes at 250 MB/s.
+    private static final long LATE_NANOS =
+            TimeUnit.MILLISECONDS.toNanos(DiskThresholds.LATE_WRITE_MS);
 
     private static final long NANOS_PER_BYTE = 4;
 

@@ -139,13 +139,13 @@ class ColdReadsTest {
         coldReads.execute(PARTITION, () -> {});
         assertThat(coldReads.isStalled(PARTITION)).isFalse();
 
-        nowMs += ColdReads.STALLED_MS + 1;
+        nowMs += DiskThresholds.NO_PROGRESS_MS + 1;
         coldReads.execute(PARTITION, () -> {});
         assertThat(coldReads.isStalled(PARTITION)).isTrue();
         assertThat(coldReads.isStalled(OTHER_PARTITION)).isFalse();
 
         runAll();
-        nowMs += ColdReads.STALLED_MS + 1;
+        nowMs += DiskThresholds.NO_PROGRESS_MS + 1;
         assertThat(coldReads.isStalled(PARTITION)).isFalse();
         assertThat(coldReads.isIdle()).isTrue();
     }

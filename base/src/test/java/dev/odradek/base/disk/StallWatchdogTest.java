@@ -1,8 +1,8 @@
 package dev.odradek.base.disk;
 
-import static dev.odradek.base.disk.StallWatchdog.LARGE_CALL_MS_MAX;
+import static dev.odradek.base.disk.DiskThresholds.LARGE_CALL_MS_MAX;
+import static dev.odradek.base.disk.DiskThresholds.STALL_MS;
 import static dev.odradek.base.disk.StallWatchdog.SAMPLE_MS;
-import static dev.odradek.base.disk.StallWatchdog.STALL_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.task.ScheduledTask;

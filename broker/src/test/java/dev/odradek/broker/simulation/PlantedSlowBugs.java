@@ -51,7 +51,7 @@ final class PlantedSlowBugs {
                                     "the metadata thread waits without a limit until a log is created")
                             .plantedBy(
                                     replaceCall(
-                                            "log.node.TimedWorker",
+                                            "base.disk.TimedWorker",
                                             "run",
                                             "runAndWait",
                                             REPLACEMENTS + "waitWithoutLimit"))

@@ -1,6 +1,7 @@
 package dev.odradek.log.node;
 
 import dev.odradek.base.disk.Disk;
+import dev.odradek.base.disk.TimedWorker;
 import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.task.Tasks;
 import dev.odradek.base.time.Clock;

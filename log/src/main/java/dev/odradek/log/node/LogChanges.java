@@ -2,6 +2,7 @@ package dev.odradek.log.node;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.odradek.base.disk.TimedWorker;
 import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.Tasks;
 import dev.odradek.log.LogConfig;

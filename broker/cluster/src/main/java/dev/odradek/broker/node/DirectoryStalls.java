@@ -3,6 +3,7 @@ package dev.odradek.broker.node;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskActivity;
+import dev.odradek.base.disk.DiskThresholds;
 import dev.odradek.base.disk.ShutdownSteps;
 import dev.odradek.base.disk.Stall;
 import dev.odradek.base.disk.StallWatchdog;
@@ -71,7 +72,8 @@ public final class DirectoryStalls {
 
     /// Returns how long a directory must be stalled before other replicas take over.
     public static long timeoutMs(BrokerConfig config) {
-        return Math.max(StallWatchdog.STALL_MS, config.get(LogSettings.LOG_DIR_FAILURE_TIMEOUT_MS));
+        return Math.max(
+                DiskThresholds.STALL_MS, config.get(LogSettings.LOG_DIR_FAILURE_TIMEOUT_MS));
     }
 
     public void start() {
@@ -108,7 +110,7 @@ public final class DirectoryStalls {
     public CompletableFuture<Void> unlessMetadataStalls(CompletableFuture<Void> step) {
         CompletableFuture<Void> bounded = step.copy();
         subscribe(_ -> {
-            if (metadata.stalledMs() >= ShutdownSteps.STALL_TIMEOUT_MS && bounded.complete(null)) {
+            if (metadata.stalledMs() >= DiskThresholds.SHUTDOWN_WAIT_MS && bounded.complete(null)) {
                 log.warn(
                         "Skipping controlled shutdown because the metadata directory {} is"
                                 + " stalled",

@@ -2,6 +2,7 @@ package dev.odradek.broker.fetch;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.disk.ColdReads;
+import dev.odradek.base.disk.DiskThresholds;
 import dev.odradek.base.disk.ResidentReads;
 import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.base.task.TaskQueue;
@@ -47,9 +48,6 @@ import org.jspecify.annotations.Nullable;
 /// loop, once.
 @OwnedBy("the event loop of its connection; missingBytes is shared")
 final class FetchInProgress implements PartitionListener {
-    /// How long a fetch waits for a slow disk before it continues with its other partitions. Half
-    /// of the clients' default `fetch.max.wait.ms`.
-    static final long DISK_WAIT_MS = 250;
 
     private final FetchContext context;
     private final FetchParams params;
@@ -79,7 +77,7 @@ final class FetchInProgress implements PartitionListener {
     private @Nullable ScheduledTask diskTimer;
     private @Nullable ScheduledTask paceTimer;
     private @Nullable RemoteWaits remoteWaits;
-    // Log directories in which a read of this fetch has taken longer than DISK_WAIT_MS. Also read
+    // Log directories in which a read of this fetch has taken longer than FETCH_WAIT_MS. Also read
     // by worker threads.
     private volatile Set<Path> overdue = Set.of();
 
@@ -173,7 +171,7 @@ final class FetchInProgress implements PartitionListener {
         }
         isReadOffloaded = true;
         coldPass = pass;
-        diskTimer = loop.schedule(DISK_WAIT_MS, () -> onDiskTimeout(pass));
+        diskTimer = loop.schedule(DiskThresholds.FETCH_WAIT_MS, () -> onDiskTimeout(pass));
         return true;
     }
 

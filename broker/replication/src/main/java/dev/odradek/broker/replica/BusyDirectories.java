@@ -1,6 +1,7 @@
 package dev.odradek.broker.replica;
 
 import dev.odradek.base.check.OwnedBy;
+import dev.odradek.base.disk.DiskThresholds;
 import dev.odradek.base.disk.WriteLane;
 import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.base.task.TaskQueue;
@@ -15,12 +16,12 @@ import org.jspecify.annotations.Nullable;
 /// fetcher must not report a partition's new fetch offset to the leader until these have finished.
 ///
 /// The next fetch normally waits for them, so the fetch session does not change while the disks are
-/// healthy. A directory that takes longer than [#LATE_AFTER_MS] is considered late. All its
-/// partitions are then excluded from fetches until it is done, and the other directories continue.
-/// A stalled directory therefore keeps in memory only the responses that were already in flight.
+/// healthy. A directory that takes longer than [DiskThresholds#FOLLOWER_WAIT_MS] is considered
+/// late. All its partitions are then excluded from fetches until it is done, and the other
+/// directories continue. A stalled directory therefore keeps in memory only the responses that were
+/// already in flight.
 @OwnedBy("the fetcher's event loop")
 final class BusyDirectories {
-    static final int LATE_AFTER_MS = 10;
 
     private final TaskQueue loop;
     private final Fetcher fetcher;
@@ -114,7 +115,7 @@ final class BusyDirectories {
         /// not finish immediately, so the fast path needs no timer.
         void delayed() {
             if (lateTimer == null) {
-                lateTimer = loop.schedule(LATE_AFTER_MS, this::onLate);
+                lateTimer = loop.schedule(DiskThresholds.FOLLOWER_WAIT_MS, this::onLate);
             }
         }
 

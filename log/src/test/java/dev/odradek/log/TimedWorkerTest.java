@@ -1,8 +1,10 @@
-package dev.odradek.log.node;
+package dev.odradek.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.disk.Disk;
+import dev.odradek.base.disk.DiskThresholds;
+import dev.odradek.base.disk.TimedWorker;
 import dev.odradek.sim.MetadataOrder;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimMachine;
@@ -69,13 +71,14 @@ class TimedWorkerTest {
     @Test
     void slowTasksShareOneTimeout() {
         runTasks(150);
-        assertThat(waitedMs).isBetween(TimedWorker.WAIT_MS, 2 * TimedWorker.WAIT_MS);
+        assertThat(waitedMs)
+                .isBetween(DiskThresholds.CALLER_WAIT_MS, 2 * DiskThresholds.CALLER_WAIT_MS);
     }
 
     @Test
     void waitsForAnyNumberOfFastTasks() {
         runTasks(10);
         assertThat(awaited).isEqualTo(TASKS);
-        assertThat(waitedMs).isGreaterThan(TimedWorker.WAIT_MS);
+        assertThat(waitedMs).isGreaterThan(DiskThresholds.CALLER_WAIT_MS);
     }
 }

@@ -1,4 +1,4 @@
-package dev.odradek.log.node;
+package dev.odradek.base.disk;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.odradek.base.task.QueueClosedException;
@@ -7,12 +7,11 @@ import dev.odradek.base.time.Clock;
 import java.util.function.BooleanSupplier;
 
 /// A single thread for the disk calls of callers that must not block for long, such as the metadata
-/// thread. A caller waits at most [#WAIT_MS] for its task, or for a series of slow ones, and not at
-/// all if an earlier task is overdue. Tasks run in order.
+/// thread. A caller waits at most [DiskThresholds#CALLER_WAIT_MS] for its task, or for a series of
+/// slow ones, and not at all if an earlier task is overdue. Tasks run in order.
 ///
 /// Thread-safe.
-final class TimedWorker {
-    static final long WAIT_MS = 500;
+public final class TimedWorker {
 
     /// Faster tasks do not add up, so that a healthy disk creates any number of logs at once.
     private static final long SLOW_MS = 50;
@@ -36,25 +35,25 @@ final class TimedWorker {
 
     /// @param thread a single-threaded pool
     /// @param isStalled whether the tasks are known to block
-    TimedWorker(Clock clock, WorkerPool thread, BooleanSupplier isStalled) {
+    public TimedWorker(Clock clock, WorkerPool thread, BooleanSupplier isStalled) {
         this.clock = clock;
         this.thread = thread;
         this.isStalled = isStalled;
     }
 
     /// Whether a new task would have to wait.
-    synchronized boolean isBlocked() {
+    public synchronized boolean isBlocked() {
         return overdue || isStalled.getAsBoolean();
     }
 
-    boolean isStalled() {
+    public boolean isStalled() {
         return isStalled.getAsBoolean();
     }
 
     /// Runs a task, and waits for it unless the worker [#isBlocked].
     ///
     /// @return whether the task has finished; if not, it runs later unless the worker is closed
-    boolean run(Runnable task) {
+    public boolean run(Runnable task) {
         if (isBlocked()) {
             submit(task);
             return false;
@@ -76,10 +75,10 @@ final class TimedWorker {
     }
 
     private synchronized long timeoutMs(long nowMs) {
-        if (nowMs - seriesEndMs >= WAIT_MS) {
+        if (nowMs - seriesEndMs >= DiskThresholds.CALLER_WAIT_MS) {
             seriesMs = 0;
         }
-        return Math.max(SLOW_MS, WAIT_MS - seriesMs);
+        return Math.max(SLOW_MS, DiskThresholds.CALLER_WAIT_MS - seriesMs);
     }
 
     private synchronized void onWaited(long startMs, long endMs) {
@@ -90,7 +89,7 @@ final class TimedWorker {
     }
 
     /// Runs a task asynchronously, unless the worker is closed.
-    void submit(Runnable task) {
+    public void submit(Runnable task) {
         if (!thread.tryExecute(counted(task))) {
             onFinished();
         }
@@ -114,7 +113,7 @@ final class TimedWorker {
     }
 
     /// Waits for all tasks to finish.
-    void close() {
+    public void close() {
         thread.close();
     }
 }
