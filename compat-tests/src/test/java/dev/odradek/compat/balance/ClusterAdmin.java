@@ -3,6 +3,7 @@ package dev.odradek.compat.balance;
 import static java.util.stream.Collectors.toMap;
 
 import dev.odradek.compat.harness.Await;
+import dev.odradek.compat.harness.Clients;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -48,7 +49,7 @@ final class ClusterAdmin implements AutoCloseable {
     }
 
     ClusterAdmin(String bootstrap) {
-        admin = Admin.create(Map.of("bootstrap.servers", bootstrap));
+        admin = Clients.of(bootstrap).admin();
     }
 
     /// Creates a topic whose partitions take turns over the given replica lists.

@@ -3,6 +3,7 @@ package dev.odradek.compat.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Certificates;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.Home;
 import dev.odradek.compat.harness.KafkaRelease;
@@ -200,7 +201,7 @@ class LiveCheckIT {
 
     private static void createTopic(String bootstrap, String name, int replicas)
             throws ExecutionException, InterruptedException {
-        try (Admin admin = Admin.create(Map.<String, Object>of("bootstrap.servers", bootstrap))) {
+        try (Admin admin = Clients.of(bootstrap).admin()) {
             admin.createTopics(List.of(new NewTopic(name, 1, (short) replicas))).all().get();
         }
     }

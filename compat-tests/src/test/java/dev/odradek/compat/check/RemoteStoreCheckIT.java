@@ -3,6 +3,7 @@ package dev.odradek.compat.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Await;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.NumberedTopic;
 import dev.odradek.compat.store.S3Proxy;
@@ -41,7 +42,7 @@ class RemoteStoreCheckIT {
 
     private static void tierRecords(Node node, S3Proxy store) throws Exception {
         S3Proxy.withoutInstanceMetadata(node).format(Node.Kind.ODRADEK).start(Node.Kind.ODRADEK);
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
+        try (Admin admin = Clients.of(node.bootstrap()).admin()) {
             var configs = Map.of("remote.storage.enable", "true", "segment.ms", "1");
             admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1).configs(configs)))
                     .all()

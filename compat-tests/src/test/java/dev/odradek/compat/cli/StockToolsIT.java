@@ -4,6 +4,7 @@ import static org.apache.kafka.clients.consumer.CloseOptions.GroupMembershipOper
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Transcript;
 import dev.odradek.compat.hostile.ProduceFrames;
@@ -23,15 +24,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serdes;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.kstream.Materialized;
@@ -114,10 +112,7 @@ class StockToolsIT {
 
     private static KafkaProducer<String, String> beginTransaction(Node node, String id)
             throws ExecutionException, InterruptedException {
-        Map<String, Object> settings =
-                Map.of("bootstrap.servers", node.bootstrap(), "transactional.id", id);
-        var text = new StringSerializer();
-        var producer = new KafkaProducer<>(settings, text, text);
+        var producer = Clients.of(node.bootstrap()).with("transactional.id", id).textProducer();
         producer.initTransactions();
         producer.beginTransaction();
         producer.send(new ProducerRecord<>("orders", id)).get();
@@ -148,24 +143,15 @@ class StockToolsIT {
     }
 
     private static KafkaConsumer<String, String> reader(Node node, String name) {
-        Map<String, Object> settings =
-                Map.of(
-                        "bootstrap.servers",
-                        node.bootstrap(),
-                        "group.id",
-                        "readers",
-                        "group.protocol",
-                        "consumer",
-                        "group.remote.assignor",
-                        "range",
-                        "group.instance.id",
-                        name,
-                        "client.id",
-                        name,
-                        "enable.auto.commit",
-                        "false");
-        var text = new StringDeserializer();
-        var consumer = new KafkaConsumer<>(settings, text, text);
+        var consumer =
+                Clients.of(node.bootstrap())
+                        .with("group.id", "readers")
+                        .with("group.protocol", "consumer")
+                        .with("group.remote.assignor", "range")
+                        .with("group.instance.id", name)
+                        .with("client.id", name)
+                        .with("enable.auto.commit", "false")
+                        .textConsumer();
         consumer.subscribe(List.of("lines"));
         return consumer;
     }
@@ -203,13 +189,11 @@ class StockToolsIT {
                     writer.send(new ProducerRecord<>("jobs", partition, "", "job")).get();
                 }
             }
-            var text = new StringDeserializer();
-            Map<String, Object> settings =
-                    Map.of(
-                            "bootstrap.servers", node.bootstrap(),
-                            "group.id", "workers",
-                            "client.id", "worker");
-            try (var worker = new KafkaShareConsumer<>(settings, text, text)) {
+            var clients =
+                    Clients.of(node.bootstrap())
+                            .with("group.id", "workers")
+                            .with("client.id", "worker");
+            try (var worker = clients.textShareConsumer()) {
                 worker.subscribe(List.of("jobs"));
                 int worked = 0;
                 long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
@@ -262,8 +246,7 @@ class StockToolsIT {
     }
 
     private static KafkaProducer<String, String> writer(Node node) {
-        var text = new StringSerializer();
-        return new KafkaProducer<>(Map.of("bootstrap.servers", node.bootstrap()), text, text);
+        return Clients.of(node.bootstrap()).textProducer();
     }
 
     private static KafkaStreams counter(Node node) {

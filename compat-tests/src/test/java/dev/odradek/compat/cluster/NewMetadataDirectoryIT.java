@@ -2,6 +2,7 @@ package dev.odradek.compat.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.Member;
 import dev.odradek.compat.harness.MetadataLog;
@@ -43,7 +44,7 @@ class NewMetadataDirectoryIT {
     private static void writeTenMegabytesOfMetadata(Cluster cluster, String topic)
             throws ExecutionException, InterruptedException {
         var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
+        try (Admin admin = Clients.of(cluster.bootstrap()).admin()) {
             for (int i = 0; i < 340; i++) {
                 var entry =
                         new ConfigEntry(

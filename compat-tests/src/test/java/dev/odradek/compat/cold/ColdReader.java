@@ -1,15 +1,14 @@
 package dev.odradek.compat.cold;
 
 import dev.odradek.compat.harness.Child;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Home;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /// A stock consumer that reads a whole partition as fast as it can. It runs in a separate process
 /// with low priority, so that it yields when processors are scarce.
@@ -41,11 +40,7 @@ public final class ColdReader {
     /// @param arguments the bootstrap server and the topic
     public static void main(String[] arguments) {
         var partition = new TopicPartition(arguments[1], 0);
-        try (var consumer =
-                new KafkaConsumer<>(
-                        Map.of("bootstrap.servers", arguments[0], "check.crcs", "false"),
-                        new ByteArrayDeserializer(),
-                        new ByteArrayDeserializer())) {
+        try (var consumer = Clients.of(arguments[0]).with("check.crcs", "false").consumer()) {
             consumer.assign(List.of(partition));
             consumer.seekToEnd(List.of(partition));
             long end = consumer.position(partition);

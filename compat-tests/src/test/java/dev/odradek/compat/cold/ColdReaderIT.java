@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.abuse.Latencies;
 import dev.odradek.compat.harness.Child;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.PageCache;
 import dev.odradek.compat.harness.Vitals;
@@ -20,9 +21,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -139,7 +138,7 @@ class ColdReaderIT {
     /// Creates and fills the topic `backlog`, then stops the node.
     private static void fill(Node node, Node.Kind kind) {
         node.format(kind).start(kind);
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
+        try (Admin admin = Clients.of(node.bootstrap()).admin()) {
             admin.createTopics(
                             List.of(
                                     new NewTopic("backlog", 1, (short) 1),
@@ -152,15 +151,12 @@ class ColdReaderIT {
         var value = new byte[16 * 1024];
         new Random(2).nextBytes(value);
         try (var producer =
-                new KafkaProducer<>(
-                        Map.of(
-                                "bootstrap.servers", node.bootstrap(),
-                                "acks", "1",
-                                "batch.size", "262144",
-                                "linger.ms", "5",
-                                "delivery.timeout.ms", "300000"),
-                        new ByteArraySerializer(),
-                        new ByteArraySerializer())) {
+                Clients.of(node.bootstrap())
+                        .with("acks", "1")
+                        .with("batch.size", "262144")
+                        .with("linger.ms", "5")
+                        .with("delivery.timeout.ms", "300000")
+                        .producer()) {
             for (long i = 0; i < BACKLOG_MIB * MIB / value.length; i++) {
                 var _ = producer.send(new ProducerRecord<>("backlog", value));
             }

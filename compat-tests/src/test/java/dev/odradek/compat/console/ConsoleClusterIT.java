@@ -3,6 +3,7 @@ package dev.odradek.compat.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Browser;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.Node.Kind;
 import dev.odradek.compat.harness.Ports;
@@ -19,11 +20,8 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.CloseOptions;
 import org.apache.kafka.streams.KafkaStreams;
@@ -52,7 +50,7 @@ class ConsoleClusterIT {
                         "console-cluster", Shape.combined(3), this::settings, port -> port)) {
             cluster.of(Kind.ODRADEK).format().start();
             String address;
-            try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
+            try (Admin admin = Clients.of(cluster.bootstrap()).admin()) {
                 fill(admin, cluster.bootstrap());
                 // Pick a node that sees changes later than the active controller and has no replica
                 // of `heavy`.
@@ -105,17 +103,12 @@ class ConsoleClusterIT {
                         new NewTopic("heavy", Map.of(0, List.of(3)))
                                 .configs(Map.of("leader.replication.throttled.replicas", "*")));
         admin.createTopics(topics).all().get();
-        var bytes = new ByteArraySerializer();
         // All jobs are in one batch, so that a single poll returns them.
-        Map<String, Object> settings =
-                Map.of(
-                        "bootstrap.servers",
-                        bootstrap,
-                        "linger.ms",
-                        60_000,
-                        "max.in.flight.requests.per.connection",
-                        1);
-        try (var producer = new KafkaProducer<>(settings, bytes, bytes)) {
+        var clients =
+                Clients.of(bootstrap)
+                        .with("linger.ms", 60_000)
+                        .with("max.in.flight.requests.per.connection", 1);
+        try (var producer = clients.producer()) {
             for (int i = 0; i < HEAVY_RECORDS; i++) {
                 var _ = producer.send(new ProducerRecord<>("heavy", new byte[HEAVY_RECORD_BYTES]));
             }
@@ -149,14 +142,11 @@ class ConsoleClusterIT {
     }
 
     private static KafkaShareConsumer<byte[], byte[]> worker(String bootstrap) {
-        var bytes = new ByteArrayDeserializer();
-        Map<String, Object> settings =
-                Map.of(
-                        "bootstrap.servers", bootstrap,
-                        "group.id", "workers",
-                        "client.id", "worker",
-                        "share.acknowledgement.mode", "explicit");
-        return new KafkaShareConsumer<>(settings, bytes, bytes);
+        return Clients.of(bootstrap)
+                .with("group.id", "workers")
+                .with("client.id", "worker")
+                .with("share.acknowledgement.mode", "explicit")
+                .shareConsumer();
     }
 
     /// Releases five jobs in the middle, so that the lag is less than the distance from the start

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Node.Kind;
 import dev.odradek.compat.harness.Ports;
@@ -15,9 +16,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.Map;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 
 /// Tests that a node which its script has started finds the libraries for Avro and Protobuf.
@@ -50,11 +49,7 @@ class ConsoleDecodingIT {
         try (Node node = Node.create("console-decoding", settings);
                 var client = HttpClient.newHttpClient()) {
             node.format(Kind.ODRADEK).start(Kind.ODRADEK);
-            try (var producer =
-                    new KafkaProducer<>(
-                            Map.<String, Object>of("bootstrap.servers", node.bootstrap()),
-                            new StringSerializer(),
-                            new StringSerializer())) {
+            try (var producer = Clients.of(node.bootstrap()).textProducer()) {
                 producer.send(new ProducerRecord<>("t", "\0\0\0\0\1\0", "\0\0\0\0\2\0\b\7")).get();
             }
             var uri = URI.create("http://127.0.0.1:" + port + "/console/api/records?topic=t");

@@ -1,6 +1,7 @@
 package dev.odradek.compat.console;
 
 import dev.odradek.compat.harness.Browser;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.ConsoleStub;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Node.Kind;
@@ -16,11 +17,9 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -63,12 +62,9 @@ class ConsoleIT {
         var settings = Map.of("odradek.http.port", Integer.toString(port));
         try (Node node = Node.create("console", settings)) {
             node.format(Kind.ODRADEK).start(Kind.ODRADEK);
-            fill(Map.of("bootstrap.servers", node.bootstrap()));
+            fill(Clients.of(node.bootstrap()));
 
-            Map<String, Object> pusher =
-                    Map.of("bootstrap.servers", node.bootstrap(), "client.id", "pusher");
-            var bytes = new ByteArraySerializer();
-            try (var _ = new KafkaProducer<>(pusher, bytes, bytes)) {
+            try (var _ = Clients.of(node.bootstrap()).with("client.id", "pusher").producer()) {
                 Browser.run("actions", address);
             }
             Browser.run("text", address);
@@ -114,12 +110,10 @@ class ConsoleIT {
     }
 
     /// Creates the data that `console/pages.mjs` expects.
-    private static void fill(Map<String, Object> access) throws Exception {
+    private static void fill(Clients clients) throws Exception {
         byte[] markup = MARKUP.getBytes(StandardCharsets.UTF_8);
-        try (Admin admin = Admin.create(access);
-                var producer =
-                        new KafkaProducer<>(
-                                access, new ByteArraySerializer(), new ByteArraySerializer())) {
+        try (Admin admin = clients.admin();
+                var producer = clients.producer()) {
             var topics =
                     List.of(
                             new NewTopic("orders", 3, (short) 1),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Browser;
 import dev.odradek.compat.harness.Certificates;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Home;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Node.Kind;
@@ -96,10 +97,11 @@ class ConsoleLoginIT {
         settings.put("odradek.http.console.delegation.tokens", "true");
         settings.put("delegation.token.secret.key", "cluster-secret");
         try (Node node = start("console-delegation")) {
-            var client = new HashMap<String, Object>(certificates.settings("alice"));
-            client.put("bootstrap.servers", node.bootstrap("CLIENTS"));
-            client.put("security.protocol", "SSL");
-            try (Admin admin = Admin.create(client)) {
+            var clients =
+                    Clients.of(node.bootstrap("CLIENTS"))
+                            .with(certificates.settings("alice"))
+                            .with("security.protocol", "SSL");
+            try (Admin admin = clients.admin()) {
                 DelegationToken token = admin.createDelegationToken().delegationToken().get();
                 browse(
                         "delegation",

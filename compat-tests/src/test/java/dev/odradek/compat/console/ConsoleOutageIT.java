@@ -3,6 +3,7 @@ package dev.odradek.compat.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Browser;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.NumberedTopic;
@@ -18,7 +19,6 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -35,7 +35,7 @@ class ConsoleOutageIT {
                 Cluster.create("console-outage", Shape.combined(3), this::settings, each -> each)) {
             cluster.of(Node.Kind.ODRADEK).format().start();
             String bootstrap = cluster.member(1).node().bootstrap();
-            try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap));
+            try (Admin admin = Clients.of(bootstrap).admin();
                     var consumer = consumer(bootstrap)) {
                 var orders =
                         new NewTopic(
@@ -83,17 +83,10 @@ class ConsoleOutageIT {
     }
 
     private static KafkaConsumer<byte[], byte[]> consumer(String bootstrap) {
-        Map<String, Object> settings =
-                Map.of(
-                        "bootstrap.servers",
-                        bootstrap,
-                        "group.id",
-                        "billing",
-                        "enable.auto.commit",
-                        false,
-                        "auto.offset.reset",
-                        "earliest");
-        var bytes = new ByteArrayDeserializer();
-        return new KafkaConsumer<>(settings, bytes, bytes);
+        return Clients.of(bootstrap)
+                .with("group.id", "billing")
+                .with("enable.auto.commit", false)
+                .with("auto.offset.reset", "earliest")
+                .consumer();
     }
 }

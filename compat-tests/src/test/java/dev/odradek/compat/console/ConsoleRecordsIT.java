@@ -3,6 +3,7 @@ package dev.odradek.compat.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Browser;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.Node.Kind;
 import dev.odradek.compat.harness.Ports;
@@ -14,14 +15,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -86,7 +85,7 @@ class ConsoleRecordsIT {
     }
 
     private static void createTopics(String bootstrap) throws Exception {
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
+        try (Admin admin = Clients.of(bootstrap).admin()) {
             var topics =
                     List.of(
                             new NewTopic("orders", Map.of(0, List.of(1), 1, List.of(2))),
@@ -98,10 +97,10 @@ class ConsoleRecordsIT {
 
     private static KafkaProducer<String, String> producer(
             String bootstrap, Map<String, Object> settings) {
-        var all = new HashMap<>(settings);
-        all.put("bootstrap.servers", bootstrap);
-        all.put("transaction.timeout.ms", 600_000);
-        return new KafkaProducer<>(all, new StringSerializer(), new StringSerializer());
+        return Clients.of(bootstrap)
+                .with(settings)
+                .with("transaction.timeout.ms", 600_000)
+                .textProducer();
     }
 
     private static void fill(KafkaProducer<String, String> producer) throws Exception {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.abuse.Latencies;
 import dev.odradek.compat.cold.PacedProducers;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Node.Kind;
 import dev.odradek.compat.harness.Ports;
@@ -23,9 +24,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -101,7 +100,7 @@ class ConsoleSearchSpeedIT {
     }
 
     private static void fill(String bootstrap) throws Exception {
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
+        try (Admin admin = Clients.of(bootstrap).admin()) {
             admin.createTopics(
                             List.of(
                                     new NewTopic("orders", PARTITIONS, (short) 1),
@@ -110,9 +109,7 @@ class ConsoleSearchSpeedIT {
                     .get();
         }
         var random = new Random(1);
-        Map<String, Object> settings = Map.of("bootstrap.servers", bootstrap, "linger.ms", 20);
-        try (var producer =
-                new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+        try (var producer = Clients.of(bootstrap).with("linger.ms", 20).textProducer()) {
             for (int i = 0; i < RECORDS; i++) {
                 var _ =
                         producer.send(

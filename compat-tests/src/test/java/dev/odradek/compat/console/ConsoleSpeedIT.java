@@ -3,6 +3,7 @@ package dev.odradek.compat.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Browser;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Node.Kind;
 import dev.odradek.compat.harness.Ports;
@@ -33,7 +34,6 @@ import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialAlteration;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -49,8 +49,6 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -104,7 +102,7 @@ class ConsoleSpeedIT {
             node.environment("KAFKA_HEAP_OPTS", "-Xmx1g");
             node.format(Kind.ODRADEK).start(Kind.ODRADEK);
             fill(node.bootstrap());
-            try (Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
+            try (Admin admin = Clients.of(node.bootstrap()).admin()) {
                 fillLists(admin);
                 joinWideGroup(admin, node.bootstrap());
                 startReassignments(admin, node);
@@ -139,7 +137,7 @@ class ConsoleSpeedIT {
     }
 
     private static void fill(String bootstrap) throws Exception {
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
+        try (Admin admin = Clients.of(bootstrap).admin()) {
             for (int from = 0; from < TOPICS; from += BATCH) {
                 var topics = new ArrayList<NewTopic>();
                 for (int i = from; i < Math.min(TOPICS, from + BATCH); i++) {
@@ -196,8 +194,7 @@ class ConsoleSpeedIT {
     }
 
     private static KafkaProducer<byte[], byte[]> producer(String bootstrap) {
-        var bytes = new ByteArraySerializer();
-        return new KafkaProducer<>(Map.of("bootstrap.servers", bootstrap), bytes, bytes);
+        return Clients.of(bootstrap).producer();
     }
 
     private static Map<TopicPartition, OffsetAndMetadata> zeroOffsets(List<String> topics) {
@@ -242,15 +239,13 @@ class ConsoleSpeedIT {
     private static void joinWideGroup(Admin admin, String bootstrap) throws Exception {
         List<String> topics = IntStream.range(0, ROWS).mapToObj(ConsoleSpeedIT::topic).toList();
         admin.alterConsumerGroupOffsets("wide", zeroOffsets(topics)).all().get();
-        Map<String, Object> settings =
-                Map.of(
-                        "bootstrap.servers", bootstrap,
-                        "group.id", "wide",
-                        "group.instance.id", "only",
-                        "session.timeout.ms", "1800000",
-                        "enable.auto.commit", "false");
-        var bytes = new ByteArrayDeserializer();
-        try (var consumer = new KafkaConsumer<>(settings, bytes, bytes)) {
+        var clients =
+                Clients.of(bootstrap)
+                        .with("group.id", "wide")
+                        .with("group.instance.id", "only")
+                        .with("session.timeout.ms", "1800000")
+                        .with("enable.auto.commit", "false");
+        try (var consumer = clients.consumer()) {
             consumer.subscribe(topics);
             assertThat(consumer.poll(Duration.ofMinutes(1)).count()).isPositive();
         }

@@ -1,6 +1,7 @@
 package dev.odradek.compat.console;
 
 import dev.odradek.compat.harness.Browser;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.KafkaRelease;
 import dev.odradek.compat.harness.Node.Kind;
@@ -35,7 +36,7 @@ class ConsoleUsageIT {
             cluster.members().forEach(member -> release.installOn(member.node()));
             cluster.format().member(1).become(Kind.ODRADEK);
             cluster.start();
-            try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
+            try (Admin admin = Clients.of(cluster.bootstrap()).admin()) {
                 admin.createTopics(
                                 List.of(
                                         new NewTopic(

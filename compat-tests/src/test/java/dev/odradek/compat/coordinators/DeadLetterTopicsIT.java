@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Await;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.Member;
 import dev.odradek.compat.harness.Node.Kind;
@@ -27,14 +28,10 @@ import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,7 +57,7 @@ class DeadLetterTopicsIT {
                         cluster("dead-letters", Role.COMBINED, Role.BROKER)
                                 .format("--feature", "share.version=1")
                                 .start();
-                var admin = Admin.create(client(cluster))) {
+                var admin = clients(cluster).admin()) {
             prepare(admin, new NewTopic(TOPIC, Map.of(0, List.of(1), 1, List.of(1))));
             try (var member = member(cluster)) {
                 produce(cluster, 0, "REJECT");
@@ -106,7 +103,7 @@ class DeadLetterTopicsIT {
                         "log.initial.task.delay.ms", "100",
                         "log.retention.check.interval.ms", "100");
         try (var cluster = cluster("dead-letters-tiered", tiering, Role.COMBINED).format().start();
-                var admin = Admin.create(client(cluster))) {
+                var admin = clients(cluster).admin()) {
             prepare(admin, on(1, TOPIC).configs(Map.of("remote.storage.enable", "true")));
             produce(cluster, 0, "ACCEPT", "REJECT", "RELEASE");
             var topics = new Topics(cluster.bootstrap());
@@ -138,7 +135,7 @@ class DeadLetterTopicsIT {
                                 .of(Kind.underTest(), first, first)
                                 .format()
                                 .start();
-                var admin = Admin.create(client(cluster))) {
+                var admin = clients(cluster).admin()) {
             Member leader = cluster.member(2);
             Member destination = cluster.member(3);
             prepare(
@@ -235,10 +232,7 @@ class DeadLetterTopicsIT {
 
     private static void send(Cluster cluster, List<ProducerRecord<String, String>> records)
             throws Exception {
-        Map<String, Object> settings = client(cluster);
-        settings.put("compression.type", "gzip");
-        try (var producer =
-                new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+        try (var producer = clients(cluster).with("compression.type", "gzip").textProducer()) {
             for (var record : records) {
                 await(producer.send(record));
             }
@@ -246,12 +240,11 @@ class DeadLetterTopicsIT {
     }
 
     private static KafkaShareConsumer<String, String> member(Cluster cluster) {
-        Map<String, Object> settings = client(cluster);
-        settings.put("group.id", GROUP);
-        settings.put("share.acknowledgement.mode", "explicit");
         var member =
-                new KafkaShareConsumer<>(
-                        settings, new StringDeserializer(), new StringDeserializer());
+                clients(cluster)
+                        .with("group.id", GROUP)
+                        .with("share.acknowledgement.mode", "explicit")
+                        .textShareConsumer();
         member.subscribe(List.of(TOPIC));
         return member;
     }
@@ -272,11 +265,8 @@ class DeadLetterTopicsIT {
 
     /// Waits for at least `count` records in a partition of the dead-letter topic.
     private static List<String> deadLetters(Cluster cluster, int partition, int count) {
-        Map<String, Object> settings = client(cluster);
-        settings.put("auto.offset.reset", "earliest");
         var letters = new ArrayList<String>();
-        try (var consumer =
-                new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+        try (var consumer = clients(cluster).with("auto.offset.reset", "earliest").textConsumer()) {
             consumer.assign(List.of(new TopicPartition(DEAD_LETTERS, partition)));
             long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
             while (letters.size() < count) {
@@ -304,8 +294,8 @@ class DeadLetterTopicsIT {
         return new String(letter.headers().lastHeader("__dlq.errors." + name).value(), UTF_8);
     }
 
-    private static Map<String, Object> client(Cluster cluster) {
-        return new HashMap<>(Map.of("bootstrap.servers", cluster.member(1).node().bootstrap()));
+    private static Clients clients(Cluster cluster) {
+        return Clients.of(cluster.member(1).node().bootstrap());
     }
 
     private static <T> T await(Future<T> result) throws Exception {

@@ -3,6 +3,7 @@ package dev.odradek.compat.crash;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Child;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Figures;
 import dev.odradek.compat.harness.Folders;
 import dev.odradek.compat.harness.Node;
@@ -13,9 +14,7 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -96,20 +95,16 @@ class RestartIT {
     }
 
     private static double first(Node node, Node.Kind kind) {
-        Map<String, Object> settings =
-                Map.of(
-                        "bootstrap.servers", node.bootstrap(),
-                        "acks", "all",
-                        "linger.ms", "0",
-                        "max.block.ms", FIRST_RECORD_TIMEOUT.toMillis(),
-                        "delivery.timeout.ms", Math.toIntExact(FIRST_RECORD_TIMEOUT.toMillis()),
-                        "reconnect.backoff.ms", "5",
-                        "reconnect.backoff.max.ms", "5",
-                        "retry.backoff.ms", "5",
-                        "retry.backoff.max.ms", "5");
-        try (var producer =
-                new KafkaProducer<>(
-                        settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+        var clients =
+                Clients.of(node.bootstrap())
+                        .with("acks", "all")
+                        .with("linger.ms", "0")
+                        .with("max.block.ms", FIRST_RECORD_TIMEOUT.toMillis())
+                        .with(
+                                "delivery.timeout.ms",
+                                Math.toIntExact(FIRST_RECORD_TIMEOUT.toMillis()))
+                        .withBackoffMs(5, 5);
+        try (var producer = clients.producer()) {
             long beginning = System.nanoTime();
             Child server = node.launch(kind);
             try {

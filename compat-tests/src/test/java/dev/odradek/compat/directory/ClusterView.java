@@ -1,5 +1,6 @@
 package dev.odradek.compat.directory;
 
+import dev.odradek.compat.harness.Clients;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -22,12 +23,10 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /// A snapshot of everything that clients can see of a cluster, as named lines: topics and their
 /// IDs, partitions, configs, offsets, all records (as a digest per partition and isolation level),
@@ -47,7 +46,7 @@ public final class ClusterView {
 
     /// Takes a snapshot of the cluster.
     public static SortedMap<String, String> of(String bootstrap) {
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
+        try (Admin admin = Clients.of(bootstrap).admin()) {
             var view = new ClusterView(bootstrap, admin);
             List<TopicPartition> partitions = view.topics();
             view.configs(partitions);
@@ -187,21 +186,14 @@ public final class ClusterView {
     }
 
     private void records(List<TopicPartition> partitions, String isolation) {
-        Map<String, Object> config =
-                Map.of(
-                        "bootstrap.servers",
-                        bootstrap,
-                        "isolation.level",
-                        isolation,
-                        "auto.offset.reset",
-                        "earliest",
-                        "enable.auto.commit",
-                        "false");
+        var clients =
+                Clients.of(bootstrap)
+                        .with("isolation.level", isolation)
+                        .with("auto.offset.reset", "earliest")
+                        .with("enable.auto.commit", "false");
         Map<TopicPartition, Digest> digests = new TreeMap<>(BY_NAME);
         partitions.forEach(partition -> digests.put(partition, new Digest()));
-        try (var consumer =
-                new KafkaConsumer<>(
-                        config, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+        try (var consumer = clients.consumer()) {
             consumer.assign(partitions);
             consumer.seekToBeginning(partitions);
             Map<TopicPartition, Long> ends = consumer.endOffsets(partitions, READ_TIMEOUT);

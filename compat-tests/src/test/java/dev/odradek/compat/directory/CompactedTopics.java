@@ -2,6 +2,7 @@ package dev.odradek.compat.directory;
 
 import static dev.odradek.compat.directory.ClusterView.get;
 
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.traffic.Topics;
 import java.io.IOException;
@@ -27,14 +28,11 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 
 /// Compacted topics with updates, tombstones and transactions, and the latest value of each key,
 /// which a consumer must find no matter how much has been cleaned.
@@ -252,13 +250,11 @@ public final class CompactedTopics {
     }
 
     private void readAll(java.util.function.Consumer<ConsumerRecord<String, String>> action) {
-        Map<String, Object> config =
-                Map.of(
-                        "bootstrap.servers", node.bootstrap(),
-                        "isolation.level", "read_committed",
-                        "enable.auto.commit", "false");
-        try (var consumer =
-                new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
+        var clients =
+                Clients.of(node.bootstrap())
+                        .with("isolation.level", "read_committed")
+                        .with("enable.auto.commit", "false");
+        try (var consumer = clients.textConsumer()) {
             List<TopicPartition> partitions =
                     topics.stream().map(topic -> new TopicPartition(topic, 0)).toList();
             consumer.assign(partitions);
@@ -287,16 +283,16 @@ public final class CompactedTopics {
     }
 
     private Admin admin() {
-        return Admin.create(Map.of("bootstrap.servers", node.bootstrap()));
+        return Clients.of(node.bootstrap()).admin();
     }
 
     private KafkaProducer<String, String> producer(Map<String, String> settings) {
-        Map<String, Object> config = new HashMap<>(settings);
-        config.put("bootstrap.servers", node.bootstrap());
-        config.put("acks", "all");
-        config.put("linger.ms", "5");
-        config.put("batch.size", "20000");
-        return new KafkaProducer<>(config, new StringSerializer(), new StringSerializer());
+        return Clients.of(node.bootstrap())
+                .with(settings)
+                .with("acks", "all")
+                .with("linger.ms", "5")
+                .with("batch.size", "20000")
+                .textProducer();
     }
 
     private static RecordMetadata acknowledged(Future<RecordMetadata> sent) {

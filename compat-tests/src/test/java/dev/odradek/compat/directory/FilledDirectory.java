@@ -3,6 +3,7 @@ package dev.odradek.compat.directory;
 import static dev.odradek.compat.directory.ClusterView.get;
 
 import dev.odradek.compat.harness.Await;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Folders;
 import dev.odradek.compat.harness.Node;
 import java.io.IOException;
@@ -37,8 +38,6 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
 /// Fills a node's data directory with every kind of state, and writes more after the other
@@ -161,7 +160,7 @@ public final class FilledDirectory implements AutoCloseable {
     }
 
     private Admin admin() {
-        return Admin.create(Map.of("bootstrap.servers", node.bootstrap()));
+        return Clients.of(node.bootstrap()).admin();
     }
 
     private void topics(Admin admin) {
@@ -358,13 +357,13 @@ public final class FilledDirectory implements AutoCloseable {
     }
 
     private KafkaProducer<byte[], byte[]> producer(Map<String, String> settings) {
-        Map<String, Object> config = new HashMap<>(settings);
-        config.put("bootstrap.servers", node.bootstrap());
-        config.put("acks", "all");
-        config.put("linger.ms", "5");
-        config.put("batch.size", "20000");
-        config.put("reconnect.backoff.max.ms", "200");
-        return new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
+        return Clients.of(node.bootstrap())
+                .with(settings)
+                .with("acks", "all")
+                .with("linger.ms", "5")
+                .with("batch.size", "20000")
+                .with("reconnect.backoff.max.ms", "200")
+                .producer();
     }
 
     private byte[] bytes(int length) {
@@ -417,12 +416,11 @@ public final class FilledDirectory implements AutoCloseable {
     }
 
     private KafkaConsumer<byte[], byte[]> consumer(Map<String, String> settings) {
-        Map<String, Object> config = new HashMap<>(settings);
-        config.put("bootstrap.servers", node.bootstrap());
-        config.put("enable.auto.commit", "false");
-        config.put("auto.offset.reset", "earliest");
-        return new KafkaConsumer<>(
-                config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+        return Clients.of(node.bootstrap())
+                .with(settings)
+                .with("enable.auto.commit", "false")
+                .with("auto.offset.reset", "earliest")
+                .consumer();
     }
 
     /// Deletes records and waits until the log start offset is checkpointed, so that they do not

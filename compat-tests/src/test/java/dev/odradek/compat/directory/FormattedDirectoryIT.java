@@ -3,6 +3,7 @@ package dev.odradek.compat.directory;
 import static dev.odradek.compat.directory.ClusterView.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.KafkaRelease;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Node.Kind;
@@ -34,7 +35,7 @@ class FormattedDirectoryIT {
 
             node.start(Kind.KAFKA);
 
-            try (Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
+            try (Admin admin = Clients.of(node.bootstrap()).admin()) {
                 var features = get(admin.describeFeatures().featureMetadata()).finalizedFeatures();
                 assertThat(features)
                         .extractingByKey("metadata.version")

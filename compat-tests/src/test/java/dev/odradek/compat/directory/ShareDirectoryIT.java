@@ -2,6 +2,7 @@ package dev.odradek.compat.directory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.traffic.Topics;
 import java.time.Duration;
@@ -13,10 +14,7 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -81,9 +79,7 @@ class ShareDirectoryIT {
         var topics = new Topics(node.bootstrap());
         topics.create(TOPIC, 1, Map.of());
         topics.readFromStart(GROUP);
-        var text = new StringSerializer();
-        Map<String, Object> settings = Map.of("bootstrap.servers", node.bootstrap());
-        try (var producer = new KafkaProducer<>(settings, text, text)) {
+        try (var producer = Clients.of(node.bootstrap()).textProducer()) {
             for (int job = 0; job < 8; job++) {
                 producer.send(new ProducerRecord<>(TOPIC, "job " + job)).get();
             }
@@ -107,16 +103,11 @@ class ShareDirectoryIT {
         private final Map<Long, ConsumerRecord<String, String>> taken = new TreeMap<>();
 
         Worker(Node node) {
-            var text = new StringDeserializer();
-            Map<String, Object> settings =
-                    Map.of(
-                            "bootstrap.servers",
-                            node.bootstrap(),
-                            "group.id",
-                            GROUP,
-                            "share.acknowledgement.mode",
-                            "explicit");
-            consumer = new KafkaShareConsumer<>(settings, text, text);
+            consumer =
+                    Clients.of(node.bootstrap())
+                            .with("group.id", GROUP)
+                            .with("share.acknowledgement.mode", "explicit")
+                            .textShareConsumer();
             consumer.subscribe(List.of(TOPIC));
         }
 

@@ -4,6 +4,7 @@ import static dev.odradek.compat.directory.ClusterView.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Child;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Node.Kind;
 import dev.odradek.compat.harness.RoundTrip;
@@ -22,10 +23,8 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -121,16 +120,11 @@ class ZooKeeperMigrationIT {
                                                             password, AlterConfigOp.OpType.SET))))
                             .all());
         }
-        Map<String, Object> settings =
-                Map.of(
-                        "bootstrap.servers",
-                        broker.bootstrap(),
-                        "enable.idempotence",
-                        "false",
-                        "compression.type",
-                        "gzip");
-        try (var producer =
-                new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+        var clients =
+                Clients.of(broker.bootstrap())
+                        .with("enable.idempotence", "false")
+                        .with("compression.type", "gzip");
+        try (var producer = clients.textProducer()) {
             producer.send(new ProducerRecord<>(OLD_FORMAT, "key", "value")).get();
         }
         Path segment = broker.dataDirectory().resolve(OLD_FORMAT + "-0").resolve(FIRST_SEGMENT);
@@ -160,6 +154,6 @@ class ZooKeeperMigrationIT {
     }
 
     private static Admin admin(Node node) {
-        return Admin.create(Map.of("bootstrap.servers", node.bootstrap()));
+        return Clients.of(node.bootstrap()).admin();
     }
 }

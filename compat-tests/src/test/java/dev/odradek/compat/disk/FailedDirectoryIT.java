@@ -3,6 +3,7 @@ package dev.odradek.compat.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Folders;
 import dev.odradek.compat.harness.Home;
 import dev.odradek.compat.harness.Node;
@@ -22,7 +23,6 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.InvalidMetadataException;
 import org.apache.kafka.common.errors.TimeoutException;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Test;
 
 /// One of two log directories fails under stock clients. The failure is caused by a directory at
@@ -99,19 +99,12 @@ class FailedDirectoryIT {
     }
 
     private static KafkaProducer<byte[], byte[]> producer(Node node) {
-        Map<String, Object> settings =
-                Map.of(
-                        "bootstrap.servers",
-                        node.bootstrap(),
-                        "acks",
-                        "all",
-                        "request.timeout.ms",
-                        5_000,
-                        "linger.ms",
-                        0,
-                        "delivery.timeout.ms",
-                        8_000);
-        return new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
+        return Clients.of(node.bootstrap())
+                .with("acks", "all")
+                .with("request.timeout.ms", 5_000)
+                .with("linger.ms", 0)
+                .with("delivery.timeout.ms", 8_000)
+                .producer();
     }
 
     private static void send(KafkaProducer<byte[], byte[]> producer, int partition)

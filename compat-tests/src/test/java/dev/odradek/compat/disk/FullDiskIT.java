@@ -3,6 +3,7 @@ package dev.odradek.compat.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Figures;
 import dev.odradek.compat.harness.Folders;
 import dev.odradek.compat.harness.Home;
@@ -26,12 +27,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.KafkaStorageException;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -130,17 +128,11 @@ class FullDiskIT {
     }
 
     private static KafkaConsumer<byte[], byte[]> member(Node node) {
-        Map<String, Object> settings =
-                Map.of(
-                        "bootstrap.servers",
-                        node.bootstrap(),
-                        "group.id",
-                        "first",
-                        "auto.offset.reset",
-                        "earliest");
         var member =
-                new KafkaConsumer<>(
-                        settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+                Clients.of(node.bootstrap())
+                        .with("group.id", "first")
+                        .with("auto.offset.reset", "earliest")
+                        .consumer();
         member.subscribe(List.of(TOPIC));
         return member;
     }
@@ -207,19 +199,12 @@ class FullDiskIT {
     }
 
     private static void sendOnce(Node node) throws Exception {
-        Map<String, Object> settings =
-                Map.of(
-                        "bootstrap.servers",
-                        node.bootstrap(),
-                        "retries",
-                        0,
-                        "enable.idempotence",
-                        false,
-                        "acks",
-                        "all");
-        try (var producer =
-                new KafkaProducer<>(
-                        settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+        var clients =
+                Clients.of(node.bootstrap())
+                        .with("retries", 0)
+                        .with("enable.idempotence", false)
+                        .with("acks", "all");
+        try (var producer = clients.producer()) {
             producer.send(new ProducerRecord<>(TOPIC, 0, null, new byte[100_000])).get();
         }
     }
@@ -227,12 +212,9 @@ class FullDiskIT {
     /// Reads from the beginning until at least `FIRST_RECORDS` records have arrived or the timeout
     /// expires, and returns the count.
     private static long read(Node node) {
-        Map<String, Object> settings =
-                Map.of("bootstrap.servers", node.bootstrap(), "auto.offset.reset", "earliest");
         long count = 0;
         try (var consumer =
-                new KafkaConsumer<>(
-                        settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+                Clients.of(node.bootstrap()).with("auto.offset.reset", "earliest").consumer()) {
             var all = List.of(new TopicPartition(TOPIC, 0), new TopicPartition(TOPIC, 1));
             consumer.assign(all);
             consumer.seekToBeginning(all);

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Await;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Folders;
 import dev.odradek.compat.harness.Home;
 import dev.odradek.compat.harness.Node;
@@ -77,7 +78,7 @@ class MovedLogIT {
                                     new Writer.Load(600, 1_000),
                                     1,
                                     Map.of());
-                    Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
+                    Admin admin = Clients.of(node.bootstrap()).admin()) {
                 History alongside = History.alongside(writer.strands());
                 try (Reader reader = Reader.follow(node.bootstrap(), alongside)) {
                     Await.until("enough records to move", () -> writer.acknowledged() > 8_000);
@@ -130,7 +131,7 @@ class MovedLogIT {
                                     new Writer.Load(600, 1_000),
                                     1,
                                     Map.of());
-                    Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
+                    Admin admin = Clients.of(node.bootstrap()).admin()) {
                 Await.until("enough records to move", () -> writer.acknowledged() > 4_000);
                 for (int turn = 0; turn < 10; turn++) {
                     killWithin(node, admin, other(place(MOVED)), 10 * turn);
@@ -243,7 +244,7 @@ class MovedLogIT {
             topics.create(MOVED.topic(), 1, Map.of());
             bulk.write(node.bootstrap(), 1);
             Path to = other(place(MOVED));
-            try (Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
+            try (Admin admin = Clients.of(node.bootstrap()).admin()) {
                 throttle(admin, "200000");
                 var replica = new TopicPartitionReplica(MOVED.topic(), 0, NODE);
                 resultOf(admin.alterReplicaLogDirs(Map.of(replica, to.toString())).all());

@@ -3,6 +3,7 @@ package dev.odradek.compat.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.disk.ThinDisk.FileSystem;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Folders;
 import dev.odradek.compat.harness.Home;
 import dev.odradek.compat.harness.Node;
@@ -16,9 +17,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -106,21 +105,13 @@ class ThinDiskIT {
     /// @return the number of acknowledged records
     private long produceUntilItFails(Node node, ThinDisk disk, boolean neighborSyncs) {
         long acknowledged = 0;
-        Map<String, Object> settings =
-                Map.of(
-                        "bootstrap.servers",
-                        node.bootstrap(),
-                        "acks",
-                        "all",
-                        "linger.ms",
-                        0,
-                        "request.timeout.ms",
-                        2_000,
-                        "delivery.timeout.ms",
-                        2_000);
-        try (var producer =
-                new KafkaProducer<>(
-                        settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+        var clients =
+                Clients.of(node.bootstrap())
+                        .with("acks", "all")
+                        .with("linger.ms", 0)
+                        .with("request.timeout.ms", 2_000)
+                        .with("delivery.timeout.ms", 2_000);
+        try (var producer = clients.producer()) {
             for (int round = 0; node.process().isAlive(); round++) {
                 assertThat(round).as("rounds without a disk failure").isLessThan(ROUNDS_MAX);
                 var results = new ArrayList<Future<?>>();

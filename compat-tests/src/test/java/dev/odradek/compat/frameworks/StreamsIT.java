@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Child;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Home;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.NumberedTopic;
@@ -78,7 +79,7 @@ class StreamsIT {
     private static void awaitStandbys(Node node, Child... processes)
             throws ExecutionException, InterruptedException {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        try (var admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
+        try (var admin = Clients.of(node.bootstrap()).admin()) {
             Collection<StreamsGroupMemberDescription> members = List.of();
             while (members.size() != processes.length
                     || !members.stream().allMatch(member -> hasBoth(member.assignment()))) {

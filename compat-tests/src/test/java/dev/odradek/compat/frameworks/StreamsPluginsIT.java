@@ -2,6 +2,7 @@ package dev.odradek.compat.frameworks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.StockTool;
 import dev.odradek.compat.traffic.Topics;
@@ -13,7 +14,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.concurrent.ExecutionException;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.StreamsGroupDescription;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.KafkaStreams;
@@ -70,7 +70,7 @@ class StreamsPluginsIT {
     /// Runs the application until it has its tasks and the tool shows its topology.
     private static StreamsGroupDescription runOnce(Node node)
             throws ExecutionException, InterruptedException {
-        try (var admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()));
+        try (var admin = Clients.of(node.bootstrap()).admin();
                 var application = counter(node)) {
             application.start();
             long deadline = System.nanoTime() + TIMEOUT.toNanos();

@@ -4,13 +4,10 @@ import dev.odradek.compat.clients.programs.Produce;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Properties;
 import java.util.function.LongSupplier;
 import org.apache.kafka.clients.consumer.Consumer;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringDeserializer;
 
 /// A topic that holds records 0 to `records` (exclusive) as [Produce] writes them, or a copy of
 /// them.
@@ -44,10 +41,8 @@ public record NumberedTopic(String bootstrap, String name, int partitions, int r
     ///
     /// @throws AssertionError if a record is missing, duplicated or out of order
     public void checkCommitted() {
-        Map<String, Object> settings =
-                Map.of("bootstrap.servers", bootstrap, "isolation.level", "read_committed");
-        var text = new StringDeserializer();
-        try (var consumer = new KafkaConsumer<>(settings, text, text)) {
+        try (var consumer =
+                Clients.of(bootstrap).with("isolation.level", "read_committed").textConsumer()) {
             for (int partition = 0; partition < partitions; partition++) {
                 var id = new TopicPartition(name, partition);
                 check(consumer, id, () -> endOfLog(id), TIMEOUT);
@@ -94,9 +89,7 @@ public record NumberedTopic(String bootstrap, String name, int partitions, int r
 
     /// Returns the end offset, including the records of open transactions.
     private long endOfLog(TopicPartition partition) {
-        var text = new StringDeserializer();
-        Map<String, Object> settings = Map.of("bootstrap.servers", bootstrap);
-        try (var consumer = new KafkaConsumer<>(settings, text, text)) {
+        try (var consumer = Clients.of(bootstrap).textConsumer()) {
             return consumer.endOffsets(List.of(partition)).values().iterator().next();
         }
     }

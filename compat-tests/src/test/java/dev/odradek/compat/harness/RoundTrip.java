@@ -4,17 +4,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.consumer.Consumer;
-import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /// Produces a record with the stock client and reads the topic back in a new consumer group.
 public final class RoundTrip {
@@ -37,15 +30,7 @@ public final class RoundTrip {
     }
 
     private static long produce(String bootstrap, String topic, String value) {
-        Map<String, Object> settings =
-                Map.of(
-                        ProducerConfig.BOOTSTRAP_SERVERS_CONFIG,
-                        bootstrap,
-                        ProducerConfig.ACKS_CONFIG,
-                        "all");
-        try (var producer =
-                new KafkaProducer<>(
-                        settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+        try (var producer = Clients.of(bootstrap).with("acks", "all").producer()) {
             byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
             return producer.send(new ProducerRecord<>(topic, 0, null, bytes)).get().offset();
         } catch (ExecutionException e) {
@@ -58,18 +43,11 @@ public final class RoundTrip {
 
     private static List<String> consume(
             String bootstrap, String topic, int count, long lastOffset) {
-        Map<String, Object> settings =
-                Map.of(
-                        ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG,
-                        bootstrap,
-                        ConsumerConfig.GROUP_ID_CONFIG,
-                        "readers-" + count,
-                        ConsumerConfig.AUTO_OFFSET_RESET_CONFIG,
-                        "earliest");
-
-        try (var consumer =
-                new KafkaConsumer<>(
-                        settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+        var clients =
+                Clients.of(bootstrap)
+                        .with("group.id", "readers-" + count)
+                        .with("auto.offset.reset", "earliest");
+        try (var consumer = clients.consumer()) {
             consumer.subscribe(List.of(topic));
             return readThrough(consumer, lastOffset);
         }

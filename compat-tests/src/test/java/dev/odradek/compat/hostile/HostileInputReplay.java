@@ -2,6 +2,7 @@ package dev.odradek.compat.hostile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Node;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -9,7 +10,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -17,12 +17,10 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -161,7 +159,7 @@ abstract class HostileInputReplay {
     /// Creates the topics, and also a group and a transactional ID so that every case finds its
     /// coordinator loaded.
     private static void prepare(Node node) throws Exception {
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
+        try (Admin admin = Clients.of(node.bootstrap()).admin()) {
             var compacted =
                     topic(HostileInput.COMPACTED, 1).configs(Map.of("cleanup.policy", "compact"));
             admin.createTopics(
@@ -177,11 +175,10 @@ abstract class HostileInputReplay {
                     .all()
                     .get(60, TimeUnit.SECONDS);
         }
-        var settings = new Properties();
-        settings.put("bootstrap.servers", node.bootstrap());
-        settings.put("transactional.id", HostileInput.TRANSACTIONAL_ID);
-        var text = new StringSerializer();
-        try (var producer = new KafkaProducer<>(settings, text, text)) {
+        try (var producer =
+                Clients.of(node.bootstrap())
+                        .with("transactional.id", HostileInput.TRANSACTIONAL_ID)
+                        .textProducer()) {
             producer.initTransactions();
         }
         try (var wire = new Wire(node.port())) {

@@ -3,6 +3,7 @@ package dev.odradek.compat.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Child;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Home;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Requirement;
@@ -140,8 +141,7 @@ class ChartScriptsIT {
                                 "org.apache.kafka.common.security.plain.PlainLoginModule required user_node=\"$2 x; y=]\";");
         try (Node node = Node.create("chart-scale-down", settings)) {
             node.format(Node.Kind.ODRADEK).start(Node.Kind.ODRADEK);
-            try (Admin admin =
-                    Admin.create(Map.<String, Object>of("bootstrap.servers", node.bootstrap()))) {
+            try (Admin admin = Clients.of(node.bootstrap()).admin()) {
                 admin.createTopics(List.of(new NewTopic("orders", 2, (short) 1))).all().get();
             }
             String sasl = "tls.secretName=a,auth.secretName=a";

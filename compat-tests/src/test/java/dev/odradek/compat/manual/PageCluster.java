@@ -1,6 +1,7 @@
 package dev.odradek.compat.manual;
 
 import dev.odradek.compat.harness.Await;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Folders;
 import dev.odradek.compat.harness.Home;
 import dev.odradek.compat.harness.Page;
@@ -94,7 +95,7 @@ final class PageCluster implements AutoCloseable {
 
     /// Returns a new client, which has no cached metadata of nodes that were stopped.
     Admin admin() {
-        return Admin.create(Map.of("bootstrap.servers", bootstrap()));
+        return Clients.of(bootstrap()).admin();
     }
 
     void create(NewTopic topic) throws ExecutionException, InterruptedException {

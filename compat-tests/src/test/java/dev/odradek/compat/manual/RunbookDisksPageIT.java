@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.compat.harness.Await;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Page;
 import dev.odradek.compat.harness.RoundTrip;
 import java.util.List;
@@ -14,7 +15,6 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.KafkaStorageException;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -97,18 +97,12 @@ class RunbookDisksPageIT {
                 new NewTopic("clicks", Map.of(0, List.of(3)))
                         .configs(Map.of("segment.bytes", "1048576", "min.insync.replicas", "1")));
         RoundTrip.check(cluster.bootstrap(), "clicks", List.of("first"));
-        Map<String, Object> settings =
-                Map.of(
-                        "bootstrap.servers",
-                        cluster.bootstrap(),
-                        "retries",
-                        0,
-                        "enable.idempotence",
-                        false);
+        var clients =
+                Clients.of(cluster.bootstrap())
+                        .with("retries", 0)
+                        .with("enable.idempotence", false);
         var record = new ProducerRecord<byte[], byte[]>("clicks", new byte[RECORD_BYTES]);
-        try (var producer =
-                new KafkaProducer<>(
-                        settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+        try (var producer = clients.producer()) {
             assertThatThrownBy(() -> fill(producer, record))
                     .hasRootCauseInstanceOf(KafkaStorageException.class);
 

@@ -3,6 +3,7 @@ package dev.odradek.compat.monitoring;
 import dev.odradek.compat.disk.Ext4Image;
 import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Child;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.DiskFaults;
 import dev.odradek.compat.harness.Folders;
@@ -41,8 +42,6 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /// A cluster with the means to cause the fault of each alert. Nodes 1 to 3 are brokers and
 /// controllers. Node 4 is a broker that has the faulty disks and hosts only the topic `disks`, so
@@ -87,10 +86,9 @@ final class AlertsCluster implements AutoCloseable {
                         .of(Node.Kind.ODRADEK);
         faults.applyTo(node(4).node());
         topics = new Topics(cluster.bootstrap());
-        Map<String, Object> client = Map.of("bootstrap.servers", cluster.bootstrap());
-        admin = Admin.create(client);
-        producer =
-                new KafkaProducer<>(client, new ByteArraySerializer(), new ByteArraySerializer());
+        var clients = Clients.of(cluster.bootstrap());
+        admin = clients.admin();
+        producer = clients.producer();
     }
 
     private Map<String, String> settings(int id) {
@@ -193,18 +191,12 @@ final class AlertsCluster implements AutoCloseable {
 
     /// Returns a member of the group `stuck` that has received records.
     KafkaConsumer<byte[], byte[]> consumerThatNeverCommits() {
-        Map<String, Object> settings =
-                Map.of(
-                        "bootstrap.servers",
-                        cluster.bootstrap(),
-                        "group.id",
-                        "stuck",
-                        "enable.auto.commit",
-                        false,
-                        "auto.offset.reset",
-                        "earliest");
-        var bytes = new ByteArrayDeserializer();
-        var consumer = new KafkaConsumer<>(settings, bytes, bytes);
+        var consumer =
+                Clients.of(cluster.bootstrap())
+                        .with("group.id", "stuck")
+                        .with("enable.auto.commit", false)
+                        .with("auto.offset.reset", "earliest")
+                        .consumer();
         consumer.subscribe(List.of(ORDERS.topic()));
         var _ = consumer.poll(Duration.ofMinutes(1));
         return consumer;
@@ -328,11 +320,11 @@ final class AlertsCluster implements AutoCloseable {
 
     /// Returns a client that keeps authenticating to a node with a wrong password.
     Admin clientWithWrongPassword(int id) {
-        var settings = new HashMap<String, Object>(USER.wrong().settings());
-        settings.put("bootstrap.servers", node(id).node().bootstrap("SASL"));
-        Stream.of("reconnect.backoff.max.ms", "retry.backoff.max.ms")
-                .forEach(name -> settings.put(name, 100));
-        return Admin.create(settings);
+        return Clients.of(node(id).node().bootstrap("SASL"))
+                .with(USER.wrong().settings())
+                .with("reconnect.backoff.max.ms", 100)
+                .with("retry.backoff.max.ms", 100)
+                .admin();
     }
 
     /// Lowers a node's limit of open files, and opens connections for most of it.

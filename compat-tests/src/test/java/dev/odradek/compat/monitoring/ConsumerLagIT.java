@@ -3,6 +3,7 @@ package dev.odradek.compat.monitoring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Await;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.Node.Kind;
 import dev.odradek.compat.harness.Ports;
@@ -34,7 +35,6 @@ import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -196,21 +196,15 @@ class ConsumerLagIT {
     }
 
     private static Admin admin(Cluster cluster) {
-        return Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()));
+        return Clients.of(cluster.bootstrap()).admin();
     }
 
     private static KafkaProducer<byte[], byte[]> producer(Cluster cluster) {
-        Map<String, Object> settings =
-                Map.of(
-                        "bootstrap.servers",
-                        cluster.bootstrap(),
-                        "transactional.id",
-                        "writer",
-                        "compression.type",
-                        "zstd",
-                        "linger.ms",
-                        60_000);
-        return new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
+        return Clients.of(cluster.bootstrap())
+                .with("transactional.id", "writer")
+                .with("compression.type", "zstd")
+                .with("linger.ms", 60_000)
+                .producer();
     }
 
     /// Makes broker 1 the coordinator of all groups, and gives each broker one partition.

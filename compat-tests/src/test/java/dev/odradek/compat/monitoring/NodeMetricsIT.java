@@ -3,6 +3,7 @@ package dev.odradek.compat.monitoring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.tools.attach.VirtualMachine;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Recording;
 import java.time.Duration;
@@ -20,12 +21,8 @@ import javax.management.remote.JMXConnectorFactory;
 import javax.management.remote.JMXServiceURL;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -161,16 +158,14 @@ class NodeMetricsIT {
     }
 
     private static void work(String bootstrap) throws Exception {
-        Map<String, Object> client = Map.of("bootstrap.servers", bootstrap);
-        try (Admin admin = Admin.create(client)) {
+        var clients = Clients.of(bootstrap);
+        try (Admin admin = clients.admin()) {
             admin.createTopics(List.of(new NewTopic("t", 1, (short) 1))).all().get();
         }
-        try (var producer =
-                new KafkaProducer<>(client, new StringSerializer(), new StringSerializer())) {
+        try (var producer = clients.textProducer()) {
             producer.send(new ProducerRecord<>("t", "k", "v")).get();
         }
-        try (var consumer =
-                new KafkaConsumer<>(client, new StringDeserializer(), new StringDeserializer())) {
+        try (var consumer = clients.textConsumer()) {
             var partition = new TopicPartition("t", 0);
             consumer.assign(List.of(partition));
             consumer.seekToBeginning(List.of(partition));

@@ -2,6 +2,7 @@ package dev.odradek.compat.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Node.Kind;
 import dev.odradek.compat.harness.Ports;
@@ -19,10 +20,8 @@ import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -86,13 +85,9 @@ class PrometheusIT {
 
     /// Produces three records and commits offset 1, which leaves the group a lag of two.
     private static void createLag(Node node) throws Exception {
-        Map<String, Object> access = new HashMap<>();
-        ALICE.settings().forEach((name, value) -> access.put(name.toString(), value));
-        access.put("bootstrap.servers", node.bootstrap());
-        try (Admin admin = Admin.create(access);
-                var producer =
-                        new KafkaProducer<>(
-                                access, new StringSerializer(), new StringSerializer())) {
+        var clients = Clients.of(node.bootstrap()).with(ALICE.settings());
+        try (Admin admin = clients.admin();
+                var producer = clients.textProducer()) {
             admin.createTopics(List.of(new NewTopic("read", 1, (short) 1))).all().get();
             for (int i = 0; i < 3; i++) {
                 producer.send(new ProducerRecord<>("read", "value")).get();

@@ -3,6 +3,7 @@ package dev.odradek.compat.monitoring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.tools.attach.VirtualMachine;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Recording;
 import java.time.Duration;
@@ -10,7 +11,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.regex.Pattern;
@@ -25,15 +25,10 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.consumer.KafkaShareConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -141,8 +136,7 @@ class StateMetricsIT {
     }
 
     private static void work(Node node) throws Exception {
-        Map<String, Object> bootstrap = Map.of("bootstrap.servers", node.bootstrap());
-        try (Admin admin = Admin.create(bootstrap)) {
+        try (Admin admin = Clients.of(node.bootstrap()).admin()) {
             admin.createTopics(
                             List.of(
                                     new NewTopic(TOPIC, 2, (short) 1)
@@ -159,13 +153,13 @@ class StateMetricsIT {
     }
 
     private static void produce(Node node) throws Exception {
-        var settings = new Properties();
-        settings.put("bootstrap.servers", node.bootstrap());
-        // One record per batch, so that both brokers receive the same number of bytes.
-        settings.put("batch.size", "0");
-        settings.put("enable.idempotence", "false");
-        var text = new StringSerializer();
-        try (var producer = new KafkaProducer<>(settings, text, text)) {
+        var clients =
+                Clients.of(node.bootstrap())
+                        // One record per batch, so that both brokers receive the same number of
+                        // bytes.
+                        .with("batch.size", "0")
+                        .with("enable.idempotence", "false");
+        try (var producer = clients.textProducer()) {
             for (int i = 0; i < RECORDS; i++) {
                 producer.send(new ProducerRecord<>(TOPIC, 0, "key", "value " + i)).get();
             }
@@ -180,11 +174,8 @@ class StateMetricsIT {
     }
 
     private static void consume(Node node) {
-        var settings = new Properties();
-        settings.put("bootstrap.servers", node.bootstrap());
-        var text = new StringDeserializer();
         var partition = new TopicPartition(TOPIC, 0);
-        try (var consumer = new KafkaConsumer<>(settings, text, text)) {
+        try (var consumer = Clients.of(node.bootstrap()).textConsumer()) {
             consumer.assign(List.of(partition));
             consumer.seekToBeginning(List.of(partition));
             long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
@@ -199,20 +190,13 @@ class StateMetricsIT {
     /// one record, and accepted another.
     private static Map<String, Bean> beansOfShareGroup(Node node) throws Exception {
         String group = "queue, \"quoted\"";
-        Map<String, Object> client =
-                Map.of(
-                        "bootstrap.servers",
-                        node.bootstrap(),
-                        "group.id",
-                        group,
-                        "share.acknowledgement.mode",
-                        "explicit");
-        var text = new StringDeserializer();
-        try (Admin admin = Admin.create(client);
-                var producer =
-                        new KafkaProducer<>(
-                                client, new StringSerializer(), new StringSerializer());
-                var member = new KafkaShareConsumer<>(client, text, text)) {
+        var clients =
+                Clients.of(node.bootstrap())
+                        .with("group.id", group)
+                        .with("share.acknowledgement.mode", "explicit");
+        try (Admin admin = clients.admin();
+                var producer = clients.textProducer();
+                var member = clients.textShareConsumer()) {
             var earliest =
                     new AlterConfigOp(
                             new ConfigEntry("share.auto.offset.reset", "earliest"),

@@ -6,6 +6,7 @@ import static dev.odradek.compat.harness.Shape.Role.CONTROLLER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Await;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.Folders;
 import dev.odradek.compat.harness.Member;
@@ -25,10 +26,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -91,7 +90,7 @@ class SyncedHealthIT {
     }
 
     private Admin admin() {
-        return Admin.create(Map.<String, Object>of("bootstrap.servers", cluster.bootstrap()));
+        return Clients.of(cluster.bootstrap()).admin();
     }
 
     private static void throttle(Admin admin, int bytesPerSecond) throws Exception {
@@ -107,13 +106,8 @@ class SyncedHealthIT {
     /// The metadata last showed the broker in the ISR, with a directory that no longer exists.
     @Test
     void brokerThatCrashedAndLostItsDiskMustCatchUp() throws Exception {
-        var bytes = new ByteArraySerializer();
         try (Admin admin = admin();
-                var producer =
-                        new KafkaProducer<>(
-                                Map.<String, Object>of("bootstrap.servers", cluster.bootstrap()),
-                                bytes,
-                                bytes)) {
+                var producer = Clients.of(cluster.bootstrap()).producer()) {
             var topic =
                     new NewTopic("t", Map.of(0, List.of(1, 2, 4)))
                             .configs(Map.of("leader.replication.throttled.replicas", "*"));

@@ -3,6 +3,7 @@ package dev.odradek.compat.plugins;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Await;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Folders;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.NumberedTopic;
@@ -113,7 +114,7 @@ class PluginStoreIT {
             S3Proxy.withoutInstanceMetadata(node)
                     .format(Node.Kind.ODRADEK)
                     .start(Node.Kind.ODRADEK);
-            try (Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
+            try (Admin admin = Clients.of(node.bootstrap()).admin()) {
                 var configs = Map.of("remote.storage.enable", "true", "local.retention.ms", "1");
                 var topic = new NewTopic(TOPIC, 1, (short) 1).configs(configs);
                 admin.createTopics(List.of(topic)).all().get();

@@ -4,23 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.compat.harness.Certificates;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Home;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.StockTool;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
@@ -35,7 +33,6 @@ import org.apache.kafka.common.errors.UnknownServerException;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.example.HouseMetrics;
 import org.example.HouseRules;
 import org.example.HouseSecurity;
@@ -72,9 +69,7 @@ class PluginsIT {
                     "CLASSPATH",
                     HouseJar.make(node.directory().resolve("house rules.jar")).toString());
             node.format(kind).start(kind);
-            try (Admin admin =
-                    Admin.create(
-                            Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, node.bootstrap()))) {
+            try (Admin admin = Clients.of(node.bootstrap()).admin()) {
                 assertThat(admin.describeCluster().nodes().get().iterator().next().rack())
                         .isEqualTo("box-in-attic");
                 checkCreateTopicPolicy(admin);
@@ -150,10 +145,8 @@ class PluginsIT {
                             "client_id=b.*,client_software_name=apache-kafka-java");
             assertThat(subscribed.status()).as(subscribed.output()).isZero();
 
-            var bytes = new ByteArraySerializer();
-            Map<String, Object> baker =
-                    Map.of("bootstrap.servers", node.bootstrap(), "client.id", "baker");
-            try (var producer = new KafkaProducer<>(baker, bytes, bytes)) {
+            try (var producer =
+                    Clients.of(node.bootstrap()).with("client.id", "baker").producer()) {
                 producer.send(new ProducerRecord<>("bread", new byte[1])).get();
                 String pushed = "baker as " + producer.clientInstanceId(TIMEOUT) + " pushed ";
                 node.process()
@@ -175,8 +168,8 @@ class PluginsIT {
             node.environment(
                     "CLASSPATH", HouseJar.make(node.directory().resolve("house.jar")).toString());
             node.format(kind).start(kind);
-            Map<String, Object> alice = client(node, certificates, plain("alice", "alicealice"));
-            Map<String, Object> bob =
+            Clients alice = client(node, certificates, plain("alice", "alicealice"));
+            Clients bob =
                     client(
                             node,
                             certificates,
@@ -187,8 +180,8 @@ class PluginsIT {
                                     HouseSecurity.Providers.class.getName(),
                                     "sasl.jaas.config",
                                     Knock.Module.class.getName() + " required user=\"bob\";"));
-            try (Admin owner = Admin.create(alice);
-                    Admin guest = Admin.create(bob)) {
+            try (Admin owner = alice.admin();
+                    Admin guest = bob.admin()) {
                 owner.createTopics(List.of(topic("cellar"))).all().get();
                 assertThatThrownBy(() -> guest.createTopics(List.of(topic("cellar-2"))).all().get())
                         .hasCauseInstanceOf(TopicAuthorizationException.class);
@@ -197,8 +190,8 @@ class PluginsIT {
                 assertThat(owner.listTopics().names().get()).contains("attic", "cellar");
                 checkAclsAreStoredByAuthorizer(owner);
             }
-            Map<String, Object> wrongPassword = client(node, certificates, plain("alice", "alice"));
-            try (Admin rejected = Admin.create(wrongPassword)) {
+            Clients wrongPassword = client(node, certificates, plain("alice", "alice"));
+            try (Admin rejected = wrongPassword.admin()) {
                 assertThatThrownBy(() -> rejected.listTopics().names().get())
                         .hasCauseInstanceOf(SaslAuthenticationException.class);
             }
@@ -239,14 +232,12 @@ class PluginsIT {
                         .formatted(PLAIN_MODULE, user, password));
     }
 
-    private static Map<String, Object> client(
-            Node node, Certificates certificates, Map<String, String> login) {
-        Map<String, Object> settings = new HashMap<>(certificates.trust());
-        settings.putAll(login);
-        settings.put("security.protocol", "SASL_SSL");
-        settings.put("bootstrap.servers", node.bootstrap());
-        settings.put("client.id", "house");
-        return settings;
+    private static Clients client(Node node, Certificates certificates, Map<String, String> login) {
+        return Clients.of(node.bootstrap())
+                .with(certificates.trust())
+                .with(login)
+                .with("security.protocol", "SASL_SSL")
+                .with("client.id", "house");
     }
 
     private static void checkAclsAreStoredByAuthorizer(Admin admin) throws Exception {
@@ -262,10 +253,9 @@ class PluginsIT {
     }
 
     /// Whether a producer that exceeds its quota is throttled.
-    private static boolean isThrottled(Map<String, Object> client) throws Exception {
+    private static boolean isThrottled(Clients client) throws Exception {
         var record = new ProducerRecord<byte[], byte[]>("attic", new byte[900_000]);
-        var serializer = new ByteArraySerializer();
-        try (var producer = new KafkaProducer<>(client, serializer, serializer)) {
+        try (var producer = client.producer()) {
             for (int i = 0; i < 5; i++) {
                 var _ = producer.send(record).get();
                 for (var metric : producer.metrics().entrySet()) {

@@ -2,6 +2,7 @@ package dev.odradek.compat.plugins;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Home;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Recording;
@@ -17,12 +18,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.example.HouseLedger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -104,11 +101,9 @@ class ReportersIT {
 
     /// Runs a workload and returns the metrics that the reporter has received.
     private static Set<String> runWorkload(Node node) throws Exception {
-        Map<String, Object> client = Map.of("bootstrap.servers", node.bootstrap());
-        try (Admin admin = Admin.create(client);
-                var producer =
-                        new KafkaProducer<>(
-                                client, new StringSerializer(), new StringSerializer())) {
+        var clients = Clients.of(node.bootstrap());
+        try (Admin admin = clients.admin();
+                var producer = clients.textProducer()) {
             admin.createTopics(
                             List.of(
                                     new NewTopic("deleted", 1, (short) 1),
@@ -118,7 +113,7 @@ class ReportersIT {
                     .get();
             producer.send(new ProducerRecord<>("deleted", "v")).get();
             producer.send(new ProducerRecord<>("t.1", "v")).get();
-            consume(client, new TopicPartition("t.1", 0));
+            consume(clients, new TopicPartition("t.1", 0));
             await(node, "+ " + TOPIC_METRIC.formatted("MessagesIn", "deleted"));
             admin.deleteTopics(List.of("deleted")).all().get();
             await(node, "- kafka.log:type=Log,name=Size,topic=deleted,partition=0 ");
@@ -163,9 +158,8 @@ class ReportersIT {
                 .awaitOutput(expected, out -> out.contains(OUTPUT_PREFIX + expected), TIMEOUT);
     }
 
-    private static void consume(Map<String, Object> client, TopicPartition partition) {
-        try (var consumer =
-                new KafkaConsumer<>(client, new StringDeserializer(), new StringDeserializer())) {
+    private static void consume(Clients clients, TopicPartition partition) {
+        try (var consumer = clients.textConsumer()) {
             consumer.assign(List.of(partition));
             consumer.seekToBeginning(List.of(partition));
             assertThat(consumer.poll(TIMEOUT).count()).isEqualTo(1);

@@ -4,6 +4,7 @@ import static dev.odradek.compat.directory.ClusterView.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.Member;
 import dev.odradek.compat.harness.SaslLogin;
@@ -77,9 +78,9 @@ final class AccessControl {
     /// transactional ID `name`.
     ///
     /// @return the settings of a client of that user
-    Map<String, Object> addUser(Cluster cluster, String name) {
+    Clients addUser(Cluster cluster, String name) {
         SaslLogin login = user(users++);
-        try (var admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
+        try (var admin = Clients.of(cluster.bootstrap()).admin()) {
             if (hasScram) {
                 var info = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096);
                 var credential = new UserScramCredentialUpsertion(login.user(), info, PASSWORD);
@@ -97,7 +98,7 @@ final class AccessControl {
                             allow(login, AclOperation.ALL, ResourceType.TOPIC, name));
             get(admin.createAcls(acls).all());
         }
-        return clientSettings(cluster, login);
+        return clients(cluster, login);
     }
 
     /// Checks that every broker authenticates the first and the newest user, and permits them only
@@ -106,7 +107,7 @@ final class AccessControl {
         Stream.of(0, users - 1)
                 .distinct()
                 .forEach(number -> {
-                    try (var admin = Admin.create(clientSettings(cluster, user(number)))) {
+                    try (var admin = clients(cluster, user(number)).admin()) {
                         cluster.brokers().forEach(member -> check(admin, member));
                     }
                 });
@@ -134,13 +135,11 @@ final class AccessControl {
                         "User:" + login.user(), "*", operation, AclPermissionType.ALLOW));
     }
 
-    private static Map<String, Object> clientSettings(Cluster cluster, SaslLogin login) {
-        var settings = new HashMap<String, Object>(login.settings());
-        settings.put(
-                "bootstrap.servers",
-                cluster.brokers().stream()
-                        .map(member -> member.node().bootstrap(USERS))
-                        .collect(Collectors.joining(",")));
-        return settings;
+    private static Clients clients(Cluster cluster, SaslLogin login) {
+        return Clients.of(
+                        cluster.brokers().stream()
+                                .map(member -> member.node().bootstrap(USERS))
+                                .collect(Collectors.joining(",")))
+                .with(login.settings());
     }
 }

@@ -2,28 +2,23 @@ package dev.odradek.compat.replacement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.Member;
 import dev.odradek.compat.harness.Node.Kind;
 import dev.odradek.compat.harness.Shape;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.consumer.KafkaShareConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -76,7 +71,7 @@ class MixedShareStateIT {
 
     private static void prepare(Member shareBroker)
             throws InterruptedException, ExecutionException, TimeoutException {
-        try (var admin = Admin.create(settings(shareBroker, Map.of()))) {
+        try (var admin = Clients.of(shareBroker.node().bootstrap()).admin()) {
             admin.createTopics(
                             List.of(
                                     on(1, TOPIC),
@@ -104,21 +99,17 @@ class MixedShareStateIT {
     /// @return the values that the member received
     private static List<String> produceAndConsume(Member shareBroker, String... values)
             throws InterruptedException, ExecutionException, TimeoutException {
-        var serializer = new StringSerializer();
-        try (var producer =
-                new KafkaProducer<>(settings(shareBroker, Map.of()), serializer, serializer)) {
+        try (var producer = Clients.of(shareBroker.node().bootstrap()).textProducer()) {
             for (String value : values) {
                 producer.send(new ProducerRecord<>(TOPIC, value))
                         .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             }
         }
-        var deserializer = new StringDeserializer();
         var received = new ArrayList<String>();
         try (var consumer =
-                new KafkaShareConsumer<>(
-                        settings(shareBroker, Map.of("group.id", GROUP)),
-                        deserializer,
-                        deserializer)) {
+                Clients.of(shareBroker.node().bootstrap())
+                        .with("group.id", GROUP)
+                        .textShareConsumer()) {
             consumer.subscribe(List.of(TOPIC));
             long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
             while (received.size() < values.length) {
@@ -132,11 +123,5 @@ class MixedShareStateIT {
             }
         }
         return received;
-    }
-
-    private static Map<String, Object> settings(Member member, Map<String, String> own) {
-        Map<String, Object> settings = new HashMap<>(own);
-        settings.put("bootstrap.servers", member.node().bootstrap());
-        return settings;
     }
 }

@@ -2,26 +2,22 @@ package dev.odradek.compat.replacement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Node.Kind;
 import dev.odradek.compat.harness.Shape;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -49,10 +45,10 @@ class MixedTransactionsIT {
                         .format()
                         .of(Kind.KAFKA, Kind.underTest())) {
             Node kafka = cluster.member(1).start().node();
-            var text = new StringSerializer();
             try (var producer =
-                    new KafkaProducer<>(
-                            settings(kafka, Map.of("transactional.id", "payments")), text, text)) {
+                    Clients.of(kafka.bootstrap())
+                            .with("transactional.id", "payments")
+                            .textProducer()) {
                 producer.initTransactions();
                 cluster.member(2).start();
                 lead(kafka, 2);
@@ -71,7 +67,7 @@ class MixedTransactionsIT {
 
     private static void lead(Node node, int broker)
             throws InterruptedException, ExecutionException, TimeoutException {
-        try (var admin = Admin.create(settings(node, Map.of()))) {
+        try (var admin = Clients.of(node.bootstrap()).admin()) {
             var topic = new NewTopic(ORDERS.topic(), Map.of(ORDERS.partition(), List.of(broker)));
             admin.createTopics(List.of(topic)).all().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         }
@@ -87,11 +83,11 @@ class MixedTransactionsIT {
     }
 
     private static List<String> committed(Node node, int count) {
-        var text = new StringDeserializer();
         var values = new ArrayList<String>();
         try (var consumer =
-                new KafkaConsumer<>(
-                        settings(node, Map.of("isolation.level", "read_committed")), text, text)) {
+                Clients.of(node.bootstrap())
+                        .with("isolation.level", "read_committed")
+                        .textConsumer()) {
             consumer.assign(List.of(ORDERS));
             consumer.seekToBeginning(List.of(ORDERS));
             long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
@@ -101,11 +97,5 @@ class MixedTransactionsIT {
             }
         }
         return values;
-    }
-
-    private static Map<String, Object> settings(Node node, Map<String, String> own) {
-        Map<String, Object> settings = new HashMap<>(own);
-        settings.put("bootstrap.servers", node.bootstrap());
-        return settings;
     }
 }

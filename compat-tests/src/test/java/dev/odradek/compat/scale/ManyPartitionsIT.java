@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.disk.Ext4Image;
 import dev.odradek.compat.harness.Child;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Vitals;
 import java.time.Duration;
@@ -25,7 +26,6 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -150,7 +150,7 @@ class ManyPartitionsIT {
     }
 
     private static void createTopics(Node node) {
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
+        try (Admin admin = Clients.of(node.bootstrap()).admin()) {
             for (int i = 0; i < TOPICS; i++) {
                 int partitions = Math.min(PER_TOPIC, PARTITIONS - i * PER_TOPIC);
                 await(
@@ -181,7 +181,7 @@ class ManyPartitionsIT {
                 });
         int last = counts.lastKey();
         var id = new TopicPartition(topic(last / PER_TOPIC), last % PER_TOPIC);
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
+        try (Admin admin = Clients.of(node.bootstrap()).admin()) {
             long end =
                     await(admin.listOffsets(Map.of(id, OffsetSpec.latest())).partitionResult(id))
                             .offset();
@@ -217,18 +217,13 @@ class ManyPartitionsIT {
     }
 
     private static KafkaProducer<byte[], byte[]> producer(String bootstrap, int lingerMs) {
-        Map<String, Object> settings =
-                Map.of(
-                        "bootstrap.servers", bootstrap,
-                        "acks", "all",
-                        "linger.ms", Integer.toString(lingerMs),
-                        "max.block.ms", TIMEOUT.toMillis(),
-                        "delivery.timeout.ms", (int) TIMEOUT.toMillis(),
-                        "reconnect.backoff.ms", "5",
-                        "reconnect.backoff.max.ms", "5",
-                        "retry.backoff.ms", "5",
-                        "retry.backoff.max.ms", "5");
-        return new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
+        return Clients.of(bootstrap)
+                .with("acks", "all")
+                .with("linger.ms", Integer.toString(lingerMs))
+                .with("max.block.ms", TIMEOUT.toMillis())
+                .with("delivery.timeout.ms", (int) TIMEOUT.toMillis())
+                .withBackoffMs(5, 5)
+                .producer();
     }
 
     private static long openFiles(Vitals vitals) {

@@ -2,6 +2,7 @@ package dev.odradek.compat.scale;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Ports;
 import dev.odradek.compat.harness.Vitals;
@@ -96,7 +97,7 @@ class ManyProcessorsIT {
 
     /// The broker recompresses two of three batches, and all clients share one quota.
     private static void createTopicAndQuota(Node node) throws Exception {
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
+        try (Admin admin = Clients.of(node.bootstrap()).admin()) {
             var everyUser =
                     new ClientQuotaEntity(Collections.singletonMap(ClientQuotaEntity.USER, null));
             var rates =

@@ -2,6 +2,7 @@ package dev.odradek.compat.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Recording;
 import dev.odradek.compat.hostile.Wire;
@@ -22,7 +23,6 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
@@ -34,7 +34,6 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -125,7 +124,7 @@ class AuthorizationIT {
         Node.Kind kind = Node.Kind.underTest();
         try (Node node = Node.create("authorization-streams", SETTINGS)) {
             node.format(kind).start(kind);
-            try (Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
+            try (Admin admin = Clients.of(node.bootstrap()).admin()) {
                 prepare(node, admin);
                 var denied =
                         List.of(
@@ -182,10 +181,9 @@ class AuthorizationIT {
         try (Node node = Node.create(name, SETTINGS)) {
             node.format(kind).start(kind);
             int controller = controllerPort(node);
-            try (Admin brokerAdmin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()));
+            try (Admin brokerAdmin = Clients.of(node.bootstrap()).admin();
                     Admin controllerAdmin =
-                            Admin.create(
-                                    Map.of("bootstrap.controllers", "127.0.0.1:" + controller))) {
+                            Clients.ofControllers("127.0.0.1:" + controller).admin()) {
                 prepare(node, brokerAdmin);
                 var lists = List.of(brokerAdmin, controllerAdmin);
                 var responses =
@@ -222,11 +220,8 @@ class AuthorizationIT {
                         "readers", Map.of(new TopicPartition("seen", 0), new OffsetAndMetadata(0)))
                 .all()
                 .get();
-        Map<String, Object> transactional =
-                Map.of("bootstrap.servers", node.bootstrap(), "transactional.id", "writer");
         try (var producer =
-                new KafkaProducer<>(
-                        transactional, new ByteArraySerializer(), new ByteArraySerializer())) {
+                Clients.of(node.bootstrap()).with("transactional.id", "writer").producer()) {
             producer.initTransactions();
         }
         List<AclBinding> all =

@@ -3,6 +3,7 @@ package dev.odradek.compat.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.Member;
 import dev.odradek.compat.harness.Node;
@@ -21,11 +22,9 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ExpireDelegationTokenOptions;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.security.token.delegation.DelegationToken;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -64,9 +63,7 @@ class DelegationTokensIT {
     }
 
     private static Admin admin(Member at) {
-        Map<String, Object> settings = new HashMap<>(ADMIN.settings());
-        settings.put("bootstrap.servers", at.node().bootstrap());
-        return Admin.create(settings);
+        return Clients.of(at.node().bootstrap()).with(ADMIN.settings()).admin();
     }
 
     /// The users, as arguments of `kafka-storage.sh format`.
@@ -111,10 +108,8 @@ class DelegationTokensIT {
 
     /// Produces a record, which only the administrator is authorized to do, and returns its offset.
     private static long produce(Member at, SaslLogin login) throws Exception {
-        Map<String, Object> settings = new HashMap<>(login.settings());
-        settings.put("bootstrap.servers", at.node().bootstrap());
-        var text = new StringSerializer();
-        try (var producer = new KafkaProducer<>(settings, text, text)) {
+        try (var producer =
+                Clients.of(at.node().bootstrap()).with(login.settings()).textProducer()) {
             return producer.send(new ProducerRecord<>(TOPIC, "hello"))
                     .get(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                     .offset();

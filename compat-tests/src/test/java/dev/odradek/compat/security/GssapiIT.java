@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.compat.harness.Child;
 import dev.odradek.compat.harness.ClientRelease;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.ForeignClient;
 import dev.odradek.compat.harness.Kdc;
@@ -233,17 +234,12 @@ class GssapiIT {
             }
             cluster.of(Kind.ODRADEK, Kind.ODRADEK).format().start();
 
-            Map<String, Object> client =
-                    Map.of(
-                            "bootstrap.servers",
-                            cluster.bootstrap(),
-                            "security.protocol",
-                            "SASL_PLAINTEXT",
-                            "sasl.kerberos.service.name",
-                            "native",
-                            "sasl.jaas.config",
-                            jaas("alice", alice, ""));
-            try (Admin admin = Admin.create(client)) {
+            var clients =
+                    Clients.of(cluster.bootstrap())
+                            .with("security.protocol", "SASL_PLAINTEXT")
+                            .with("sasl.kerberos.service.name", "native")
+                            .with("sasl.jaas.config", jaas("alice", alice, ""));
+            try (Admin admin = clients.admin()) {
                 assertThat(admin.describeCluster().clusterId().get()).isNotEmpty();
             }
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Certificates;
 import dev.odradek.compat.harness.Child;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Home;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Node.Kind;
@@ -43,11 +44,12 @@ class Pkcs11IT {
             node.format(Kind.underTest()).start(Kind.underTest());
 
             for (String protocol : List.of("TLSv1.2", "TLSv1.3")) {
-                Map<String, Object> client = new HashMap<>(certificates.trust());
-                client.put("bootstrap.servers", node.bootstrap());
-                client.put("security.protocol", "SSL");
-                client.put("ssl.enabled.protocols", protocol);
-                try (Admin admin = Admin.create(client)) {
+                var clients =
+                        Clients.of(node.bootstrap())
+                                .with(certificates.trust())
+                                .with("security.protocol", "SSL")
+                                .with("ssl.enabled.protocols", protocol);
+                try (Admin admin = clients.admin()) {
                     assertThat(admin.describeCluster().clusterId().get())
                             .isEqualTo(Node.CLUSTER_ID);
                 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.compat.harness.Certificates;
 import dev.odradek.compat.harness.Child;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.Home;
 import dev.odradek.compat.harness.Node;
@@ -22,7 +23,6 @@ import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -33,13 +33,9 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.SslAuthenticationException;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -78,31 +74,26 @@ class TlsIT {
         node.close();
     }
 
-    private Map<String, Object> client(Map<String, String> ssl) {
-        Map<String, Object> settings = new HashMap<>(ssl);
-        settings.put("bootstrap.servers", node.bootstrap());
-        settings.put("security.protocol", "SSL");
-        settings.put("default.api.timeout.ms", "20000");
-        settings.put("request.timeout.ms", "10000");
-        return settings;
+    private Clients client(Map<String, String> ssl) {
+        return Clients.of(node.bootstrap())
+                .with(ssl)
+                .with("security.protocol", "SSL")
+                .with("default.api.timeout.ms", "20000")
+                .with("request.timeout.ms", "10000");
     }
 
     @Test
     void recordsRoundTripUnchanged() throws Exception {
         var partition = new TopicPartition("records", 0);
-        Map<String, Object> alice = client(certificates.settings("alice"));
-        alice.put("max.request.size", "2000000");
-        try (var producer =
-                new KafkaProducer<>(alice, new ByteArraySerializer(), new ByteArraySerializer())) {
+        Clients alice = client(certificates.settings("alice")).with("max.request.size", "2000000");
+        try (var producer = alice.producer()) {
             for (int i = 0; i < RECORDS; i++) {
                 var _ = producer.send(new ProducerRecord<>(partition.topic(), 0, null, record(i)));
             }
             producer.flush();
         }
         int read = 0;
-        try (var consumer =
-                new KafkaConsumer<>(
-                        alice, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+        try (var consumer = alice.consumer()) {
             consumer.assign(List.of(partition));
             consumer.seekToBeginning(List.of(partition));
             long deadline = System.nanoTime() + TIMEOUT.toNanos();
@@ -182,7 +173,7 @@ class TlsIT {
 
     private String clusterId(Map<String, String> ssl)
             throws ExecutionException, InterruptedException {
-        try (Admin admin = Admin.create(client(ssl))) {
+        try (Admin admin = client(ssl).admin()) {
             return admin.describeCluster().clusterId().get();
         }
     }

@@ -3,6 +3,7 @@ package dev.odradek.compat.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Ports;
 import java.io.DataInputStream;
@@ -49,7 +50,7 @@ class DynamicListenersIT {
                             "2",
                             "num.recovery.threads.per.data.dir",
                             "4");
-            try (Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
+            try (Admin admin = Clients.of(node.bootstrap()).admin()) {
                 alter(admin, OpType.SET, settings);
                 awaitUpdates(node, 1);
                 try (var client = new Socket("127.0.0.1", port)) {

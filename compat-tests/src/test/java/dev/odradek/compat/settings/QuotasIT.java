@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.compat.harness.ClientRelease;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.StockTool;
 import java.time.Duration;
@@ -17,15 +18,12 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ThrottlingQuotaExceededException;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -82,16 +80,10 @@ class QuotasIT {
     }
 
     private static KafkaProducer<byte[], byte[]> producer(String clientId) {
-        return new KafkaProducer<>(
-                Map.of(
-                        "bootstrap.servers",
-                        node.bootstrap(),
-                        "client.id",
-                        clientId,
-                        "buffer.memory",
-                        "200000"),
-                new ByteArraySerializer(),
-                new ByteArraySerializer());
+        return Clients.of(node.bootstrap())
+                .with("client.id", clientId)
+                .with("buffer.memory", "200000")
+                .producer();
     }
 
     /// Returns the bytes per second that arrive while `step` is repeated.
@@ -156,13 +148,10 @@ class QuotasIT {
         }
         var read = new LongAdder();
         try (var consumer =
-                new KafkaConsumer<>(
-                        Map.of(
-                                "bootstrap.servers", node.bootstrap(),
-                                "client.id", "reader",
-                                "auto.offset.reset", "earliest"),
-                        new ByteArrayDeserializer(),
-                        new ByteArrayDeserializer())) {
+                Clients.of(node.bootstrap())
+                        .with("client.id", "reader")
+                        .with("auto.offset.reset", "earliest")
+                        .consumer()) {
             consumer.assign(List.of(new TopicPartition("read", 0)));
             double rate =
                     rate(
@@ -183,9 +172,7 @@ class QuotasIT {
     @Test
     void rejectsNewClientThatExceedsMutationQuota() throws Exception {
         limit("new-admin", "controller_mutation_rate=1");
-        try (Admin admin =
-                Admin.create(
-                        Map.of("bootstrap.servers", node.bootstrap(), "client.id", "new-admin"))) {
+        try (Admin admin = Clients.of(node.bootstrap()).with("client.id", "new-admin").admin()) {
             admin.createTopics(List.of(new NewTopic("first", 8, (short) 1))).all().get();
 
             var second = List.of(new NewTopic("second", 1, (short) 1));

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.StockTool;
 import java.nio.file.Path;
@@ -30,7 +31,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidTimestampException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -59,7 +59,7 @@ class SettingsAtRunTimeIT {
                                 "log.retention.check.interval.ms", "200",
                                 "log.initial.task.delay.ms", "200"));
         node.format(KIND).start(KIND);
-        admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()));
+        admin = Clients.of(node.bootstrap()).admin();
         producer = producer();
     }
 
@@ -71,10 +71,7 @@ class SettingsAtRunTimeIT {
     }
 
     private static KafkaProducer<byte[], byte[]> producer() {
-        return new KafkaProducer<>(
-                Map.of("bootstrap.servers", node.bootstrap(), "max.request.size", "3000000"),
-                new ByteArraySerializer(),
-                new ByteArraySerializer());
+        return Clients.of(node.bootstrap()).with("max.request.size", "3000000").producer();
     }
 
     private static void create(String topic) {

@@ -2,6 +2,7 @@ package dev.odradek.compat.soak;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.compat.harness.Clients;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,10 +12,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /// Bursts of large requests: new idempotent producers each send one large record at the same time.
 public final class Bursts implements AutoCloseable {
@@ -59,22 +58,14 @@ public final class Bursts implements AutoCloseable {
     }
 
     private void send(TopicPartition partition) {
-        Map<String, Object> settings =
-                Map.of(
-                        "bootstrap.servers",
-                        cluster.bootstrap(),
-                        "enable.idempotence",
-                        true,
-                        "enable.metrics.push",
-                        false,
-                        "max.request.size",
-                        REQUEST_BYTES_MAX,
-                        "max.block.ms",
-                        TIMEOUT_MS,
-                        "delivery.timeout.ms",
-                        TIMEOUT_MS);
-        var serializer = new ByteArraySerializer();
-        var producer = new KafkaProducer<>(settings, serializer, serializer);
+        var producer =
+                Clients.of(cluster.bootstrap())
+                        .with("enable.idempotence", true)
+                        .with("enable.metrics.push", false)
+                        .with("max.request.size", REQUEST_BYTES_MAX)
+                        .with("max.block.ms", TIMEOUT_MS)
+                        .with("delivery.timeout.ms", TIMEOUT_MS)
+                        .producer();
         try {
             SoakCluster.get(
                     producer.send(

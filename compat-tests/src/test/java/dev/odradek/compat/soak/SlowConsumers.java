@@ -2,6 +2,7 @@ package dev.odradek.compat.soak;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.hostile.Wire;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -28,14 +29,12 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /// Consumers on slow links. Each repeatedly fetches the same large record over TLS from a node that
 /// is never restarted, and reads the response at a few kilobytes per second. No consumer may lose
@@ -83,10 +82,7 @@ public final class SlowConsumers implements AutoCloseable {
             replicas.put(partition, List.of(leader(partition)));
         }
         var topic = new NewTopic(TOPIC, replicas).configs(Map.of("min.insync.replicas", "1"));
-        var serializer = new ByteArraySerializer();
-        try (var producer =
-                new KafkaProducer<>(
-                        Map.of("bootstrap.servers", cluster.bootstrap()), serializer, serializer)) {
+        try (var producer = Clients.of(cluster.bootstrap()).producer()) {
             for (TopicPartition partition : cluster.create(topic)) {
                 SoakCluster.get(
                         producer.send(

@@ -3,6 +3,7 @@ package dev.odradek.compat.soak;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Certificates;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.DiskFaults;
 import dev.odradek.compat.harness.Folders;
@@ -92,12 +93,9 @@ public final class SoakCluster implements AutoCloseable {
                                     + System.getProperty("odradek.compat.node.options", ""));
         }
         admin =
-                Admin.create(
-                        Map.of(
-                                "bootstrap.servers",
-                                cluster.bootstrap(),
-                                "default.api.timeout.ms",
-                                Math.toIntExact(TIMEOUT.toMillis())));
+                Clients.of(cluster.bootstrap())
+                        .with("default.api.timeout.ms", Math.toIntExact(TIMEOUT.toMillis()))
+                        .admin();
     }
 
     /// Creates a node's directories and returns the settings that name them.

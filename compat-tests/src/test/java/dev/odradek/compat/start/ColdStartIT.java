@@ -3,6 +3,7 @@ package dev.odradek.compat.start;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Child;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Home;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Vitals;
@@ -18,7 +19,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.ToDoubleFunction;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -120,17 +120,12 @@ class ColdStartIT {
 
     /// Creates a producer that retries quickly, so that it connects as soon as the node listens.
     private static KafkaProducer<byte[], byte[]> producer(String bootstrap) {
-        Map<String, Object> settings =
-                Map.of(
-                        "bootstrap.servers", bootstrap,
-                        "acks", "all",
-                        "linger.ms", "0",
-                        "max.block.ms", START_TIMEOUT.toMillis(),
-                        "reconnect.backoff.ms", "5",
-                        "reconnect.backoff.max.ms", "5",
-                        "retry.backoff.ms", "5",
-                        "retry.backoff.max.ms", "5");
-        return new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
+        return Clients.of(bootstrap)
+                .with("acks", "all")
+                .with("linger.ms", "0")
+                .with("max.block.ms", START_TIMEOUT.toMillis())
+                .withBackoffMs(5, 5)
+                .producer();
     }
 
     private static void acknowledge(KafkaProducer<byte[], byte[]> producer, Child server) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.tools.attach.VirtualMachine;
 import dev.odradek.compat.harness.Child;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Folders;
 import dev.odradek.compat.harness.Home;
 import dev.odradek.compat.harness.Node;
@@ -26,7 +27,6 @@ import javax.management.ObjectName;
 import javax.management.remote.JMXConnectorFactory;
 import javax.management.remote.JMXServiceURL;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -193,9 +193,7 @@ class EnvironmentIT {
                         out -> out.contains("Kafka Server started"),
                         Duration.ofSeconds(60));
                 var broker = new ConfigResource(ConfigResource.Type.BROKER, "1");
-                Map<String, Object> settings =
-                        Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, node.bootstrap());
-                try (Admin admin = Admin.create(settings)) {
+                try (Admin admin = Clients.of(node.bootstrap()).admin()) {
                     var config =
                             Objects.requireNonNull(
                                     admin.describeConfigs(List.of(broker)).all().get().get(broker));

@@ -3,6 +3,7 @@ package dev.odradek.compat.start;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Child;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Folders;
 import dev.odradek.compat.harness.Home;
 import dev.odradek.compat.harness.Node;
@@ -15,10 +16,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
@@ -48,18 +46,12 @@ class NativeLibrariesIT {
     @ParameterizedTest
     @ValueSource(strings = {"gzip", "snappy", "lz4", "zstd"})
     void everyCodecWorks(String codec) throws Exception {
-        Map<String, Object> settings =
-                Map.of(
-                        ProducerConfig.BOOTSTRAP_SERVERS_CONFIG,
-                        node.bootstrap(),
-                        ProducerConfig.COMPRESSION_TYPE_CONFIG,
-                        codec,
-                        ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG,
-                        20_000,
-                        ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG,
-                        10_000);
-        try (var producer =
-                new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+        var clients =
+                Clients.of(node.bootstrap())
+                        .with("compression.type", codec)
+                        .with("delivery.timeout.ms", 20_000)
+                        .with("request.timeout.ms", 10_000);
+        try (var producer = clients.textProducer()) {
             var stored =
                     producer.send(new ProducerRecord<>(codec, "value")).get(30, TimeUnit.SECONDS);
 

@@ -1,16 +1,15 @@
 package dev.odradek.compat.tiering;
 
 import dev.odradek.compat.harness.Await;
+import dev.odradek.compat.harness.Clients;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.server.log.remote.metadata.storage.serialization.RemoteLogMetadataSerde;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
@@ -31,12 +30,7 @@ final class CatalogedObjects {
     static Set<String> read(String bootstrap) {
         var catalog = new CatalogedObjects();
         var serde = new RemoteLogMetadataSerde();
-        try (var consumer =
-                new KafkaConsumer<>(
-                        Map.<String, Object>of(
-                                "bootstrap.servers", bootstrap, "max.poll.records", 100_000),
-                        new ByteArrayDeserializer(),
-                        new ByteArrayDeserializer())) {
+        try (var consumer = Clients.of(bootstrap).with("max.poll.records", 100_000).consumer()) {
             List<TopicPartition> partitions =
                     consumer.partitionsFor(TOPIC).stream()
                             .map(each -> new TopicPartition(TOPIC, each.partition()))

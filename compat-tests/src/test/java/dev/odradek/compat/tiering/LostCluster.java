@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Child;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Folders;
 import dev.odradek.compat.harness.Home;
 import dev.odradek.compat.harness.Node;
@@ -16,12 +17,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 
 /// A cluster that fills a bucket and is then destroyed, and the clients that compare a restored
 /// cluster with it. Each record fills a segment, so all but the last of a partition are copied.
@@ -96,10 +94,6 @@ final class LostCluster {
                         last -> last >= offset);
     }
 
-    private static KafkaProducer<String, String> producer(Map<String, Object> settings) {
-        return new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
-    }
-
     private static void send(
             KafkaProducer<String, String> producer, String topic, int partition, String key) {
         var record =
@@ -112,7 +106,7 @@ final class LostCluster {
 
     /// Writes the keys `prefix0`, `prefix1` and so on with a new idempotent producer.
     static void write(String bootstrap, String topic, int partition, String prefix, int count) {
-        try (var producer = producer(Map.of("bootstrap.servers", bootstrap))) {
+        try (var producer = Clients.of(bootstrap).textProducer()) {
             for (int i = 0; i < count; i++) {
                 send(producer, topic, partition, prefix + i);
             }
@@ -121,7 +115,7 @@ final class LostCluster {
 
     private static void transact(String bootstrap) {
         try (var producer =
-                producer(Map.of("bootstrap.servers", bootstrap, "transactional.id", "payer"))) {
+                Clients.of(bootstrap).with("transactional.id", "payer").textProducer()) {
             producer.initTransactions();
             producer.beginTransaction();
             send(producer, PAYMENTS, 0, "committed");
@@ -141,18 +135,12 @@ final class LostCluster {
         var partition = new TopicPartition(topic, index);
         long end = new Topics(bootstrap).end(topic, index);
         var entries = new ArrayList<Entry>();
-        Map<String, Object> settings =
-                Map.of(
-                        "bootstrap.servers",
-                        bootstrap,
-                        "isolation.level",
-                        "read_committed",
-                        "auto.offset.reset",
-                        "none",
-                        "fetch.max.wait.ms",
-                        50);
-        try (var consumer =
-                new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+        var clients =
+                Clients.of(bootstrap)
+                        .with("isolation.level", "read_committed")
+                        .with("auto.offset.reset", "none")
+                        .with("fetch.max.wait.ms", 50);
+        try (var consumer = clients.textConsumer()) {
             consumer.assign(List.of(partition));
             consumer.seekToBeginning(List.of(partition));
             var _ =

@@ -3,6 +3,7 @@ package dev.odradek.compat.tiering;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Await;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.Figures;
 import dev.odradek.compat.harness.Folders;
@@ -57,9 +58,7 @@ final class TieredCluster implements AutoCloseable {
         this.traffic = Traffic.start(cluster, PLAN, SEED);
         this.transactor =
                 Transactor.start(
-                        cluster.bootstrap(),
-                        TRANSACTIONAL,
-                        Map.of("bootstrap.servers", cluster.bootstrap()));
+                        cluster.bootstrap(), TRANSACTIONAL, Clients.of(cluster.bootstrap()));
         for (String topic : TOPICS) {
             topics.set(topic, "segment.ms", "3000");
             topics.set(topic, "remote.storage.enable", "true");

@@ -3,6 +3,7 @@ package dev.odradek.compat.tiering;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Await;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.Member;
 import dev.odradek.compat.harness.Node.Kind;
@@ -21,11 +22,9 @@ import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -84,7 +83,7 @@ class TieredOffsetsIT {
     }
 
     private void run(Cluster cluster) {
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
+        try (Admin admin = Clients.of(cluster.bootstrap()).admin()) {
             fill(admin, cluster.bootstrap());
             checkOffsets(admin, cluster.member(1).kind(), 4);
 
@@ -117,9 +116,7 @@ class TieredOffsetsIT {
     private void fill(Admin admin, String bootstrap) {
         var topic = new NewTopic(PARTITION.topic(), Map.of(0, List.of(1))).configs(TOPIC_CONFIGS);
         join(admin.createTopics(List.of(topic)).all());
-        var bytes = new ByteArraySerializer();
-        try (var producer =
-                new KafkaProducer<>(Map.of("bootstrap.servers", bootstrap), bytes, bytes)) {
+        try (var producer = Clients.of(bootstrap).producer()) {
             for (int timestampMs : TIMESTAMPS_MS) {
                 var _ =
                         producer.send(

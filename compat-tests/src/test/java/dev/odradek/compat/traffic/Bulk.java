@@ -1,17 +1,15 @@
 package dev.odradek.compat.traffic;
 
+import dev.odradek.compat.harness.Clients;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
 /// A large number of records, written as fast as a stock producer can with acks=all. Record `n`
@@ -45,28 +43,17 @@ public record Bulk(String topic, int partitions, long records, int valueBytes, i
     }
 
     private void write(String bootstrap, int first, int step) {
-        Map<String, Object> settings =
-                Map.of(
-                        "bootstrap.servers",
-                        bootstrap,
-                        "acks",
-                        "all",
-                        "linger.ms",
-                        "5",
-                        "batch.size",
-                        256 << 10,
-                        "buffer.memory",
-                        64L << 20,
-                        "max.block.ms",
-                        TIMEOUT.toMillis(),
-                        "request.timeout.ms",
-                        120_000,
-                        "delivery.timeout.ms",
-                        Math.toIntExact(TIMEOUT.toMillis()));
+        var clients =
+                Clients.of(bootstrap)
+                        .with("acks", "all")
+                        .with("linger.ms", "5")
+                        .with("batch.size", 256 << 10)
+                        .with("buffer.memory", 64L << 20)
+                        .with("max.block.ms", TIMEOUT.toMillis())
+                        .with("request.timeout.ms", 120_000)
+                        .with("delivery.timeout.ms", Math.toIntExact(TIMEOUT.toMillis()));
         var failure = new AtomicReference<@Nullable Exception>();
-        try (var producer =
-                new KafkaProducer<byte[], byte[]>(
-                        settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+        try (var producer = clients.producer()) {
             for (long number = first; number < records; number += step) {
                 var unused =
                         producer.send(

@@ -2,15 +2,14 @@ package dev.odradek.compat.traffic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.compat.harness.Clients;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /// Checks a topic that one producer has filled with a [Bulk]. Each record must be at its own
 /// offset, and only those whose key has a later record may be missing.
@@ -21,16 +20,11 @@ public final class BulkCheck {
 
     /// @return the number of records in the topic
     public static long verify(String bootstrap, Bulk written) {
-        var bytes = new ByteArrayDeserializer();
-        Map<String, Object> settings =
-                Map.of(
-                        "bootstrap.servers",
-                        bootstrap,
-                        "auto.offset.reset",
-                        "earliest",
-                        "max.poll.records",
-                        10_000);
-        try (var consumer = new KafkaConsumer<>(settings, bytes, bytes)) {
+        var clients =
+                Clients.of(bootstrap)
+                        .with("auto.offset.reset", "earliest")
+                        .with("max.poll.records", 10_000);
+        try (var consumer = clients.consumer()) {
             consumer.assign(
                     IntStream.range(0, written.partitions())
                             .mapToObj(partition -> new TopicPartition(written.topic(), partition))

@@ -2,6 +2,7 @@ package dev.odradek.compat.traffic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.compat.harness.Clients;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -45,7 +46,7 @@ public final class Changes implements AutoCloseable {
     }
 
     private Changes(String bootstrap, Duration every) {
-        this.admin = Admin.create(Map.of("bootstrap.servers", bootstrap));
+        this.admin = Clients.of(bootstrap).admin();
         this.everyMs = every.toMillis();
         this.thread = Thread.ofPlatform().daemon().name("changes").start(this::run);
     }

@@ -2,6 +2,7 @@ package dev.odradek.compat.traffic;
 
 import static org.apache.kafka.clients.consumer.CloseOptions.GroupMembershipOperation.REMAIN_IN_GROUP;
 
+import dev.odradek.compat.harness.Clients;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,7 +18,6 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.Nullable;
 
 /// A group of stock consumers that read a topic and commit their offsets. [GroupProgress] checks
@@ -29,7 +29,7 @@ final class GroupReader implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private final String topic;
-    private final Map<String, Object> settings;
+    private final Clients clients;
     private final List<Member> members = new ArrayList<>();
     private final GroupProgress progress = new GroupProgress();
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
@@ -46,24 +46,15 @@ final class GroupReader implements AutoCloseable {
 
     private GroupReader(String bootstrap, String topic, String protocol) {
         this.topic = topic;
-        this.settings =
-                Map.of(
-                        "bootstrap.servers",
-                        bootstrap,
-                        "group.id",
-                        protocol + "-readers-of-" + topic,
-                        "group.protocol",
-                        protocol,
-                        "enable.auto.commit",
-                        "false",
-                        "auto.offset.reset",
-                        "earliest",
-                        "reconnect.backoff.max.ms",
-                        100,
-                        "retry.backoff.max.ms",
-                        100,
-                        "request.timeout.ms",
-                        10_000);
+        this.clients =
+                Clients.of(bootstrap)
+                        .with("group.id", protocol + "-readers-of-" + topic)
+                        .with("group.protocol", protocol)
+                        .with("enable.auto.commit", "false")
+                        .with("auto.offset.reset", "earliest")
+                        .with("reconnect.backoff.max.ms", 100)
+                        .with("retry.backoff.max.ms", 100)
+                        .with("request.timeout.ms", 10_000);
     }
 
     /// Starts a group on all partitions of a topic.
@@ -118,7 +109,7 @@ final class GroupReader implements AutoCloseable {
     }
 
     private Map<TopicPartition, Long> ends() {
-        try (var consumer = consumer()) {
+        try (var consumer = clients.consumer()) {
             return consumer.endOffsets(
                     consumer.partitionsFor(topic).stream()
                             .map(one -> new TopicPartition(topic, one.partition()))
@@ -141,13 +132,8 @@ final class GroupReader implements AutoCloseable {
         }
     }
 
-    private KafkaConsumer<byte[], byte[]> consumer() {
-        return new KafkaConsumer<>(
-                settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
-    }
-
     private void run(Member member) {
-        var consumer = consumer();
+        var consumer = clients.consumer();
         try {
             consumer.subscribe(
                     List.of(topic),

@@ -1,5 +1,6 @@
 package dev.odradek.compat.traffic;
 
+import dev.odradek.compat.harness.Clients;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -9,7 +10,6 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.Nullable;
 
 /// A stock consumer that reads partitions from their start into a [History], and keeps following
@@ -67,19 +67,13 @@ public final class Reader implements AutoCloseable {
     }
 
     private void run() {
-        Map<String, Object> settings =
-                Map.of(
-                        "bootstrap.servers", bootstrap,
-                        "auto.offset.reset", "none",
-                        "reconnect.backoff.ms", 20,
-                        "reconnect.backoff.max.ms", 100,
-                        "retry.backoff.ms", 20,
-                        "retry.backoff.max.ms", 100,
-                        "request.timeout.ms", 10_000,
-                        "default.api.timeout.ms", Math.toIntExact(TIMEOUT.toMillis()));
-        try (var consumer =
-                new KafkaConsumer<byte[], byte[]>(
-                        settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+        var clients =
+                Clients.of(bootstrap)
+                        .with("auto.offset.reset", "none")
+                        .withBackoffMs(20, 100)
+                        .with("request.timeout.ms", 10_000)
+                        .with("default.api.timeout.ms", Math.toIntExact(TIMEOUT.toMillis()));
+        try (var consumer = clients.consumer()) {
             consumer.assign(history.partitions());
             startOver(consumer, history.partitions());
             while (!abandoned && !(finishing && isAtEnd(consumer))) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.clients.programs.Work;
 import dev.odradek.compat.harness.Child;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.Home;
 import java.io.IOException;
@@ -252,7 +253,7 @@ public final class ShareTraffic implements AutoCloseable {
     }
 
     private Admin admin() {
-        return Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()));
+        return Clients.of(cluster.bootstrap()).admin();
     }
 
     private static <T> T resultOf(KafkaFuture<T> future) {

@@ -1,5 +1,6 @@
 package dev.odradek.compat.traffic;
 
+import dev.odradek.compat.harness.Clients;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -247,7 +248,7 @@ public record Topics(String bootstrap) {
     }
 
     private <T> T execute(AdminCall<T> call) {
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
+        try (Admin admin = Clients.of(bootstrap).admin()) {
             return call.invoke(admin).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

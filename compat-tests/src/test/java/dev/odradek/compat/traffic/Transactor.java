@@ -3,9 +3,9 @@ package dev.odradek.compat.traffic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.clients.programs.Produce;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.NumberedTopic;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -14,15 +14,12 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
 /// One transactional producer that writes numbered records until it is stopped. It aborts some
@@ -46,15 +43,14 @@ public final class Transactor implements AutoCloseable {
     private volatile int committed;
     private volatile boolean stopping;
 
-    private Transactor(String bootstrap, String topic, Map<String, Object> client) {
+    private Transactor(String bootstrap, String topic, Clients client) {
         this.bootstrap = bootstrap;
         this.topic = topic;
-        var bytes = new ByteArraySerializer();
-        var settings = new HashMap<>(client);
-        settings.put("transactional.id", topic);
-        settings.put("transaction.timeout.ms", (int) TIMEOUT.toMillis());
-        settings.put("max.block.ms", TIMEOUT.toMillis());
-        this.producer = new KafkaProducer<>(settings, bytes, bytes);
+        this.producer =
+                client.with("transactional.id", topic)
+                        .with("transaction.timeout.ms", (int) TIMEOUT.toMillis())
+                        .with("max.block.ms", TIMEOUT.toMillis())
+                        .producer();
         this.thread = Thread.ofPlatform().daemon().name("transactor").start(this::run);
     }
 
@@ -62,7 +58,7 @@ public final class Transactor implements AutoCloseable {
     ///
     /// @param topic the name of the topic, the transactional ID and the group
     /// @param client the producer's addresses and credentials
-    public static Transactor start(String bootstrap, String topic, Map<String, Object> client) {
+    public static Transactor start(String bootstrap, String topic, Clients client) {
         new Topics(bootstrap).create(topic, PARTITIONS, Map.of());
         return new Transactor(bootstrap, topic, client);
     }
@@ -143,10 +139,8 @@ public final class Transactor implements AutoCloseable {
     }
 
     private long committedOffset() {
-        var bytes = new ByteArrayDeserializer();
-        Map<String, Object> settings = Map.of("bootstrap.servers", bootstrap, "group.id", topic);
         var partition = new TopicPartition(topic, 0);
-        try (var consumer = new KafkaConsumer<>(settings, bytes, bytes)) {
+        try (var consumer = Clients.of(bootstrap).with("group.id", topic).consumer()) {
             return Objects.requireNonNull(consumer.committed(Set.of(partition)).get(partition))
                     .offset();
         }

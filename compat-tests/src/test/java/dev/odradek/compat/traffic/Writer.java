@@ -1,8 +1,8 @@
 package dev.odradek.compat.traffic;
 
+import dev.odradek.compat.harness.Clients;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -11,7 +11,6 @@ import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
 /// A stock idempotent producer (acks=all) that sends numbered records to a set of partitions at a
@@ -26,7 +25,7 @@ public final class Writer implements AutoCloseable {
     private final List<Strand> strands = new ArrayList<>();
     private final Load load;
     private final SplittableRandom random;
-    private final Map<String, Object> settings;
+    private final Clients clients;
     private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
     private final Thread thread;
     private volatile boolean stopping;
@@ -40,27 +39,14 @@ public final class Writer implements AutoCloseable {
 
     private Writer(
             int id,
-            String bootstrap,
+            Clients clients,
             Map<TopicPartition, Keeping> partitions,
             Load load,
-            long seed,
-            Map<String, Object> overrides) {
+            long seed) {
         partitions.forEach((partition, keeping) -> strands.add(new Strand(id, partition, keeping)));
         this.load = load;
         this.random = new SplittableRandom(seed + id);
-        this.settings = new HashMap<>();
-        settings.put("bootstrap.servers", bootstrap);
-        settings.put("client.id", "writer-" + id);
-        settings.put("acks", "all");
-        settings.put("enable.idempotence", "true");
-        settings.put("delivery.timeout.ms", Math.toIntExact(TIMEOUT.toMillis()));
-        settings.put("max.block.ms", TIMEOUT.toMillis());
-        settings.put("request.timeout.ms", 10_000);
-        settings.put("reconnect.backoff.ms", 20);
-        settings.put("reconnect.backoff.max.ms", 100);
-        settings.put("retry.backoff.ms", 20);
-        settings.put("retry.backoff.max.ms", 100);
-        settings.putAll(overrides);
+        this.clients = clients;
         this.thread = Thread.ofPlatform().daemon().name("writer-" + id).unstarted(this::run);
     }
 
@@ -77,7 +63,27 @@ public final class Writer implements AutoCloseable {
             Load load,
             long seed,
             Map<String, Object> overrides) {
-        var writer = new Writer(id, bootstrap, partitions, load, seed, overrides);
+        var clients =
+                Clients.of(bootstrap)
+                        .with("client.id", "writer-" + id)
+                        .with("acks", "all")
+                        .with("enable.idempotence", "true")
+                        .with("delivery.timeout.ms", Math.toIntExact(TIMEOUT.toMillis()))
+                        .with("max.block.ms", TIMEOUT.toMillis())
+                        .with("request.timeout.ms", 10_000)
+                        .withBackoffMs(20, 100)
+                        .with(overrides);
+        return start(id, clients, partitions, load, seed);
+    }
+
+    /// Starts a writer whose producer has only the settings of `clients`.
+    static Writer start(
+            int id,
+            Clients clients,
+            Map<TopicPartition, Keeping> partitions,
+            Load load,
+            long seed) {
+        var writer = new Writer(id, clients, partitions, load, seed);
         writer.thread.start();
         return writer;
     }
@@ -138,9 +144,7 @@ public final class Writer implements AutoCloseable {
     }
 
     private void run() {
-        var producer =
-                new KafkaProducer<byte[], byte[]>(
-                        settings, new ByteArraySerializer(), new ByteArraySerializer());
+        var producer = clients.producer();
         try {
             send(producer);
             if (!abandoned) {
