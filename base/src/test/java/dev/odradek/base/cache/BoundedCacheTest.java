@@ -75,6 +75,40 @@ class BoundedCacheTest {
     }
 
     @Test
+    void heavyEntryEvictsAsManyOfTheOldestAsItNeeds() {
+        List.of("a", "b", "c").forEach(key -> cache.put(key, 1, 30));
+        assertThat(cache.get("a")).isEqualTo(1);
+
+        cache.put("d", 2, 70);
+
+        assertThat(List.of("a", "b", "c", "d")).map(cache::get).containsExactly(1, null, null, 2);
+        assertThat(cache.weight()).isEqualTo(100);
+    }
+
+    @Test
+    void keepsTheNewestEntryEvenIfItExceedsTheLimit() {
+        cache.put("a", 1, 1);
+        cache.put("b", 2, 1);
+
+        cache.put("a", 3, 500);
+
+        assertThat(List.of("a", "b")).map(cache::get).containsExactly(3, null);
+        assertThat(cache.weight()).isEqualTo(500);
+    }
+
+    @Test
+    void removalReleasesTheWeight() {
+        cache.put("a", 1, 10);
+        cache.put("b", 2, 20);
+        cache.put("c", 3, 40);
+
+        cache.remove("a");
+        cache.removeIf(value -> value == 2);
+
+        assertThat(cache.weight()).isEqualTo(40);
+    }
+
+    @Test
     void hitsDoNotAllocate() {
         var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         int hits = 100_000;

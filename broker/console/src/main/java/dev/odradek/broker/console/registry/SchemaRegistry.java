@@ -1,5 +1,6 @@
 package dev.odradek.broker.console.registry;
 
+import dev.odradek.base.cache.BoundedCache;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.WorkerPool;
@@ -32,40 +33,39 @@ public final class SchemaRegistry {
     private static final int MISSING_MAX = 1024;
     private static final int PENDING_MAX = 32;
 
-    private record Outage(Unavailable failure, long untilMs) {}
+    private record Cached(Lookup lookup, long untilMs) {}
 
     private final BugLog bugs = new BugLog(LoggerFactory.getLogger(SchemaRegistry.class));
     private final RegistryClient client;
     private final SchemaCompilers compilers;
     private final WorkerPool downloads;
     private final Clock clock;
-    private final SchemaCache found;
+    private final BoundedCache<SchemaKey, Cached> found = new BoundedCache<>(FOUND_CHARS_MAX);
 
     /// Separate from [#found], so that binary data that only resembles IDs evicts no schemas.
-    private final SchemaCache missing;
+    private final BoundedCache<SchemaKey, Cached> missing = new BoundedCache<>(MISSING_MAX);
 
     private final Map<SchemaKey, CompletableFuture<Lookup>> pending = new ConcurrentHashMap<>();
-    private volatile @Nullable Outage outage;
+    private volatile @Nullable Cached outage;
 
     public SchemaRegistry(BrokerConfig config, Disk disk, Clock clock, WorkerPool downloads) {
         this.client = new RegistryClient(config, new RegistryTls(config, disk, clock), clock);
         this.compilers = new SchemaCompilers(disk);
         this.downloads = downloads;
         this.clock = clock;
-        this.found = new SchemaCache(clock, FOUND_MS, FOUND_CHARS_MAX);
-        this.missing = new SchemaCache(clock, MISSING_MS, MISSING_MAX);
     }
 
     /// Returns the outcome for a key if it is known without a request to the registry.
     public @Nullable Lookup cached(SchemaKey key) {
-        Lookup known = found.get(key);
+        Lookup known = unlessExpired(found.get(key));
         if (known == null) {
-            known = missing.get(key);
+            known = unlessExpired(missing.get(key));
         }
-        Outage last = outage;
-        return known == null && last != null && clock.monotonicMs() < last.untilMs()
-                ? last.failure()
-                : known;
+        return known != null ? known : unlessExpired(outage);
+    }
+
+    private @Nullable Lookup unlessExpired(@Nullable Cached cached) {
+        return cached != null && clock.monotonicMs() < cached.untilMs() ? cached.lookup() : null;
     }
 
     /// Starts or joins the download of a schema. The future never completes exceptionally.
@@ -100,10 +100,14 @@ public final class SchemaRegistry {
         }
         try {
             Lookup outcome = SchemaDownload.run(client, compilers, key);
+            long nowMs = clock.monotonicMs();
             if (outcome instanceof Found schema) {
-                found.put(key, schema, ENTRY_CHARS + schema.sizeChars());
+                found.put(
+                        key,
+                        new Cached(schema, nowMs + FOUND_MS),
+                        ENTRY_CHARS + schema.sizeChars());
             } else {
-                missing.put(key, outcome, 1);
+                missing.put(key, new Cached(outcome, nowMs + MISSING_MS), 1);
             }
             return outcome;
         } catch (RegistryException e) {
@@ -116,7 +120,7 @@ public final class SchemaRegistry {
 
     private Unavailable beginOutage(String reason) {
         var failure = new Unavailable(reason);
-        outage = new Outage(failure, clock.monotonicMs() + OUTAGE_MS);
+        outage = new Cached(failure, clock.monotonicMs() + OUTAGE_MS);
         return failure;
     }
 }

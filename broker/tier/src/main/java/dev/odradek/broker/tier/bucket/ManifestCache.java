@@ -8,18 +8,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// The manifests of recently used segments, in at most about 20 MB for chunks of the default size.
-/// Thread-safe.
+/// The manifests of recently used segments, in at most about 20 MB. Thread-safe.
 final class ManifestCache {
-    private static final int ENTRIES_MAX = 4096;
+    private static final int WEIGHT_MAX = 4096;
 
-    /// Compressed segments with more chunks have large manifests, of which fewer are kept.
-    private static final int SMALL_CHUNKS_MAX = 512;
+    /// The manifest of a compressed segment lists its chunks. Any other manifest has weight 1.
+    private static final int CHUNKS_PER_WEIGHT = 512;
 
-    private static final int LARGE_ENTRIES_MAX = 16;
-
-    private final BoundedCache<Uuid, Manifest> small = new BoundedCache<>(ENTRIES_MAX);
-    private final BoundedCache<Uuid, Manifest> large = new BoundedCache<>(LARGE_ENTRIES_MAX);
+    private final BoundedCache<Uuid, Manifest> cache = new BoundedCache<>(WEIGHT_MAX);
 
     private final Map<Uuid, CompletableFuture<@Nullable StoreException>> downloads =
             new ConcurrentHashMap<>();
@@ -37,7 +33,7 @@ final class ManifestCache {
 
     /// Returns the cached manifest, or downloads it.
     Manifest get(Uuid segmentId, Download download) throws StoreException {
-        Manifest manifest = cached(segmentId);
+        Manifest manifest = cache.get(segmentId);
         while (manifest == null) {
             var own = new CompletableFuture<@Nullable StoreException>();
             var other = sharesDownloads ? downloads.putIfAbsent(segmentId, own) : null;
@@ -49,7 +45,7 @@ final class ManifestCache {
                 throw new StoreException(
                         failure.kind(), String.valueOf(failure.getMessage()), failure);
             }
-            manifest = cached(segmentId);
+            manifest = cache.get(segmentId);
         }
         return manifest;
     }
@@ -60,7 +56,7 @@ final class ManifestCache {
         StoreException failure = null;
         try {
             // Another download may have finished since the caller looked.
-            Manifest manifest = cached(segmentId);
+            Manifest manifest = cache.get(segmentId);
             if (manifest == null) {
                 manifest = download.run();
                 put(segmentId, manifest);
@@ -75,18 +71,12 @@ final class ManifestCache {
         }
     }
 
-    private @Nullable Manifest cached(Uuid segmentId) {
-        Manifest manifest = small.get(segmentId);
-        return manifest != null ? manifest : large.get(segmentId);
-    }
-
     void put(Uuid segmentId, Manifest manifest) {
-        boolean isLarge = manifest.isCompressed() && manifest.chunks().count() > SMALL_CHUNKS_MAX;
-        (isLarge ? large : small).putIfAbsent(segmentId, manifest);
+        int chunks = manifest.isCompressed() ? manifest.chunks().count() : 0;
+        cache.put(segmentId, manifest, Math.max(1, Math.ceilDiv(chunks, CHUNKS_PER_WEIGHT)));
     }
 
     void remove(Uuid segmentId) {
-        small.remove(segmentId);
-        large.remove(segmentId);
+        cache.remove(segmentId);
     }
 }

@@ -1,5 +1,7 @@
 package dev.odradek.broker.tier.read;
 
+import dev.odradek.base.cache.BoundedCache;
+import dev.odradek.base.cache.BoundedCache.IdleExpiry;
 import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.broker.tier.store.SegmentStore;
 import dev.odradek.broker.tier.store.StoreException;
@@ -14,6 +16,7 @@ import dev.odradek.log.remote.RemoteTimeIndex;
 import dev.odradek.wire.codec.Uuid;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -25,16 +28,24 @@ public final class RemoteIndexes {
     private static final RateLimitedLog unusable =
             RateLimitedLog.forFailures(LoggerFactory.getLogger(RemoteIndexes.class));
 
+    /// The estimated heap size of a cache entry without its content.
+    private static final long ENTRY_BYTES = 200;
+
     private final SegmentStore store;
-    private final IndexCache cache;
+    private final BoundedCache<Key, Object> cache;
 
     private record Key(Uuid segmentId, IndexType type) {}
 
     private record Aborted(List<AbortedTransaction> transactions) {}
 
-    public RemoteIndexes(SegmentStore store, IndexCache cache) {
+    public RemoteIndexes(
+            SegmentStore store, LongSupplier cacheBytesMax, @Nullable IdleExpiry expiry) {
         this.store = store;
-        this.cache = cache;
+        this.cache = new BoundedCache<>(cacheBytesMax, expiry);
+    }
+
+    long cacheBytes() {
+        return cache.weight();
     }
 
     /// Returns the byte position from which a scan finds `offset`. It is 0 if the index is missing
@@ -84,7 +95,8 @@ public final class RemoteIndexes {
             // Metadata from before Kafka 4.0 promises an index that may never have existed. Reading
             // one that always exists tells this case from a lost object, which may list aborts.
             var _ = store.index(segment, IndexType.LEADER_EPOCH);
-            cache.put(new Key(segment.id(), IndexType.TRANSACTION), new Aborted(List.of()), 0);
+            var key = new Key(segment.id(), IndexType.TRANSACTION);
+            cache.put(key, new Aborted(List.of()), ENTRY_BYTES);
             return List.of();
         }
     }
@@ -152,9 +164,9 @@ public final class RemoteIndexes {
             Function<byte[], @Nullable T> parser)
             throws StoreException {
         var key = new Key(segment.id(), type);
-        T cached = cache.get(key, parsed);
+        Object cached = cache.get(key);
         if (cached != null) {
-            return cached;
+            return parsed.cast(cached);
         }
         // A second download succeeds if the first was damaged in transit.
         for (int attempt = 0; attempt < 2; attempt++) {
@@ -162,7 +174,8 @@ public final class RemoteIndexes {
             T index = parser.apply(content);
             if (index != null) {
                 // Only one number is kept of a producer snapshot.
-                cache.put(key, index, type == IndexType.PRODUCER_SNAPSHOT ? 0 : content.length);
+                int keptBytes = type == IndexType.PRODUCER_SNAPSHOT ? 0 : content.length;
+                cache.put(key, index, ENTRY_BYTES + keptBytes);
                 return index;
             }
         }

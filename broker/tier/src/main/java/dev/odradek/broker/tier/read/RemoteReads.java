@@ -10,6 +10,7 @@ import static dev.odradek.broker.config.table.TieredStorageSettings.REMOTE_LOG_M
 import static dev.odradek.broker.config.table.TieredStorageSettings.REMOTE_LOG_READER_MAX_PENDING_TASKS;
 import static dev.odradek.broker.config.table.TieredStorageSettings.REMOTE_LOG_READER_THREADS;
 
+import dev.odradek.base.cache.BoundedCache.IdleExpiry;
 import dev.odradek.base.measure.Histogram;
 import dev.odradek.base.measure.Metrics;
 import dev.odradek.base.measure.Timer;
@@ -41,7 +42,7 @@ public final class RemoteReads implements AutoCloseable {
     private static final int QUEUE_CAPACITY = 1_000;
 
     private final ReadContext context;
-    private final IndexCache cache;
+    private final RemoteIndexes indexes;
     private final FetchQuota quota;
     private final ReadStreams streams;
     private final RemoteReader reader;
@@ -58,23 +59,22 @@ public final class RemoteReads implements AutoCloseable {
         TaskQueue timers = tasks.queue("remote-reads", QUEUE_CAPACITY);
         // Kafka keeps this cache on disk, so its setting is often larger than the heap.
         long cacheBytesMax = Runtime.getRuntime().maxMemory() / 16;
-        this.cache =
-                new IndexCache(
-                        timers,
-                        clock,
+        long idleMs = initial.get(REMOTE_LOG_INDEX_FILE_CACHE_TTL_MS);
+        this.indexes =
+                new RemoteIndexes(
+                        store,
                         () ->
                                 Math.min(
                                         config.get()
                                                 .get(REMOTE_LOG_INDEX_FILE_CACHE_TOTAL_SIZE_BYTES),
                                         cacheBytesMax),
-                        initial.get(REMOTE_LOG_INDEX_FILE_CACHE_TTL_MS));
+                        idleMs < 0 ? null : new IdleExpiry(timers, clock, idleMs));
         var pool =
                 new ReaderPool(
                         tasks,
                         clock,
                         () -> config.get().get(REMOTE_LOG_READER_THREADS),
                         initial.get(REMOTE_LOG_READER_MAX_PENDING_TASKS));
-        var indexes = new RemoteIndexes(store, cache);
         var gaps = new GapChecks(catalog, timers);
         this.context =
                 new ReadContext(
@@ -136,7 +136,7 @@ public final class RemoteReads implements AutoCloseable {
                 "kafka.log.remote:type=RemoteLogManager,name=RemoteLogReaderFetchRateAndTimeMs",
                 context.downloadTimes());
         metrics.gauge(OWN + "BufferBytes", reader::bufferBytes);
-        metrics.gauge(OWN + "IndexCacheBytes", cache::sizeBytes);
+        metrics.gauge(OWN + "IndexCacheBytes", indexes::cacheBytes);
     }
 
     @Override

@@ -7,7 +7,6 @@ import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.TestLogs;
 import dev.odradek.broker.partition.TestTiering;
 import dev.odradek.broker.partition.TestTiering.Copy;
-import dev.odradek.broker.tier.read.IndexCache;
 import dev.odradek.broker.tier.read.ReaderPool;
 import dev.odradek.broker.tier.read.RemoteIndexes;
 import dev.odradek.broker.tier.store.MemoryCatalog;
@@ -44,9 +43,7 @@ final class LookupFixture implements AutoCloseable {
                     store,
                     catalog,
                     readers,
-                    new RemoteIndexes(
-                            store,
-                            new IndexCache(tasks.queue("timers", 10), clock, () -> 1_000_000, -1)),
+                    new RemoteIndexes(store, () -> 1_000_000, null),
                     health,
                     new RealDisk(),
                     new TierLookups.Settings(() -> READER_THREADS, () -> 30_000, () -> false));

@@ -1,0 +1,103 @@
+package dev.odradek.base.cache;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.base.cache.BoundedCache.IdleExpiry;
+import dev.odradek.base.task.ScheduledTask;
+import dev.odradek.base.task.TaskQueue;
+import dev.odradek.base.time.Clock;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import org.junit.jupiter.api.Test;
+
+class IdleExpiryTest {
+    private final ManualTime time = new ManualTime();
+
+    @Test
+    void expiresEachEntryAfterItsLastUse() {
+        var cache = cacheWithIdleMs(10_000);
+        cache.put("used", 1, 10);
+        cache.put("unused", 2, 20);
+        time.nowMs = 4_000;
+        assertThat(cache.get("used")).isEqualTo(1);
+
+        assertThat(time.fireTimer()).isEqualTo(10_000);
+        assertThat(cache.weight()).isEqualTo(10);
+        assertThat(time.fireTimer()).isEqualTo(14_000);
+        assertThat(cache.weight()).isZero();
+        assertThat(time.timers).isEmpty();
+    }
+
+    @Test
+    void schedulesAgainAfterItWasEmptyAndWaitsAtLeastASecond() {
+        var cache = cacheWithIdleMs(0);
+        cache.put("a", 1, 1);
+        assertThat(time.fireTimer()).isEqualTo(1_000);
+
+        cache.put("b", 2, 1);
+
+        assertThat(cache.get("b")).isEqualTo(2);
+        assertThat(time.fireTimer()).isEqualTo(2_000);
+        assertThat(cache.size()).isZero();
+    }
+
+    private BoundedCache<String, Integer> cacheWithIdleMs(long idleMs) {
+        return new BoundedCache<>(() -> 100, new IdleExpiry(time, time, idleMs));
+    }
+
+    private static final class ManualTime implements Clock, TaskQueue {
+        record Timer(long dueMs, Runnable task) {}
+
+        final Queue<Timer> timers = new ArrayDeque<>();
+        long nowMs;
+
+        /// Runs the only timer, and returns the time at which it was due.
+        long fireTimer() {
+            assertThat(timers).hasSize(1);
+            Timer timer = timers.remove();
+            nowMs = timer.dueMs();
+            timer.task().run();
+            return nowMs;
+        }
+
+        @Override
+        public ScheduledTask schedule(long delayMs, Runnable task) {
+            var timer = new Timer(nowMs + delayMs, task);
+            timers.add(timer);
+            return () -> timers.remove(timer);
+        }
+
+        @Override
+        public long wallMs() {
+            return nowMs;
+        }
+
+        @Override
+        public long nanoTime() {
+            return nowMs * 1_000_000;
+        }
+
+        @Override
+        public String name() {
+            return "timers";
+        }
+
+        @Override
+        public boolean offer(Runnable task) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void execute(Runnable task) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public boolean isOwner() {
+            return true;
+        }
+
+        @Override
+        public void close() {}
+    }
+}
