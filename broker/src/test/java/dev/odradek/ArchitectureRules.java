@@ -89,6 +89,7 @@ record ArchitectureRules(String root) {
                     "broker.share",
                     "broker.tier",
                     "broker.peer",
+                    "broker.client",
                     "broker.pipeline",
                     "broker.forward",
                     "broker.coordinator");

@@ -13,7 +13,7 @@ enum BrokerModule {
     RPC(List.of("dispatch", "pipeline", "peer")),
     SECURITY(List.of("security"), CONFIG, RPC),
     NET(List.of("net"), SECURITY),
-    CLUSTER(List.of("metadata", "forward", "liveness", "node", "balancer"), CONFIG, RPC),
+    CLUSTER(List.of("metadata", "forward", "liveness", "node", "client", "balancer"), CONFIG, RPC),
     REPLICATION(List.of("partition", "fetch", "replica", "load"), CLUSTER),
     COORDINATOR(List.of("coordinator"), REPLICATION),
     SHARE(List.of("share"), REPLICATION),

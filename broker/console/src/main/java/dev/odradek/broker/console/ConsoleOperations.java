@@ -70,18 +70,7 @@ public final class ConsoleOperations {
         NodeContext context = node.context();
         RandomGenerator random = context.environment().random();
         var permissions = new ConsolePermissions(access.authorization());
-        var requests =
-                new NodeRequests(
-                        node.nodeId(),
-                        context.interBrokerListener(),
-                        context.dispatcher(),
-                        context.coldReads(),
-                        context.peers(),
-                        node::image,
-                        permissions,
-                        dependencies.workers(),
-                        context.lifecycleQueue(),
-                        node.clock());
+        var requests = new NodeRequests(context, permissions, dependencies.workers());
         var topics = new Topics(node, permissions);
         var groups = new Groups(node, requests);
         var usage = new ClusterUsage(node, dependencies.usageWorkers());

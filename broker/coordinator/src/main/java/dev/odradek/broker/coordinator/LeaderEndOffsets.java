@@ -1,15 +1,12 @@
 package dev.odradek.broker.coordinator;
 
 import dev.odradek.base.check.OwnedBy;
+import dev.odradek.broker.client.BrokerClient;
+import dev.odradek.broker.client.RequestFailedException;
 import dev.odradek.broker.partition.OffsetQuery;
 import dev.odradek.broker.partition.PartitionLookup;
-import dev.odradek.broker.peer.ChannelNames;
-import dev.odradek.broker.peer.PeerChannels;
-import dev.odradek.broker.peer.PeerOutcome;
 import dev.odradek.log.OffsetForTime;
-import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
-import dev.odradek.metadata.Endpoint;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.ListOffsetsMessages;
@@ -26,7 +23,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /// Fetches end offsets from partition leaders with ListOffsets, as a consumer would.
 ///
@@ -35,35 +31,21 @@ import java.util.function.Supplier;
 public final class LeaderEndOffsets implements EndOffsets {
 
     private final int brokerId;
-    private final String listener;
-    private final Supplier<ClusterImage> cluster;
     private final PartitionLookup lookup;
-    private final PeerChannels channels;
-    private final int timeoutMs;
+    private final BrokerClient client;
 
     /// @param brokerId the ID of this node
-    /// @param listener the inter-broker listener
-    /// @param timeoutMs the timeout of requests to other nodes
-    public LeaderEndOffsets(
-            int brokerId,
-            String listener,
-            Supplier<ClusterImage> cluster,
-            PartitionLookup lookup,
-            PeerChannels channels,
-            int timeoutMs) {
+    public LeaderEndOffsets(int brokerId, PartitionLookup lookup, BrokerClient client) {
         this.brokerId = brokerId;
-        this.listener = listener;
-        this.cluster = cluster;
         this.lookup = lookup;
-        this.channels = channels;
-        this.timeoutMs = timeoutMs;
+        this.client = client;
     }
 
     @Override
     public void find(
             Collection<TopicPartition> partitions,
             Consumer<Map<TopicPartition, OffsetQuery>> then) {
-        ClusterImage image = cluster.get();
+        ClusterImage image = client.image().get();
         var byLeader = new LinkedHashMap<Integer, List<TopicPartition>>();
         for (TopicPartition partition : partitions) {
             PartitionRegistration registration =
@@ -84,12 +66,11 @@ public final class LeaderEndOffsets implements EndOffsets {
         for (var entry : byLeader.entrySet()) {
             int position = index;
             index++;
-            query(image, entry.getKey(), entry.getValue(), result -> results.set(position, result));
+            query(entry.getKey(), entry.getValue(), result -> results.set(position, result));
         }
     }
 
     private void query(
-            ClusterImage image,
             int leader,
             List<TopicPartition> partitions,
             Consumer<Map<TopicPartition, OffsetQuery>> then) {
@@ -102,19 +83,19 @@ public final class LeaderEndOffsets implements EndOffsets {
             then.accept(results);
             return;
         }
-        BrokerRegistration broker = image.broker(leader);
-        Endpoint endpoint =
-                broker == null || broker.fenced() ? null : broker.endpoint(listener).orElse(null);
-        if (endpoint == null) {
-            then.accept(failed(partitions, ErrorCode.LEADER_NOT_AVAILABLE));
-            return;
-        }
-        channels.channel(ChannelNames.END_OFFSETS, endpoint.address())
-                .send(
-                        Apis.LIST_OFFSETS,
-                        _ -> request,
-                        timeoutMs,
-                        outcome -> then.accept(results(partitions, outcome)));
+        client.send(
+                leader,
+                Apis.LIST_OFFSETS,
+                request,
+                response -> then.accept(results(partitions, response)),
+                e -> then.accept(failed(partitions, errorOf(e))));
+    }
+
+    private static ErrorCode errorOf(RequestFailedException failure) {
+        return switch (failure.error()) {
+            case BROKER_NOT_AVAILABLE, LISTENER_NOT_FOUND -> ErrorCode.LEADER_NOT_AVAILABLE;
+            default -> ErrorCode.NETWORK_EXCEPTION;
+        };
     }
 
     private OffsetQuery findLocally(TopicPartition partition, ListOffsetsRequest request) {
@@ -126,10 +107,7 @@ public final class LeaderEndOffsets implements EndOffsets {
     }
 
     private static Map<TopicPartition, OffsetQuery> results(
-            List<TopicPartition> partitions, PeerOutcome<ListOffsetsResponse> outcome) {
-        if (!(outcome instanceof PeerOutcome.Responded<ListOffsetsResponse>(var response, _))) {
-            return failed(partitions, ErrorCode.NETWORK_EXCEPTION);
-        }
+            List<TopicPartition> partitions, ListOffsetsResponse response) {
         Map<TopicPartition, OffsetQuery> results =
                 failed(partitions, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
         for (var topic : response.topics()) {

@@ -7,14 +7,11 @@ import static java.util.stream.Collectors.toList;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.TaskQueue;
+import dev.odradek.broker.client.BrokerClient;
 import dev.odradek.broker.peer.ChannelNames;
-import dev.odradek.broker.peer.PeerChannel;
 import dev.odradek.broker.peer.PeerChannels;
-import dev.odradek.broker.peer.PeerOutcome;
 import dev.odradek.groups.transaction.TransactionMarkers;
-import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
-import dev.odradek.metadata.Endpoint;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
@@ -60,10 +57,9 @@ public final class MarkerSender {
     }
 
     private final int brokerId;
-    private final String listener;
     private final Supplier<ClusterImage> cluster;
     private final PeerChannels channels;
-    private final int timeoutMs;
+    private final BrokerClient client;
     private final MarkerAppender local;
     private final ConcurrentHashMap<Integer, Destination> destinations = new ConcurrentHashMap<>();
 
@@ -77,10 +73,14 @@ public final class MarkerSender {
             int timeoutMs,
             MarkerAppender local) {
         this.brokerId = brokerId;
-        this.listener = listener;
         this.cluster = cluster;
         this.channels = channels;
-        this.timeoutMs = timeoutMs;
+        this.client =
+                new BrokerClient(
+                        cluster,
+                        listener,
+                        (_, address) -> channels.channel(ChannelNames.TRANSACTION_MARKERS, address),
+                        timeoutMs);
         this.local = local;
     }
 
@@ -242,45 +242,24 @@ public final class MarkerSender {
                 all = queued;
                 queued = new ArrayList<>();
             }
-            BrokerRegistration broker = cluster.get().broker(id);
-            var endpoint =
-                    broker == null || broker.fenced()
-                            ? null
-                            : broker.endpoint(listener).orElse(null);
-            if (endpoint == null) {
-                onDone(all, new PeerOutcome.Failed<>(false, "broker " + id + " is not available"));
-                return;
-            }
-            channel(endpoint)
-                    .send(
-                            Apis.WRITE_TXN_MARKERS,
-                            _ -> request(all),
-                            timeoutMs,
-                            outcome -> onDone(all, outcome));
+            client.send(
+                    id,
+                    Apis.WRITE_TXN_MARKERS,
+                    request(all),
+                    response -> onDone(() -> onResponse(all, response)),
+                    e -> onDone(() -> onFailure(all, e.reason())));
         }
 
-        private PeerChannel channel(Endpoint endpoint) {
-            return channels.channel(ChannelNames.TRANSACTION_MARKERS, endpoint.address());
+        private void onFailure(List<PendingMarkers> all, String reason) {
+            log.debug("Failed to send transaction markers to broker {}, retrying: {}", id, reason);
+            all.forEach(pending -> pending.fail(ErrorCode.NETWORK_EXCEPTION));
         }
 
-        private void onDone(
-                List<PendingMarkers> all, PeerOutcome<WriteTxnMarkersResponse> outcome) {
+        private void onDone(Runnable report) {
             synchronized (this) {
                 inFlight--;
             }
-            switch (outcome) {
-                case PeerOutcome.Responded<WriteTxnMarkersResponse>(var response, _) ->
-                        onResponse(all, response);
-                case PeerOutcome.Unsupported<WriteTxnMarkersResponse> _ ->
-                        all.forEach(pending -> pending.fail(ErrorCode.NETWORK_EXCEPTION));
-                case PeerOutcome.Failed<WriteTxnMarkersResponse> failed -> {
-                    log.debug(
-                            "Failed to send transaction markers to broker {}, retrying: {}",
-                            id,
-                            failed.reason());
-                    all.forEach(pending -> pending.fail(ErrorCode.NETWORK_EXCEPTION));
-                }
-            }
+            report.run();
             sendQueued();
         }
     }

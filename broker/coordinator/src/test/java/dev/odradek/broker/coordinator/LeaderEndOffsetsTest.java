@@ -4,10 +4,12 @@ import static dev.odradek.broker.partition.TestLogs.TOPIC;
 import static dev.odradek.broker.partition.TestLogs.TOPIC_ID;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.broker.client.BrokerClient;
 import dev.odradek.broker.metadata.TestCluster;
 import dev.odradek.broker.partition.OffsetQuery;
 import dev.odradek.broker.partition.Partitions;
 import dev.odradek.broker.partition.TestLogs;
+import dev.odradek.broker.peer.ChannelNames;
 import dev.odradek.broker.peer.FakePeers;
 import dev.odradek.broker.peer.PeerChannels;
 import dev.odradek.broker.replica.local.HostedPartitions;
@@ -57,14 +59,16 @@ class LeaderEndOffsetsTest {
         logs = new TestLogs(path);
         var partitions = new Partitions();
         partitions.add(logs.led(0));
+        var channels = new PeerChannels(peers, clock, 1);
         offsets =
                 new LeaderEndOffsets(
                         1,
-                        LISTENER,
-                        cluster.view()::image,
                         new HostedPartitions(1, cluster.view(), partitions),
-                        new PeerChannels(peers, clock, 1),
-                        TIMEOUT_MS);
+                        new BrokerClient(
+                                cluster.view()::image,
+                                LISTENER,
+                                (_, address) -> channels.channel(ChannelNames.END_OFFSETS, address),
+                                TIMEOUT_MS));
     }
 
     @AfterEach

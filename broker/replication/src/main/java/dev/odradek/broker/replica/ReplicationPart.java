@@ -5,6 +5,7 @@ import dev.odradek.balance.BalancerSettings;
 import dev.odradek.base.measure.Metrics;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.WorkerPool;
+import dev.odradek.broker.client.BrokerClient;
 import dev.odradek.broker.config.table.TransactionSettings;
 import dev.odradek.broker.liveness.PartnerDeadlines;
 import dev.odradek.broker.liveness.PartnerWatch;
@@ -21,7 +22,6 @@ import dev.odradek.broker.partition.RemoteTier;
 import dev.odradek.broker.partition.metrics.PartitionGauges;
 import dev.odradek.broker.partition.metrics.TrafficMetrics;
 import dev.odradek.broker.peer.ChannelNames;
-import dev.odradek.broker.peer.PeerOutcome;
 import dev.odradek.broker.replica.local.AddedReplicaPlacement;
 import dev.odradek.broker.replica.local.CordonedDirectories;
 import dev.odradek.broker.replica.local.DirectoryAssignments;
@@ -40,7 +40,6 @@ import dev.odradek.broker.replica.local.TopicConfigChanges;
 import dev.odradek.broker.replica.local.TopicLogs;
 import dev.odradek.broker.replica.usage.UsageReporter;
 import dev.odradek.log.node.LogDirectories;
-import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.wire.PrivateTag;
@@ -153,28 +152,15 @@ public final class ReplicationPart implements NodePart {
     }
 
     private CompletableFuture<OffsetForLeaderEpochResponse> queryEpochs(
-            BrokerRegistration leader, OffsetForLeaderEpochRequest request) {
-        var none = new OffsetForLeaderEpochResponse();
-        var endpoint = leader.endpoint(node.interBrokerListener());
-        if (endpoint.isEmpty()) {
-            return CompletableFuture.completedFuture(none);
-        }
+            int leader, OffsetForLeaderEpochRequest request) {
         var result = new CompletableFuture<OffsetForLeaderEpochResponse>();
-        node.peers()
-                .channel(ChannelNames.END_OFFSETS, endpoint.get().address())
+        BrokerClient.of(node, ChannelNames.END_OFFSETS, QUERY_TIMEOUT_MS)
                 .send(
+                        leader,
                         Apis.OFFSET_FOR_LEADER_EPOCH,
-                        _ -> request.replicaId(node.nodeId()),
-                        QUERY_TIMEOUT_MS,
-                        outcome ->
-                                result.complete(
-                                        outcome
-                                                        instanceof
-                                                        PeerOutcome.Responded<
-                                                                        OffsetForLeaderEpochResponse>
-                                                                responded
-                                                ? responded.response()
-                                                : none));
+                        request.replicaId(node.nodeId()),
+                        result::complete,
+                        _ -> result.complete(new OffsetForLeaderEpochResponse()));
         return result;
     }
 

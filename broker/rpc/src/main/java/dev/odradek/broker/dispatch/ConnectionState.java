@@ -68,7 +68,7 @@ public final class ConnectionState {
     }
 
     /// Returns the state for requests that a broker passes to its own handlers, on its own behalf.
-    /// They are not subject to authorization.
+    /// They are not counted, and not subject to authorization or quotas.
     public static ConnectionState internal(String id, String listener, TaskQueue loop) {
         return new ConnectionState(
                 id,

@@ -84,7 +84,10 @@ final class Route<Q extends Message, R extends Message> {
     /// @param sizeBytes size of the request including its header
     /// @throws MalformedMessageException if the body is malformed
     void start(MessageReader reader, RequestContext context, int sizeBytes, ResponseSlot slot) {
-        requests.increment();
+        boolean isInternal = context.connection().isInternal();
+        if (!isInternal) {
+            requests.increment();
+        }
         Q request = api.readRequest(reader, context.apiVersion());
         slot.onRequestStart(context, request);
         if (!handler.readsFrame()) {
@@ -92,7 +95,8 @@ final class Route<Q extends Message, R extends Message> {
             // long-pending request does not pin it.
             slot.releaseFrame();
         }
-        RequestQuotas.Charge charge = quotas.begin(context, request, sizeBytes);
+        RequestQuotas.Charge charge =
+                isInternal ? RequestQuotas.Charge.NONE : quotas.begin(context, request, sizeBytes);
         var responder = new SingleUseResponder<>(this, context, slot, charge);
         try {
             handler.handle(context.admittedBy(charge.fetchAdmission()), request, responder);

@@ -1,6 +1,6 @@
 package dev.odradek.broker.console.cluster;
 
-import dev.odradek.broker.console.cluster.HandlerCall.Pending;
+import dev.odradek.broker.client.LocalBroker.Pending;
 import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;

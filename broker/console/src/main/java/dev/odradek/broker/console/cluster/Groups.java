@@ -1,8 +1,8 @@
 package dev.odradek.broker.console.cluster;
 
 import dev.odradek.base.time.Clock;
+import dev.odradek.broker.client.LocalBroker.Pending;
 import dev.odradek.broker.console.cluster.GroupListing.Item;
-import dev.odradek.broker.console.cluster.HandlerCall.Pending;
 import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.coordinator.CoordinatorRuntime;
 import dev.odradek.metadata.BrokerRegistration;

@@ -1,41 +1,26 @@
 package dev.odradek.broker.console.cluster;
 
-import dev.odradek.base.disk.ColdReads;
-import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.WorkerPool;
-import dev.odradek.base.time.Clock;
-import dev.odradek.broker.console.cluster.HandlerCall.Pending;
+import dev.odradek.broker.client.BrokerClient;
+import dev.odradek.broker.client.LocalBroker;
+import dev.odradek.broker.client.LocalBroker.Pending;
+import dev.odradek.broker.client.RequestFailedException;
 import dev.odradek.broker.console.json.ConsoleException;
-import dev.odradek.broker.dispatch.ListenerRole;
-import dev.odradek.broker.dispatch.RequestDispatcher;
-import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.dispatch.RequestQuotas.Charge;
+import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.peer.ChannelNames;
-import dev.odradek.broker.peer.PeerChannels;
-import dev.odradek.broker.peer.PeerOutcome;
 import dev.odradek.broker.security.acl.AuthorizationResult;
-import dev.odradek.metadata.BrokerRegistration;
-import dev.odradek.metadata.ClusterImage;
-import dev.odradek.metadata.Endpoint;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
-import dev.odradek.wire.RequestFrames;
-import dev.odradek.wire.codec.BufferedRecords;
-import dev.odradek.wire.codec.FramePart;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.FetchResponse;
 import dev.odradek.wire.message.OffsetFetchResponse;
-import dev.odradek.wire.message.RequestHeader;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 
 /// Executes Kafka requests for console users. Local requests go through the same handlers as client
 /// requests, with the user's permissions and quotas. Requests to other brokers are sent with this
@@ -47,43 +32,18 @@ public final class NodeRequests {
     /// maximum wait of a fetch.
     static final int TIMEOUT_MS = 15_000;
 
-    private final int brokerId;
-    private final String interBrokerListener;
-    private final RequestDispatcher dispatcher;
-    private final ColdReads coldReads;
-    private final PeerChannels peers;
-    private final Supplier<ClusterImage> image;
+    private final NodeContext node;
     private final ConsolePermissions permissions;
     private final WorkerPool workers;
-    private final TaskQueue timer;
-    private final Clock clock;
 
-    /// @param brokerId the ID of this node
-    public NodeRequests(
-            int brokerId,
-            String interBrokerListener,
-            RequestDispatcher dispatcher,
-            ColdReads coldReads,
-            PeerChannels peers,
-            Supplier<ClusterImage> image,
-            ConsolePermissions permissions,
-            WorkerPool workers,
-            TaskQueue timer,
-            Clock clock) {
-        this.brokerId = brokerId;
-        this.interBrokerListener = interBrokerListener;
-        this.dispatcher = dispatcher;
-        this.coldReads = coldReads;
-        this.peers = peers;
-        this.image = image;
+    public NodeRequests(NodeContext node, ConsolePermissions permissions, WorkerPool workers) {
+        this.node = node;
         this.permissions = permissions;
         this.workers = workers;
-        this.timer = timer;
-        this.clock = clock;
     }
 
     int brokerId() {
-        return brokerId;
+        return node.nodeId();
     }
 
     /// Sends a request to this node and waits for the response.
@@ -91,7 +51,7 @@ public final class NodeRequests {
     /// @throws ConsoleException if there is no response
     public <Q extends Message, R extends Message> R call(
             ConsoleUser user, Api<Q, R> api, Q request) {
-        return await(begin(user, brokerId, api, request));
+        return await(begin(user, brokerId(), api, request));
     }
 
     /// Sends a request to a broker and waits for the response.
@@ -109,10 +69,12 @@ public final class NodeRequests {
             int broker, ConsoleUser user, Api<Q, R> api, Q request, int waitMs) {
         CompletableFuture<Pending<R>> pending = begin(user, broker, api, request);
         var limit =
-                timer.schedule(
-                        waitMs + TIMEOUT_MS, () -> pending.completeExceptionally(timeoutError()));
+                node.lifecycleQueue()
+                        .schedule(
+                                waitMs + TIMEOUT_MS,
+                                () -> pending.completeExceptionally(timeoutError()));
         var _ = pending.whenComplete((_, _) -> limit.cancel());
-        return pending.thenApplyAsync(Pending::read, workers::execute);
+        return pending.thenApplyAsync(NodeRequests::read, workers::execute);
     }
 
     /// Returns a future that completes on a worker thread once `calls` has succeeded or failed.
@@ -130,7 +92,7 @@ public final class NodeRequests {
     /// Waits with a custom timeout, for data that a page can be shown without.
     <R> R await(CompletableFuture<Pending<R>> pending, long timeoutMs) {
         try {
-            return pending.get(timeoutMs, TimeUnit.MILLISECONDS).read();
+            return read(pending.get(timeoutMs, TimeUnit.MILLISECONDS));
         } catch (ExecutionException e) {
             if (e.getCause() instanceof ConsoleException error) {
                 throw error;
@@ -141,11 +103,19 @@ public final class NodeRequests {
             if (pending.completeExceptionally(error)) {
                 throw error;
             }
-            return pending.join().read();
+            return read(pending.join());
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             pending.completeExceptionally(timeoutError());
             throw ConsoleException.of(ErrorCode.BROKER_NOT_AVAILABLE, "The node is shutting down");
+        }
+    }
+
+    private static <R> R read(Pending<R> pending) {
+        try {
+            return pending.read();
+        } catch (RequestFailedException e) {
+            throw ConsoleException.of(e.error(), e.reason());
         }
     }
 
@@ -164,55 +134,14 @@ public final class NodeRequests {
         if (throttledMs > 0) {
             return CompletableFuture.failedFuture(ConsoleException.throttled(throttledMs));
         }
-        return broker == brokerId
-                ? beginLocal(user, api, request)
+        return broker == brokerId()
+                ? new LocalBroker(node, user.connection(), ConsoleUser.CLIENT_ID, user::throttle)
+                        .begin(api, request)
                 : beginRemote(user, broker, api, request);
-    }
-
-    private <Q extends Message, R extends Message> CompletableFuture<Pending<R>> beginLocal(
-            ConsoleUser user, Api<Q, R> api, Q request) {
-        RequestHandler<?, ?> handler = dispatcher.handler(ListenerRole.BROKER, api.key());
-        if (handler == null) {
-            throw new IllegalStateException("No handler for " + api);
-        }
-        short version = handler.versions().highest();
-        ByteBuf frame = frame(api, version, request);
-        var pending = new CompletableFuture<Pending<R>>();
-        var call = new HandlerCall<>(user, api, version, coldReads, pending);
-        var connection = user.connection();
-        connection
-                .loop()
-                .execute(() -> dispatcher.dispatch(connection, frame, clock.nanoTime(), call));
-        return pending;
-    }
-
-    private static ByteBuf frame(Api<?, ?> api, short version, Message request) {
-        var header =
-                new RequestHeader()
-                        .requestApiKey(api.key().id())
-                        .requestApiVersion(version)
-                        .clientId(ConsoleUser.CLIENT_ID);
-        List<FramePart> parts = RequestFrames.write(Unpooled.buffer(), header, request);
-        if (parts.size() == 1 && parts.getFirst() instanceof FramePart.Bytes(ByteBuf frame)) {
-            return frame.skipBytes(Integer.BYTES);
-        }
-        throw new IllegalArgumentException(
-                "The " + api + " request has records that are not in memory");
     }
 
     private <Q extends Message, R extends Message> CompletableFuture<Pending<R>> beginRemote(
             ConsoleUser user, int broker, Api<Q, R> api, Q request) {
-        BrokerRegistration registration = image.get().broker(broker);
-        Endpoint endpoint =
-                registration == null || registration.fenced()
-                        ? null
-                        : registration.endpoint(interBrokerListener).orElse(null);
-        if (endpoint == null) {
-            return CompletableFuture.failedFuture(
-                    ConsoleException.of(
-                            ErrorCode.BROKER_NOT_AVAILABLE,
-                            "Broker " + broker + " is not available"));
-        }
         AuthorizationResult<R> checked = permissions.check(user, api, request);
         R error = checked.errorResponse();
         if (error != null) {
@@ -224,21 +153,17 @@ public final class NodeRequests {
         // waits for records would delay other requests.
         String channelName =
                 api.equals(Apis.FETCH) ? ChannelNames.CONSOLE_FETCH : ChannelNames.CONSOLE;
-        peers.channel(channelName, endpoint.address())
+        BrokerClient.of(node, channelName, TIMEOUT_MS)
                 .send(
+                        broker,
                         api,
-                        _ -> request,
-                        TIMEOUT_MS,
-                        outcome -> {
-                            if (outcome instanceof PeerOutcome.Responded<R>(R response, _)) {
-                                prepareResponse(response);
-                                throttle(user, charge, response);
-                                pending.complete(
-                                        () -> permissions.complete(user, checked, response));
-                            } else {
-                                pending.completeExceptionally(failure(broker, api, outcome));
-                            }
-                        });
+                        request,
+                        response -> {
+                            nameTopics(response);
+                            throttle(user, charge, response);
+                            pending.complete(() -> permissions.complete(user, checked, response));
+                        },
+                        e -> pending.completeExceptionally(failure(broker, api, e.error())));
         return pending;
     }
 
@@ -246,7 +171,7 @@ public final class NodeRequests {
     /// broker sees only this broker's principal.
     private Charge chargeFetch(ConsoleUser user, Message request) {
         Charge charge =
-                dispatcher
+                node.dispatcher()
                         .quotas()
                         .begin(user.context(Apis.FETCH.highestStableVersion()), request, 0);
         charge.handled();
@@ -262,32 +187,26 @@ public final class NodeRequests {
         }
     }
 
-    private static ConsoleException failure(int broker, Api<?, ?> api, PeerOutcome<?> outcome) {
-        return outcome instanceof PeerOutcome.Unsupported
-                ? ConsoleException.of(
-                        ErrorCode.UNSUPPORTED_VERSION,
-                        "Broker %d runs an older release that does not support this %s request"
-                                .formatted(broker, api))
-                : ConsoleException.of(
-                        ErrorCode.BROKER_NOT_AVAILABLE, "Broker " + broker + " did not respond");
+    private static ConsoleException failure(int broker, Api<?, ?> api, ErrorCode error) {
+        if (error == ErrorCode.UNSUPPORTED_VERSION) {
+            return ConsoleException.of(
+                    error,
+                    "Broker %d runs an older release that does not support this %s request"
+                            .formatted(broker, api));
+        }
+        String state =
+                error == ErrorCode.NETWORK_EXCEPTION ? "did not respond" : "is not available";
+        return ConsoleException.of(
+                ErrorCode.BROKER_NOT_AVAILABLE, "Broker " + broker + " " + state);
     }
 
-    /// Prepares a response from another broker. Copies the records of a Fetch response, because
-    /// they are released with the network frame. Fills in the topic names of an OffsetFetch
-    /// response, because newer versions carry only topic IDs and the authorizer needs names.
-    private void prepareResponse(Message response) {
-        if (response instanceof FetchResponse fetched) {
-            for (var topic : fetched.responses()) {
-                for (var partition : topic.partitions()) {
-                    if (partition.records() instanceof BufferedRecords(ByteBuf records)) {
-                        partition.records(new BufferedRecords(Unpooled.copiedBuffer(records)));
-                    }
-                }
-            }
-        } else if (response instanceof OffsetFetchResponse offsets) {
+    /// Fills in the topic names of an OffsetFetch response, because newer versions carry only topic
+    /// IDs and the authorizer needs names.
+    private void nameTopics(Message response) {
+        if (response instanceof OffsetFetchResponse offsets) {
             for (var group : offsets.groups()) {
                 for (var topic : group.topics()) {
-                    TopicImage known = image.get().topics().topic(topic.topicId());
+                    TopicImage known = node.image().topics().topic(topic.topicId());
                     if (topic.name().isEmpty() && known != null) {
                         topic.name(known.name());
                     }

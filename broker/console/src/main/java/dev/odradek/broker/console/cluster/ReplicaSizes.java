@@ -1,7 +1,7 @@
 package dev.odradek.broker.console.cluster;
 
 import dev.odradek.base.time.Clock;
-import dev.odradek.broker.console.cluster.HandlerCall.Pending;
+import dev.odradek.broker.client.LocalBroker.Pending;
 import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.DescribeLogDirsRequest;

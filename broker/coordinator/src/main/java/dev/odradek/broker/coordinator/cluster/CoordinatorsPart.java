@@ -4,6 +4,7 @@ import dev.odradek.base.measure.MeasuredPool;
 import dev.odradek.base.measure.Metrics;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.WorkerPool;
+import dev.odradek.broker.client.BrokerClient;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.ConsumerGroupConfig;
 import dev.odradek.broker.config.StreamsGroupConfig;
@@ -33,6 +34,7 @@ import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.node.NodePart;
 import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.broker.partition.Partitions;
+import dev.odradek.broker.peer.ChannelNames;
 import dev.odradek.broker.replica.ReplicationPart;
 import dev.odradek.groups.GroupCoordinatorShard;
 import dev.odradek.groups.assignor.Assignor;
@@ -251,12 +253,7 @@ public final class CoordinatorsPart implements NodePart {
     /// @param timeoutMs how long another broker may take to respond
     public EndOffsets endOffsets(int timeoutMs) {
         return new LeaderEndOffsets(
-                node.nodeId(),
-                node.interBrokerListener(),
-                node::image,
-                lookup,
-                node.peers(),
-                timeoutMs);
+                node.nodeId(), lookup, BrokerClient.of(node, ChannelNames.END_OFFSETS, timeoutMs));
     }
 
     @Override

@@ -2,7 +2,7 @@ package dev.odradek.broker.metrics.lag;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.disk.ColdReads;
-import dev.odradek.base.net.PeerAddress;
+import dev.odradek.broker.client.BrokerClient;
 import dev.odradek.broker.config.TopicConfig;
 import dev.odradek.broker.config.table.LogSettings;
 import dev.odradek.broker.config.table.TopicSettings;
@@ -11,10 +11,8 @@ import dev.odradek.broker.partition.Leadership;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.Partitions;
 import dev.odradek.broker.peer.ChannelNames;
-import dev.odradek.broker.peer.PeerChannel;
 import dev.odradek.log.LogOffsets;
 import dev.odradek.log.PartitionLog;
-import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
@@ -38,7 +36,7 @@ final class ClusterSources implements LagSources {
         this.node = node;
         this.partitions = partitions;
         this.localReads = new LocalReads(partitions, node.coldReads());
-        this.leaderReads = new LeaderReads(node.peers(), node.clock());
+        this.leaderReads = new LeaderReads(node);
         this.deniedRanges = new DeniedTopics(node.clock(), "Describe", "lag");
     }
 
@@ -107,35 +105,16 @@ final class ClusterSources implements LagSources {
             int leader,
             List<PartitionRoute> routes,
             Consumer<Map<TopicPartition, ReadableRange>> then) {
-        PeerAddress address = address(leader);
-        if (address == null) {
-            then.accept(Map.of());
-        } else {
-            PeerChannel channel = node.peers().channel(ChannelNames.CONSUMER_LAG, address);
-            LeaderRanges.request(channel, routes, deniedRanges, then);
-        }
+        var client = BrokerClient.of(node, ChannelNames.CONSUMER_LAG, LeaderRanges.TIMEOUT_MS);
+        LeaderRanges.request(client, leader, routes, deniedRanges, then);
     }
 
     @Override
     public void read(ReadSource source, List<RecordRead> reads, Consumer<Supplier<Response>> then) {
         if (source.kind() == ReadSource.Kind.DIRECTORY) {
             localReads.read(source, reads, response -> then.accept(() -> response));
-            return;
-        }
-        PeerAddress address = address(source.leader());
-        if (address == null) {
-            then.accept(() -> Response.failed(reads, 0));
         } else {
-            leaderReads.read(source, address, reads, then);
+            leaderReads.read(source, reads, then);
         }
-    }
-
-    private @Nullable PeerAddress address(int brokerId) {
-        BrokerRegistration broker = node.image().broker(brokerId);
-        return broker == null || broker.fenced()
-                ? null
-                : broker.endpoint(node.interBrokerListener())
-                        .map(endpoint -> endpoint.address())
-                        .orElse(null);
     }
 }

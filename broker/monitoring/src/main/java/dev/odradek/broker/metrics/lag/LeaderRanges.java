@@ -1,17 +1,15 @@
 package dev.odradek.broker.metrics.lag;
 
 import dev.odradek.base.check.OwnedBy;
-import dev.odradek.broker.peer.PeerChannel;
-import dev.odradek.broker.peer.PeerOutcome;
+import dev.odradek.broker.client.BrokerClient;
 import dev.odradek.log.OffsetForTime;
-import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.ListOffsetsMessages;
 import dev.odradek.wire.ReplicaIds;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.ListOffsetsRequest;
 import dev.odradek.wire.message.ListOffsetsRequest.ListOffsetsPartition;
 import dev.odradek.wire.message.ListOffsetsRequest.ListOffsetsTopic;
-import dev.odradek.wire.message.ListOffsetsResponse;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -23,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Gets the ranges of partitions from their leader, with one pipelined ListOffsets request per
 /// bound. The lower bounds are requested first, so that they cannot overtake the upper ones.
-@OwnedBy("the event loop of the channel")
+@OwnedBy("its own monitor")
 final class LeaderRanges {
     /// Lookups do not wait this long. The timeout only limits how long an unresponsive leader is
     /// left without a new request.
@@ -48,18 +46,17 @@ final class LeaderRanges {
     }
 
     private final List<PartitionRoute> routes;
-    private final DeniedTopics denied;
     private final Map<Bound, Map<TopicPartition, Long>> offsets = new EnumMap<>(Bound.class);
 
     private LeaderRanges(List<PartitionRoute> routes, DeniedTopics denied) {
         this.routes =
                 routes.stream().filter(route -> !denied.contains(route.id().topic())).toList();
-        this.denied = denied;
     }
 
     /// @param denied the topics to omit, to which those that the leader denies are added
     static void request(
-            PeerChannel channel,
+            BrokerClient client,
+            int leader,
             List<PartitionRoute> routes,
             DeniedTopics denied,
             Consumer<Map<TopicPartition, ReadableRange>> then) {
@@ -75,17 +72,21 @@ final class LeaderRanges {
                 requests.put(bound, request);
             }
         }
-        requests.forEach((bound, request) ->
-                channel.send(
-                        Apis.LIST_OFFSETS,
-                        _ -> request,
-                        TIMEOUT_MS,
-                        outcome -> {
-                            ranges.offsets.put(bound, ranges.offsets(outcome));
-                            if (ranges.offsets.size() == requests.size()) {
-                                then.accept(ranges.combine());
-                            }
-                        }));
+        Consumer<String> onDenied = topic -> denied.add(leader, topic);
+        requests.forEach((bound, request) -> {
+            Consumer<Map<TopicPartition, Long>> onOffsets =
+                    found -> {
+                        if (ranges.add(bound, found) == requests.size()) {
+                            then.accept(ranges.combine());
+                        }
+                    };
+            client.send(
+                    leader,
+                    Apis.LIST_OFFSETS,
+                    request,
+                    response -> onOffsets.accept(ListOffsetsMessages.offsets(response, onDenied)),
+                    _ -> onOffsets.accept(Map.of()));
+        });
     }
 
     private ListOffsetsRequest request(Bound bound) {
@@ -108,26 +109,13 @@ final class LeaderRanges {
                 .topics(new ArrayList<>(topics.values()));
     }
 
-    private Map<TopicPartition, Long> offsets(PeerOutcome<ListOffsetsResponse> outcome) {
-        var found = new HashMap<TopicPartition, Long>();
-        if (outcome instanceof PeerOutcome.Responded<ListOffsetsResponse>(var response, _)) {
-            for (var topic : response.topics()) {
-                for (var partition : topic.partitions()) {
-                    if (partition.errorCode() == ErrorCode.NONE.code() && partition.offset() >= 0) {
-                        found.put(
-                                new TopicPartition(topic.name(), partition.partitionIndex()),
-                                partition.offset());
-                    } else if (partition.errorCode()
-                            == ErrorCode.TOPIC_AUTHORIZATION_FAILED.code()) {
-                        denied.add(routes.getFirst().leader(), topic.name());
-                    }
-                }
-            }
-        }
-        return found;
+    /// Returns the number of bounds that have a result.
+    private synchronized int add(Bound bound, Map<TopicPartition, Long> found) {
+        offsets.put(bound, found);
+        return offsets.size();
     }
 
-    private Map<TopicPartition, ReadableRange> combine() {
+    private synchronized Map<TopicPartition, ReadableRange> combine() {
         var ranges = new HashMap<TopicPartition, ReadableRange>();
         for (PartitionRoute route : routes) {
             Long start = offset(Bound.START, route);

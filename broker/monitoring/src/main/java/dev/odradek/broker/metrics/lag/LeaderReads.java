@@ -2,12 +2,12 @@ package dev.odradek.broker.metrics.lag;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.net.PeerAddress;
-import dev.odradek.base.time.Clock;
+import dev.odradek.broker.client.BrokerClient;
+import dev.odradek.broker.client.DedicatedChannels;
 import dev.odradek.broker.metrics.lag.LagSources.Response;
+import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.peer.ChannelNames;
 import dev.odradek.broker.peer.PeerChannel;
-import dev.odradek.broker.peer.PeerChannels;
-import dev.odradek.broker.peer.PeerOutcome;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
@@ -36,59 +36,41 @@ final class LeaderReads {
     /// The last version that a replica selector cannot redirect (KIP-392).
     private static final short FETCH_VERSION = 10;
 
-    private final PeerChannels peers;
+    private final NodeContext node;
     private final DeniedTopics denied;
 
     /// Each source has its own connection, because a broker serves a connection's requests in
     /// order.
-    private final Map<ReadSource, Connection> connections = new HashMap<>();
+    private final Map<ReadSource, BrokerClient> clients = new HashMap<>();
 
-    private record Connection(PeerAddress address, PeerChannel channel) {}
-
-    LeaderReads(PeerChannels peers, Clock clock) {
-        this.peers = peers;
-        this.denied = new DeniedTopics(clock, "Read", "lag in time");
+    LeaderReads(NodeContext node) {
+        this.node = node;
+        this.denied = new DeniedTopics(node.clock(), "Read", "lag in time");
     }
 
-    void read(
-            ReadSource source,
-            PeerAddress address,
-            List<RecordRead> reads,
-            Consumer<Supplier<Response>> then) {
+    void read(ReadSource source, List<RecordRead> reads, Consumer<Supplier<Response>> then) {
         FetchRequest request = request(source, reads);
         if (request.topics().isEmpty()) {
             then.accept(() -> Response.failed(reads, 0));
             return;
         }
-        channel(source, address)
+        clients.computeIfAbsent(
+                        source,
+                        _ ->
+                                BrokerClient.of(
+                                        node,
+                                        new DedicatedChannels(this::open),
+                                        LeaderRanges.TIMEOUT_MS))
                 .send(
+                        source.leader(),
                         Apis.FETCH,
-                        _ -> request,
-                        LeaderRanges.TIMEOUT_MS,
-                        outcome -> {
-                            if (outcome
-                                    instanceof
-                                    PeerOutcome.Responded<FetchResponse>(var response, _)) {
-                                Map<TopicPartition, PartitionData> data = copy(response);
-                                then.accept(
-                                        () -> scan(source, reads, data, response.throttleTimeMs()));
-                            } else {
-                                then.accept(() -> Response.failed(reads, 0));
-                            }
-                        });
+                        request,
+                        response -> then.accept(() -> scan(source, reads, response)),
+                        _ -> then.accept(() -> Response.failed(reads, 0)));
     }
 
-    private PeerChannel channel(ReadSource source, PeerAddress address) {
-        Connection known = connections.get(source);
-        if (known != null && known.address().equals(address)) {
-            return known.channel();
-        }
-        if (known != null) {
-            known.channel().close();
-        }
-        PeerChannel channel = peers.open(ChannelNames.CONSUMER_LAG, address, LeaderReads::version);
-        connections.put(source, new Connection(address, channel));
-        return channel;
+    private PeerChannel open(PeerAddress address) {
+        return node.peers().open(ChannelNames.CONSUMER_LAG, address, LeaderReads::version);
     }
 
     private static short version(Api<?, ?> api) {
@@ -119,25 +101,13 @@ final class LeaderReads {
                 .topics(new ArrayList<>(topics.values()));
     }
 
-    /// Copies the records, because they are released with the network frame.
-    private static Map<TopicPartition, PartitionData> copy(FetchResponse response) {
-        var byPartition = new HashMap<TopicPartition, PartitionData>();
+    private Response scan(ReadSource source, List<RecordRead> reads, FetchResponse response) {
+        var fetched = new HashMap<TopicPartition, PartitionData>();
         for (var topic : response.responses()) {
             for (PartitionData data : topic.partitions()) {
-                if (data.records() instanceof BufferedRecords(ByteBuf records)) {
-                    data.records(new BufferedRecords(Unpooled.copiedBuffer(records)));
-                }
-                byPartition.put(new TopicPartition(topic.topic(), data.partitionIndex()), data);
+                fetched.put(new TopicPartition(topic.topic(), data.partitionIndex()), data);
             }
         }
-        return byPartition;
-    }
-
-    private Response scan(
-            ReadSource source,
-            List<RecordRead> reads,
-            Map<TopicPartition, PartitionData> fetched,
-            int throttleMs) {
         var results = new ArrayList<List<ScanResult>>();
         long sizeBytes = 0;
         for (RecordRead read : reads) {
@@ -159,6 +129,6 @@ final class LeaderReads {
                     Objects.requireNonNullElse(data.abortedTransactions(), List.of());
             results.add(RecordScan.of(read, batches, source.isStable() ? aborted : null));
         }
-        return new Response(results, sizeBytes, throttleMs);
+        return new Response(results, sizeBytes, response.throttleTimeMs());
     }
 }

@@ -3,6 +3,8 @@ package dev.odradek.broker.metrics.lag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.task.TaskQueue;
+import dev.odradek.broker.client.BrokerClient;
+import dev.odradek.broker.metadata.TestCluster;
 import dev.odradek.broker.peer.PeerChannel;
 import dev.odradek.broker.peer.PeerOutcome;
 import dev.odradek.sim.SimClock;
@@ -21,14 +23,16 @@ class LeaderRangesTest {
     @Test
     void doesNotRepeatADeniedRequest() {
         var leader = new DenyingLeader();
+        var cluster = new TestCluster().broker(1, "PLAINTEXT");
+        var client = new BrokerClient(cluster.view()::image, "PLAINTEXT", (_, _) -> leader, 1);
         var denied = new DeniedTopics(new SimClock(), "Describe", "lag");
         List<PartitionRoute> routes = List.of(new ModelLog(0, 1).route());
         var results = new ArrayList<Map<TopicPartition, ReadableRange>>();
 
-        LeaderRanges.request(leader, routes, denied, results::add);
+        LeaderRanges.request(client, 1, routes, denied, results::add);
         assertThat(leader.requests).isNotEmpty().allMatch(each -> each.replicaId() == -1);
         leader.requests.clear();
-        LeaderRanges.request(leader, routes, denied, results::add);
+        LeaderRanges.request(client, 1, routes, denied, results::add);
 
         assertThat(leader.requests).isEmpty();
         assertThat(results).containsExactly(Map.of(), Map.of());

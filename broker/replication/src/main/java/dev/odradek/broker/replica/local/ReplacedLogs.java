@@ -2,7 +2,6 @@ package dev.odradek.broker.replica.local;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.log.node.LogDirectories;
-import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.wire.ErrorCode;
@@ -35,7 +34,7 @@ public final class ReplacedLogs {
         /// Returns a future that completes on any thread, with an empty response if the request
         /// fails.
         CompletableFuture<OffsetForLeaderEpochResponse> query(
-                BrokerRegistration leader, OffsetForLeaderEpochRequest request);
+                int leader, OffsetForLeaderEpochRequest request);
     }
 
     private final LogDirectories logs;
@@ -80,11 +79,7 @@ public final class ReplacedLogs {
                         partition.leaderEpoch());
             }
         }
-        byLeader.forEach((id, request) -> {
-            if (image.broker(id) instanceof BrokerRegistration leader) {
-                queries.put(id, leaders.query(leader, request));
-            }
-        });
+        byLeader.forEach((id, request) -> queries.put(id, leaders.query(id, request)));
     }
 
     /// Returns the log's partition if that is fully replicated, and the log has been renamed.

@@ -1,6 +1,7 @@
 package dev.odradek.broker.share.deadletter;
 
 import dev.odradek.base.task.QueueClosedException;
+import dev.odradek.broker.client.BrokerClient;
 import dev.odradek.broker.config.TopicConfig;
 import dev.odradek.broker.config.table.TopicSettings;
 import dev.odradek.broker.node.ControllerClient;
@@ -9,12 +10,9 @@ import dev.odradek.broker.partition.BatchAppender;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.broker.peer.ChannelNames;
-import dev.odradek.broker.peer.PeerOutcome;
 import dev.odradek.broker.replica.PartitionIoPart;
 import dev.odradek.broker.share.deadletter.DeadLetterRoute.Destination;
 import dev.odradek.log.producer.VerificationGuard;
-import dev.odradek.metadata.BrokerRegistration;
-import dev.odradek.metadata.Endpoint;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.message.Apis;
@@ -140,16 +138,6 @@ public final class ClusterDeadLetterTopics implements DeadLetterTopics {
     }
 
     private void send(Destination destination, ByteBuf batch, Callback callback) {
-        BrokerRegistration leader = node.image().broker(destination.leaderId());
-        Endpoint endpoint =
-                leader == null ? null : leader.endpoint(node.interBrokerListener()).orElse(null);
-        if (endpoint == null) {
-            callback.onResult(
-                    ErrorCode.LISTENER_NOT_FOUND,
-                    "broker %d has no listener %s"
-                            .formatted(destination.leaderId(), node.interBrokerListener()));
-            return;
-        }
         var topic =
                 new TopicProduceData()
                         .name(destination.partition().topic())
@@ -161,30 +149,25 @@ public final class ClusterDeadLetterTopics implements DeadLetterTopics {
                                 .records(new BufferedRecords(batch)));
         var request = new ProduceRequest().acks(ACKS_ALL).timeoutMs(timeoutMs);
         request.topicData().add(topic);
-        node.peers()
-                .channel(ChannelNames.DEAD_LETTERS, endpoint.address())
-                .send(Apis.PRODUCE, _ -> request, timeoutMs, outcome -> report(outcome, callback));
+        BrokerClient.of(node, ChannelNames.DEAD_LETTERS, timeoutMs)
+                .send(
+                        destination.leaderId(),
+                        Apis.PRODUCE,
+                        request,
+                        response -> report(response, callback),
+                        e -> callback.onResult(e.error(), e.reason()));
     }
 
-    private static void report(PeerOutcome<ProduceResponse> outcome, Callback callback) {
-        switch (outcome) {
-            case PeerOutcome.Responded<ProduceResponse>(var response, _) ->
-                    response.responses().stream()
-                            .flatMap(topic -> topic.partitionResponses().stream())
-                            .findFirst()
-                            .ifPresentOrElse(
-                                    result ->
-                                            callback.onResult(
-                                                    ErrorCode.of(result.errorCode()),
-                                                    messageOf(result)),
-                                    () ->
-                                            callback.onResult(
-                                                    ErrorCode.UNKNOWN_SERVER_ERROR,
-                                                    "the response is empty"));
-            case PeerOutcome.Unsupported<ProduceResponse> _ ->
-                    callback.onResult(ErrorCode.UNSUPPORTED_VERSION, null);
-            case PeerOutcome.Failed<ProduceResponse> failed ->
-                    callback.onResult(ErrorCode.NETWORK_EXCEPTION, failed.reason());
+    private static void report(ProduceResponse response, Callback callback) {
+        var result =
+                response.responses().stream()
+                        .flatMap(topic -> topic.partitionResponses().stream())
+                        .findFirst()
+                        .orElse(null);
+        if (result == null) {
+            callback.onResult(ErrorCode.UNKNOWN_SERVER_ERROR, "the response is empty");
+        } else {
+            callback.onResult(ErrorCode.of(result.errorCode()), messageOf(result));
         }
     }
 

@@ -1,6 +1,5 @@
 package dev.odradek.broker.tier.topic;
 
-import dev.odradek.broker.peer.PeerOutcome;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.message.CreateTopicsRequest;
@@ -23,14 +22,19 @@ interface Brokers {
     /// Prepares connections, and runs `onReady` on the queue once requests may be sent.
     void open(Runnable onReady);
 
-    /// Sends a request, and calls `onDone` once, later, on the queue. The records of a fetch
+    /// Sends a request, and calls one of the callbacks, later, on the queue. The records of a fetch
     /// response are [dev.odradek.wire.codec.BufferedRecords] on the heap.
-    <Q extends Message, R extends Message> void send(
-            Lane lane, int brokerId, Api<Q, R> api, Q request, Consumer<PeerOutcome<R>> onDone);
-
-    /// Like [#send], but ignores the outcome once `isCurrent` is false.
     ///
     /// @param onFailure receives the reason why there is no response
+    <Q extends Message, R extends Message> void send(
+            Lane lane,
+            int brokerId,
+            Api<Q, R> api,
+            Q request,
+            Consumer<R> onResponse,
+            Consumer<String> onFailure);
+
+    /// Like [#send], but ignores the outcome once `isCurrent` is false.
     default <Q extends Message, R extends Message> void call(
             Lane lane,
             int brokerId,
@@ -44,14 +48,14 @@ interface Brokers {
                 brokerId,
                 api,
                 request,
-                outcome -> {
-                    if (!isCurrent.getAsBoolean()) {
-                        return;
-                    }
-                    if (outcome instanceof PeerOutcome.Responded<R>(R response, _)) {
+                response -> {
+                    if (isCurrent.getAsBoolean()) {
                         onResponse.accept(response);
-                    } else {
-                        onFailure.accept(reason(outcome));
+                    }
+                },
+                reason -> {
+                    if (isCurrent.getAsBoolean()) {
+                        onFailure.accept(reason);
                     }
                 });
     }
@@ -61,11 +65,4 @@ interface Brokers {
 
     /// Abandons the requests in flight. May be called on any thread.
     void close();
-
-    /// Describes an outcome that has no response.
-    static String reason(PeerOutcome<?> outcome) {
-        return outcome instanceof PeerOutcome.Failed<?> failed
-                ? failed.reason()
-                : "the broker does not support the request";
-    }
 }

@@ -2,38 +2,30 @@ package dev.odradek.broker.tier.topic;
 
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.base.task.TaskQueue;
-import dev.odradek.base.task.WorkerPool;
+import dev.odradek.broker.client.BrokerClient;
+import dev.odradek.broker.client.DedicatedChannels;
+import dev.odradek.broker.client.LocalBroker;
+import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.node.ControllerClient;
 import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.peer.ChannelNames;
 import dev.odradek.broker.peer.PeerChannel;
 import dev.odradek.broker.peer.PeerChannels;
-import dev.odradek.broker.peer.PeerOutcome;
-import dev.odradek.metadata.BrokerRegistration;
-import dev.odradek.metadata.Endpoint;
 import dev.odradek.wire.Api;
-import dev.odradek.wire.codec.BufferedRecords;
+import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.message.CreateTopicsRequest;
 import dev.odradek.wire.message.CreateTopicsResponse;
-import dev.odradek.wire.message.FetchResponse;
-import dev.odradek.wire.message.ProduceResponse;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
-import java.util.HashMap;
+import java.util.EnumMap;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// Sends the catalog's requests to the brokers of the cluster: through [LocalRequests] to this
-/// broker, and as a client to the others.
+/// Gives each lane of the catalog a [BrokerClient]. Requests to this broker use no socket, so it
+/// needs no permissions for the partitions that it leads, and need not be able to reach its own
+/// advertised address.
 final class ClusterBrokers implements Brokers {
     /// Kafka's client ID, to which existing quotas may refer.
     private static final String CLIENT_ID = "__remote_log_metadata_client_%d_%s";
-
-    private record Key(Lane lane, int brokerId) {}
-
-    private record Connection(PeerAddress address, PeerChannel channel) {}
 
     private final NodeContext node;
     private final ControllerClient controller;
@@ -41,21 +33,19 @@ final class ClusterBrokers implements Brokers {
     private final TaskQueue queue;
     private final PeerChannels producer;
     private final PeerChannels consumer;
-    private final LocalRequests local;
-    private final Map<Key, Connection> connections = new HashMap<>();
+    private final ConnectionState local;
+    private final Map<Lane, BrokerClient> clients = new EnumMap<>(Lane.class);
     private String listener;
 
     /// @param producer the channels for writes to other brokers
     /// @param consumer the channels for reads from other brokers
-    /// @param workers read local records from the disk
     ClusterBrokers(
             NodeContext node,
             ControllerClient controller,
             CatalogSettings settings,
             PeerChannels producer,
             PeerChannels consumer,
-            TaskQueue queue,
-            WorkerPool workers) {
+            TaskQueue queue) {
         this.node = node;
         this.controller = controller;
         this.settings = settings;
@@ -64,12 +54,10 @@ final class ClusterBrokers implements Brokers {
         this.producer = producer;
         this.consumer = consumer;
         this.local =
-                new LocalRequests(
-                        node.dispatcher(),
+                ConnectionState.internal(
+                        InternalTopics.REMOTE_LOG_METADATA,
                         node.interBrokerListener(),
-                        node.peers().loopFor(node.nodeId()),
-                        workers,
-                        node.clock());
+                        node.peers().loopFor(node.nodeId()));
     }
 
     @Override
@@ -92,72 +80,31 @@ final class ClusterBrokers implements Brokers {
 
     @Override
     public <Q extends Message, R extends Message> void send(
-            Lane lane, int brokerId, Api<Q, R> api, Q request, Consumer<PeerOutcome<R>> onDone) {
+            Lane lane,
+            int brokerId,
+            Api<Q, R> api,
+            Q request,
+            Consumer<R> onResponse,
+            Consumer<String> onFailure) {
+        BrokerClient client = clients.computeIfAbsent(lane, this::client);
+        client.send(
+                brokerId,
+                api,
+                request,
+                response -> {
+                    // Delaying the callback delays the next request, as a throttled client must
+                    // (KIP-219).
+                    int throttleMs = Math.clamp(response.throttleTimeMs(), 0, client.timeoutMs());
+                    var _ = queue.schedule(throttleMs, () -> onResponse.accept(response));
+                },
+                e -> queue.tryExecute(() -> onFailure.accept(e.reason())));
+    }
+
+    private BrokerClient client(Lane lane) {
         int timeoutMs = settings.requestTimeoutMs() + (lane == Lane.POLL ? settings.pollMs() : 0);
-        if (brokerId == node.nodeId()) {
-            local.send(
-                    api,
-                    request,
-                    clientId(lane),
-                    timeoutMs,
-                    outcome -> queue.tryExecute(() -> onDone.accept(outcome)));
-            return;
-        }
-        BrokerRegistration broker = node.image().broker(brokerId);
-        Endpoint endpoint = broker == null ? null : broker.endpoint(listener).orElse(null);
-        if (endpoint == null) {
-            queue.tryExecute(() ->
-                    onDone.accept(
-                            new PeerOutcome.Failed<>(
-                                    false, "the broker has no listener " + listener)));
-            return;
-        }
-        channel(new Key(lane, brokerId), endpoint.address())
-                .send(
-                        api,
-                        _ -> request,
-                        timeoutMs,
-                        outcome -> {
-                            // Delaying the callback delays the next request, as a throttled client
-                            // must (KIP-219).
-                            int throttleMs =
-                                    outcome instanceof PeerOutcome.Responded<R>(R response, _)
-                                            ? detach(response)
-                                            : 0;
-                            var _ =
-                                    queue.schedule(
-                                            Math.clamp(throttleMs, 0, timeoutMs),
-                                            () -> onDone.accept(outcome));
-                        });
-    }
-
-    /// Copies the records of a response out of its network frame, and returns its throttle time.
-    private static int detach(Message response) {
-        if (response instanceof FetchResponse fetched) {
-            for (var topic : fetched.responses()) {
-                for (var partition : topic.partitions()) {
-                    if (partition.records() instanceof BufferedRecords(ByteBuf records)) {
-                        partition.records(
-                                new BufferedRecords(
-                                        Unpooled.wrappedBuffer(ByteBufUtil.getBytes(records))));
-                    }
-                }
-            }
-            return fetched.throttleTimeMs();
-        }
-        return response instanceof ProduceResponse produced ? produced.throttleTimeMs() : 0;
-    }
-
-    private PeerChannel channel(Key key, PeerAddress address) {
-        Connection known = connections.get(key);
-        if (known == null || !known.address().equals(address)) {
-            if (known != null) {
-                known.channel().close();
-            }
-            known = new Connection(address, connect(key.lane(), address));
-            connections.put(key, known);
-        }
-        return known.channel();
+        var channels = new DedicatedChannels(address -> connect(lane, address));
+        return new BrokerClient(node::image, listener, channels, timeoutMs)
+                .withLocal(new LocalBroker(node, local, clientId(lane), _ -> {}));
     }
 
     private PeerChannel connect(Lane lane, PeerAddress address) {
@@ -176,9 +123,10 @@ final class ClusterBrokers implements Brokers {
                 request, response -> queue.tryExecute(() -> onResponse.accept(response)));
     }
 
-    /// The channels to other brokers close with the node's network.
+    /// Ends the local fetches that wait for records. The channels to other brokers close with the
+    /// node's network.
     @Override
     public void close() {
-        local.close();
+        local.loop().tryExecute(local::closed);
     }
 }

@@ -69,7 +69,10 @@ final class ListenerDiscovery {
             HostPort server, PeerOutcome<MetadataResponse> outcome, Consumer<String> onFound) {
         String problem;
         if (!(outcome instanceof PeerOutcome.Responded<MetadataResponse>(var response, _))) {
-            problem = Brokers.reason(outcome);
+            problem =
+                    outcome instanceof PeerOutcome.Failed<?> failed
+                            ? failed.reason()
+                            : "the broker does not support the request";
         } else if (!clusterId.equals(response.clusterId())) {
             problem =
                     "it belongs to cluster %s, and keeping the topic in another cluster is not supported"

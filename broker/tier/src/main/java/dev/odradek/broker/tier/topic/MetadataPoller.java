@@ -1,7 +1,6 @@
 package dev.odradek.broker.tier.topic;
 
 import dev.odradek.base.check.OwnedBy;
-import dev.odradek.broker.peer.PeerOutcome;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.RecordBytes;
 import dev.odradek.wire.message.Apis;
@@ -58,34 +57,31 @@ final class MetadataPoller {
         FetchRequest request = MetadataReader.fetchRequest(included, context.settings().pollMs());
         var onData = new HashMap<Integer, Consumer<FetchResponse.PartitionData>>();
         included.forEach(reader -> onData.put(reader.leader().partition(), reader.beginPoll()));
-        long sentMs = context.clock().monotonicMs();
+        long nextMs = context.clock().monotonicMs() + EMPTY_INTERVAL_MS;
+        Runnable onFailure =
+                () -> {
+                    included.forEach(MetadataReader::sync);
+                    pollAgain(brokerId, false, nextMs);
+                };
         context.brokers()
                 .send(
                         Brokers.Lane.POLL,
                         brokerId,
                         Apis.FETCH,
                         request,
-                        outcome -> {
-                            boolean hadRecords = false;
-                            if (outcome
-                                            instanceof
-                                            PeerOutcome.Responded<FetchResponse>(var response, _)
-                                    && response.errorCode() == ErrorCode.NONE.code()) {
-                                hadRecords = deliver(response, onData);
+                        response -> {
+                            if (response.errorCode() == ErrorCode.NONE.code()) {
+                                pollAgain(brokerId, deliver(response, onData), nextMs);
                             } else {
-                                included.forEach(MetadataReader::sync);
+                                onFailure.run();
                             }
-                            long elapsedMs = context.clock().monotonicMs() - sentMs;
-                            var _ =
-                                    context.queue()
-                                            .schedule(
-                                                    hadRecords
-                                                            ? 0
-                                                            : Math.max(
-                                                                    0,
-                                                                    EMPTY_INTERVAL_MS - elapsedMs),
-                                                    () -> poll(brokerId));
-                        });
+                        },
+                        _ -> onFailure.run());
+    }
+
+    private void pollAgain(int brokerId, boolean hadRecords, long nextMs) {
+        long delayMs = hadRecords ? 0 : Math.max(0, nextMs - context.clock().monotonicMs());
+        var _ = context.queue().schedule(delayMs, () -> poll(brokerId));
     }
 
     private static boolean deliver(

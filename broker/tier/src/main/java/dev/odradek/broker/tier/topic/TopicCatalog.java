@@ -25,8 +25,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +46,6 @@ import org.slf4j.LoggerFactory;
 public final class TopicCatalog implements SegmentCatalog {
     private static final Logger log = LoggerFactory.getLogger(TopicCatalog.class);
     private static final int QUEUE_CAPACITY = 10_000;
-    private static final int READER_THREADS = 2;
 
     /// The delay after activity before memory is freed and a snapshot is considered.
     static final long MAINTENANCE_DELAY_MS = 60_000;
@@ -58,7 +57,6 @@ public final class TopicCatalog implements SegmentCatalog {
     private static final long SNAPSHOT_WAIT_MS = 30_000;
 
     private final TaskQueue queue;
-    private final WorkerPool readers;
 
     /// Has one thread, so that snapshots are written one at a time.
     private final WorkerPool snapshots;
@@ -101,15 +99,9 @@ public final class TopicCatalog implements SegmentCatalog {
                         node.clock(),
                         new SnapshotFile(
                                 node.environment().disk(), node.config().logDirs().getFirst()),
-                        (queue, workers) ->
+                        queue ->
                                 new ClusterBrokers(
-                                        node,
-                                        controller,
-                                        settings,
-                                        producer,
-                                        consumer,
-                                        queue,
-                                        workers));
+                                        node, controller, settings, producer, consumer, queue));
         node.metadata().publisher().subscribe(catalog::onImage);
         return catalog;
     }
@@ -120,15 +112,14 @@ public final class TopicCatalog implements SegmentCatalog {
             Tasks tasks,
             Clock clock,
             SnapshotFile file,
-            BiFunction<TaskQueue, WorkerPool, Brokers> brokers) {
+            Function<TaskQueue, Brokers> brokers) {
         this.queue = tasks.queue("remote-log-metadata", QUEUE_CAPACITY);
-        this.readers = tasks.pool("remote-log-metadata-reader", READER_THREADS);
         this.snapshots = tasks.pool("remote-log-metadata-snapshot", 1);
         this.context =
                 new CatalogContext(
                         nodeId,
                         settings,
-                        brokers.apply(queue, readers),
+                        brokers.apply(queue),
                         queue,
                         clock,
                         RateLimitedLog.forFailures(log));
@@ -378,7 +369,6 @@ public final class TopicCatalog implements SegmentCatalog {
             save(1);
         });
         queue.close();
-        readers.close(WorkerPool.CLOSE_TIMEOUT_MS);
         snapshots.close(WorkerPool.CLOSE_TIMEOUT_MS);
     }
 }

@@ -65,7 +65,7 @@ abstract class CatalogFixture {
                         tasks,
                         clock,
                         new SnapshotFile(disk.mount(), directory),
-                        (queue, _) -> topic.brokers(queue));
+                        topic::brokers);
         topic.subscribe(catalog::onImage);
         catalog.assign(Set.of(assigned), Set.of());
         catalog.start(changes::add);

@@ -1,7 +1,6 @@
 package dev.odradek.broker.tier.topic;
 
 import dev.odradek.base.task.TaskQueue;
-import dev.odradek.broker.peer.PeerOutcome;
 import dev.odradek.log.remote.PartitionId;
 import dev.odradek.log.remote.RemoteSegment;
 import dev.odradek.metadata.ClusterImage;
@@ -244,16 +243,12 @@ final class FakeMetadataTopic {
                     int brokerId,
                     Api<Q, R> api,
                     Q request,
-                    Consumer<PeerOutcome<R>> onDone) {
+                    Consumer<R> onResponse,
+                    Consumer<String> onFailure) {
                 requests++;
                 Fault fault = faults.apply(api.key());
                 if (fault != Fault.NONE) {
-                    var _ =
-                            queue.schedule(
-                                    10,
-                                    () ->
-                                            onDone.accept(
-                                                    new PeerOutcome.Failed<>(false, "timed out")));
+                    var _ = queue.schedule(10, () -> onFailure.accept("timed out"));
                 }
                 if (fault != Fault.REQUEST_LOST) {
                     var _ =
@@ -265,17 +260,15 @@ final class FakeMetadataTopic {
                                                     request,
                                                     response -> {
                                                         @SuppressWarnings("unchecked")
-                                                        var outcome =
-                                                                new PeerOutcome.Responded<>(
-                                                                        (R) response,
-                                                                        api.highestStableVersion());
+                                                        R typed = (R) response;
                                                         if (fault == Fault.NONE) {
                                                             var _ =
                                                                     queue.schedule(
                                                                             1,
                                                                             () ->
-                                                                                    onDone.accept(
-                                                                                            outcome));
+                                                                                    onResponse
+                                                                                            .accept(
+                                                                                                    typed));
                                                         }
                                                     }));
                 }

@@ -1,4 +1,4 @@
-package dev.odradek.broker.net.response;
+package dev.odradek.broker.client;
 
 import dev.odradek.broker.dispatch.OutgoingResponse;
 import dev.odradek.log.FileRecords;
@@ -15,14 +15,14 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /// Reads a response, including its records, into memory for callers that have no socket.
-public final class InMemoryResponse {
+final class InMemoryResponse {
     private InMemoryResponse() {}
 
     /// Reads the whole response and releases its resources. May block on the disk.
     ///
     /// @return the header and body, in a heap buffer
     /// @throws IOException if the records cannot be read
-    public static ByteBuf read(OutgoingResponse response) throws IOException {
+    static ByteBuf read(OutgoingResponse response) throws IOException {
         List<FramePart> parts = response.encode(UnpooledByteBufAllocator.DEFAULT);
         try {
             ByteBuf frame =

@@ -1,51 +1,49 @@
-package dev.odradek.broker.console.cluster;
+package dev.odradek.broker.client;
 
 import dev.odradek.base.disk.ColdReads;
-import dev.odradek.broker.console.json.ConsoleException;
+import dev.odradek.base.logging.BugLog;
+import dev.odradek.broker.client.LocalBroker.Pending;
 import dev.odradek.broker.dispatch.CloseReason;
 import dev.odradek.broker.dispatch.OutgoingResponse;
 import dev.odradek.broker.dispatch.ResponseSlot;
-import dev.odradek.broker.net.response.InMemoryResponse;
 import dev.odradek.log.FileRecords;
+import dev.odradek.log.LogFailureException;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.ResponseFrames;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.codec.MessageReader;
 import dev.odradek.wire.message.FetchResponse;
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntConsumer;
+import org.slf4j.LoggerFactory;
 
-/// A console user's request that a local handler serves as if it had arrived on a socket.
+/// Receives the response to a request of [LocalBroker].
 ///
 /// @param <R> the response type
-final class HandlerCall<R extends Message> implements ResponseSlot {
-    private final ConsoleUser user;
+final class LocalCall<R extends Message> implements ResponseSlot {
+    private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(LocalCall.class));
+    private static final String FAILED = "The request failed; see the server log";
+
+    private final IntConsumer onThrottle;
     private final Api<?, R> api;
     private final short version;
     private final ColdReads coldReads;
     private final CompletableFuture<Pending<R>> pending;
 
-    /// A response that has yet to be read. Reading may block on a disk, so it must not run on an
-    /// event loop.
-    interface Pending<R> {
-        R read();
-    }
-
-    /// @param pending completed with the response or with a [ConsoleException]; a caller that stops
-    ///   waiting may complete it earlier
-    HandlerCall(
-            ConsoleUser user,
+    /// @param pending completed with the result, unless the caller has abandoned the request
+    LocalCall(
+            IntConsumer onThrottle,
             Api<?, R> api,
             short version,
             ColdReads coldReads,
             CompletableFuture<Pending<R>> pending) {
-        this.user = user;
+        this.onThrottle = onThrottle;
         this.api = api;
         this.version = version;
         this.coldReads = coldReads;
@@ -58,7 +56,7 @@ final class HandlerCall<R extends Message> implements ResponseSlot {
 
     @Override
     public void throttle(int timeMs) {
-        user.throttle(timeMs);
+        onThrottle.accept(timeMs);
     }
 
     @Override
@@ -82,7 +80,7 @@ final class HandlerCall<R extends Message> implements ResponseSlot {
     }
 
     /// Loads the records into the page cache on the threads of their log directory first. A stalled
-    /// disk would otherwise block the console's worker without a timeout.
+    /// disk would otherwise block the reading thread without a timeout.
     private void respondWhenLoaded(OutgoingResponse outgoing, Iterator<FileRecords> remaining) {
         while (remaining.hasNext() && !pending.isDone()) {
             FileRecords records = remaining.next();
@@ -111,24 +109,25 @@ final class HandlerCall<R extends Message> implements ResponseSlot {
         if (reason == CloseReason.MALFORMED || reason == CloseReason.UNSUPPORTED_API) {
             fail(ErrorCode.INVALID_REQUEST, detail);
         } else {
-            fail(ErrorCode.UNKNOWN_SERVER_ERROR, "The request failed; see the server log");
+            fail(ErrorCode.UNKNOWN_SERVER_ERROR, FAILED);
         }
     }
 
     private void fail(ErrorCode error, String message) {
-        pending.completeExceptionally(ConsoleException.of(error, message));
+        pending.complete(LocalBroker.failed(error, message));
     }
 
-    private R read(OutgoingResponse outgoing) {
-        ByteBuf frame;
+    private R read(OutgoingResponse outgoing) throws RequestFailedException {
         try {
-            frame = InMemoryResponse.read(outgoing);
-        } catch (IOException e) {
-            throw ConsoleException.of(
+            var reader = new MessageReader(InMemoryResponse.read(outgoing));
+            var _ = ResponseFrames.readHeader(reader, api, version);
+            return api.readResponse(reader, version);
+        } catch (IOException | LogFailureException e) {
+            throw new RequestFailedException(
                     ErrorCode.KAFKA_STORAGE_ERROR, "Could not read records: " + e.getMessage());
+        } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
+            bugs.report("reading a local " + api + " response", bug);
+            throw new RequestFailedException(ErrorCode.UNKNOWN_SERVER_ERROR, FAILED);
         }
-        var reader = new MessageReader(frame);
-        var _ = ResponseFrames.readHeader(reader, api, version);
-        return api.readResponse(reader, version);
     }
 }
