@@ -32,7 +32,7 @@ import dev.odradek.broker.security.assembly.Authentication;
 import dev.odradek.broker.security.assembly.AuthenticationSetup;
 import dev.odradek.broker.storage.NodeDirectories;
 import dev.odradek.broker.storage.StorageCompatibility;
-import dev.odradek.log.node.DirectorySpace;
+import dev.odradek.log.DirectorySpace;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.raft.driver.MetadataQuorum;
 import dev.odradek.wire.BuildVersions;

@@ -55,10 +55,6 @@ public final class DirectoryHealth {
     private @Nullable Consumer<String> onFailure;
 
     /// @param path the log directory
-    public DirectoryHealth(Clock clock, Disk disk, Path path) {
-        this(clock, disk, path, path);
-    }
-
     /// @param markDirectory the directory that holds the [PageCacheMark] file, which the next
     ///   startup reads
     DirectoryHealth(Clock clock, Disk disk, Path path, Path markDirectory) {

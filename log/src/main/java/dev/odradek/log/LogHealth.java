@@ -44,10 +44,6 @@ final class LogHealth {
         return own != null ? own : directoryHealth.failure();
     }
 
-    boolean belongsTo(DirectoryHealth logDirectory) {
-        return directoryHealth.equals(logDirectory);
-    }
-
     boolean isStalled() {
         return directoryHealth.isStalled();
     }

@@ -1,7 +1,5 @@
 package dev.odradek.log;
 
-import dev.odradek.base.disk.WriteLane;
-
 /// Runs a log's blocking background work: syncing and deleting files.
 public interface LogScheduler {
     /// Runs `task` on a worker thread as soon as possible.
@@ -18,12 +16,6 @@ public interface LogScheduler {
         } else {
             run(flush);
         }
-    }
-
-    /// Returns the [WriteLane] through which event loops submit writes to the log's directory.
-    default WriteLane writes() {
-        throw new IllegalStateException(
-                "an event loop cannot write to a log outside the log directories");
     }
 
     /// Signals that `log` has unflushed records. Called at most once until its next flush starts.

@@ -1,6 +1,5 @@
 package dev.odradek.log;
 
-import dev.odradek.base.disk.WriteLane;
 import dev.odradek.log.checkpoint.PartitionMetadata;
 import dev.odradek.log.epoch.EpochEndOffset;
 import dev.odradek.log.epoch.LeaderEpochs;
@@ -142,11 +141,6 @@ public final class PartitionLog {
         return state.directory;
     }
 
-    /// Whether this log is in the log directory that `logDirectory` tracks.
-    public boolean isIn(DirectoryHealth logDirectory) {
-        return state.health.belongsTo(logDirectory);
-    }
-
     /// Returns the maintenance operations: flushing, retention, compaction, replica moves and
     /// closing.
     public LogMaintenance maintenance() {
@@ -158,9 +152,12 @@ public final class PartitionLog {
         return new LogTiering(this, state, flush, reader, startCheckpoint);
     }
 
-    /// Returns the [WriteLane] through which event loops submit writes to this log.
-    public WriteLane writes() {
-        return state.environment.scheduler().writes();
+    /// Returns the threads and the health of the log directory. A [StandaloneLog] has none.
+    public DirectoryIo io() {
+        if (state.environment.scheduler() instanceof DirectoryIo io) {
+            return io;
+        }
+        throw new IllegalStateException(this + " is outside the log directories");
     }
 
     public LogConfig config() {

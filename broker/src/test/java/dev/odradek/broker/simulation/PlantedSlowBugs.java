@@ -41,7 +41,7 @@ final class PlantedSlowBugs {
                                     "all directories share the workers that flush in the background")
                             .plantedBy(
                                     replaceCall(
-                                            "log.node.DirectoryWorkers",
+                                            "log.DirectoryIo",
                                             "<init>",
                                             "pool",
                                             REPLACEMENTS + "sharedBackgroundPool"))

@@ -31,30 +31,46 @@ final class DirectoryMaintenance {
     }
 
     void start(LogDirectorySettings settings) {
-        DirectoryWorkers workers = directory.workers();
         long delayMs = settings.initialDelayMs();
-        workers.schedule(WATCH_DELAY_MS, () -> directory.fileSystem().watch());
-        workers.scheduleWithFixedDelay(delayMs, settings.retentionCheckMs(), this::applyRetention);
-        workers.scheduleWithFixedDelay(
+        directory.io().schedule(WATCH_DELAY_MS, () -> directory.fileSystem().watch());
+        repeat(delayMs, settings.retentionCheckMs(), this::applyRetention);
+        repeat(
                 delayMs,
                 settings.flushCheckMs(),
                 () -> forEach(LogMaintenance::flushIfIntervalElapsed));
-        workers.scheduleWithFixedDelay(
+        repeat(
                 settings.producerExpirationCheckMs(),
                 settings.producerExpirationCheckMs(),
                 () -> forEach(LogMaintenance::expireProducers));
-        workers.scheduleWithFixedDelay(
+        repeat(
                 delayMs,
                 settings.recoveryPointCheckpointMs(),
                 () -> checkpoints.writeRecoveryPoints(directory));
-        workers.scheduleWithFixedDelay(
+        repeat(
                 delayMs,
                 settings.logStartCheckpointMs(),
                 () -> checkpoints.writeLogStarts(directory));
-        workers.scheduleWithFixedDelay(
+        repeat(
                 settings.highWatermarkCheckpointMs(),
                 settings.highWatermarkCheckpointMs(),
                 () -> checkpoints.writeHighWatermarks(directory));
+    }
+
+    /// Runs `task` with `intervalMs` between the end of one run and the start of the next.
+    ///
+    /// @param intervalMs `Long.MAX_VALUE` disables the task
+    private void repeat(long initialDelayMs, long intervalMs, Runnable task) {
+        if (intervalMs != Long.MAX_VALUE) {
+            Runnable repeating =
+                    () -> {
+                        try {
+                            task.run();
+                        } finally {
+                            repeat(intervalMs, intervalMs, task);
+                        }
+                    };
+            directory.io().schedule(Math.max(1, initialDelayMs), repeating);
+        }
     }
 
     private void applyRetention() {

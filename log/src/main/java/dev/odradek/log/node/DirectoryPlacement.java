@@ -183,10 +183,7 @@ final class DirectoryPlacement {
         var counts = new HashMap<Path, Integer>();
         candidates.forEach(each -> counts.put(each.path(), pending.applyAsInt(each)));
         for (PartitionLog each : logs) {
-            Path parent = each.directory().getParent();
-            if (parent != null) {
-                counts.merge(parent, 1, Integer::sum);
-            }
+            counts.merge(each.io().path(), 1, Integer::sum);
         }
         var byCount = new ArrayList<>(candidates);
         byCount.sort(Comparator.comparingInt(each -> counts.getOrDefault(each.path(), 0)));

@@ -1,7 +1,5 @@
 package dev.odradek.log.node;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.odradek.base.disk.TimedWorker;
 import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.Tasks;
@@ -44,7 +42,6 @@ public final class LogChanges {
     private final LogEnvironment environment;
     private final LogDirectories logs;
     private final DirectoryPlacement placement;
-    private final Map<LogDirectory, TimedWorker> workers = new LinkedHashMap<>();
     // The worker for partitions that are being moved between log directories. Such a change touches
     // two directories, so it must not occupy the worker of either.
     private final TimedWorker moveWorker;
@@ -57,19 +54,11 @@ public final class LogChanges {
             LogEnvironment environment,
             Tasks tasks,
             LogDirectories logs,
-            DirectoryPlacement placement,
-            List<LogDirectory> directories) {
+            DirectoryPlacement placement) {
         this.environment = environment;
         this.logs = logs;
         this.placement = placement;
-        for (LogDirectory directory : directories) {
-            workers.put(
-                    directory,
-                    new TimedWorker(
-                            environment.clock(),
-                            tasks.pool("log-change", 1),
-                            directory.health()::isStalled));
-        }
+
         this.moveWorker =
                 new TimedWorker(environment.clock(), tasks.pool("log-change", 1), () -> false);
     }
@@ -107,7 +96,7 @@ public final class LogChanges {
         pendingCreations.merge(directory, 1, Integer::sum);
         var creation =
                 new Change(
-                        worker(directory),
+                        directory.io().changes(),
                         partition,
                         () -> {
                             try {
@@ -134,7 +123,7 @@ public final class LogChanges {
         }
         Path path = directory.path().resolve(PartitionDirectoryName.name(partition));
         var isAbsent = new AtomicBoolean();
-        return worker(directory).run(() -> isAbsent.set(!environment.disk().exists(path)))
+        return directory.io().changes().run(() -> isAbsent.set(!environment.disk().exists(path)))
                 && isAbsent.get();
     }
 
@@ -148,7 +137,7 @@ public final class LogChanges {
     /// first because a log whose creation is stuck in a stalled directory can no longer be placed
     /// elsewhere.
     private boolean isResponsive(LogDirectory directory) {
-        TimedWorker worker = worker(directory);
+        TimedWorker worker = directory.io().changes();
         if (worker.isBlocked()) {
             return false;
         }
@@ -230,12 +219,7 @@ public final class LogChanges {
             return earlier.worker;
         }
         PartitionLog existing = logs.future(partition) == null ? logs.get(partition) : null;
-        LogDirectory directory = existing == null ? null : placement.directoryOf(existing);
-        return directory == null ? moveWorker : worker(directory);
-    }
-
-    TimedWorker worker(LogDirectory directory) {
-        return requireNonNull(workers.get(directory));
+        return existing == null ? moveWorker : existing.io().changes();
     }
 
     TimedWorker moveWorker() {

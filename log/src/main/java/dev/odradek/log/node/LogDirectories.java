@@ -1,19 +1,21 @@
 package dev.odradek.log.node;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskActivity;
 import dev.odradek.base.disk.HandleCache;
 import dev.odradek.base.disk.ShutdownSteps;
 import dev.odradek.base.disk.Stall;
 import dev.odradek.base.measure.Timer;
 import dev.odradek.base.task.Tasks;
+import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
+import dev.odradek.log.DirectoryIo;
 import dev.odradek.log.DiskSpace;
 import dev.odradek.log.DiskVolume;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.LogEnvironment;
 import dev.odradek.log.LogFailureException;
+import dev.odradek.log.LogTimers;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.compact.CleanableLog;
 import dev.odradek.log.compact.LogCleaner;
@@ -72,7 +74,6 @@ public final class LogDirectories {
     private final DirectoryPlacement placement;
     private final PartitionLocks locks = new PartitionLocks();
     private final LogChanges changes;
-    private final Map<LogDirectory, DirectorySpace> spaces = new LinkedHashMap<>();
 
     // The offline directories, in the order in which they went offline.
     @GuardedBy("this")
@@ -80,7 +81,6 @@ public final class LogDirectories {
 
     private volatile @Nullable DirectoryListener listener;
     private volatile boolean closed;
-    private volatile int recoveryThreads;
 
     private LogDirectories(
             LogEnvironment environment,
@@ -94,7 +94,6 @@ public final class LogDirectories {
         this.tasks = tasks;
         this.timers = timers;
         this.settings = settings;
-        this.recoveryThreads = settings.recoveryThreads();
         this.directories = directories;
         this.unusable = unusable;
         this.placement = new DirectoryPlacement(directories, settings.directories());
@@ -124,13 +123,11 @@ public final class LogDirectories {
                         cleanerOffsets);
         unusable.forEach(
                 (path, reason) -> offline.add(new OfflineDirectory(path, null, reason, Set.of())));
-        this.changes = new LogChanges(environment, tasks, this, placement, directories);
+        this.changes = new LogChanges(environment, tasks, this, placement);
         for (LogDirectory directory : directories) {
-            writeBacks.put(directory.path(), newWriteBack(directory));
-            spaces.put(
-                    directory,
-                    new DirectorySpace(
-                            environment.clock(), environment.disk(), tasks, directory.path()));
+            WriteBack writeBack = newWriteBack(directory);
+            writeBacks.put(directory.path(), writeBack);
+            directory.io().setFlusher(writeBack);
             directory.health().onFailure(reason -> onFailure(directory, reason));
             directory.logStartWriter(changed -> checkpoints.writeLogStart(directory, changed));
             directory.onTruncation(
@@ -227,15 +224,8 @@ public final class LogDirectories {
         try {
             Map<Path, String> unusable =
                     openDirectories(
-                            clock,
-                            tasks,
-                            timers,
-                            handles.disk(),
-                            settings,
-                            knownUnusable,
-                            locked,
-                            held);
-            held.forEach(each -> handles.closeWith(each.path(), each.workers()::run));
+                            environment, tasks, timers, settings, knownUnusable, locked, held);
+            held.forEach(each -> handles.closeWith(each.path(), each.io()::run));
             var loading = new LogLoading(environment, settings, topicConfigs);
             loading.load(tasks, held);
             var directories =
@@ -255,7 +245,7 @@ public final class LogDirectories {
         } finally {
             if (!opened) {
                 timers.close();
-                held.forEach(directory -> directory.workers().close());
+                held.forEach(directory -> directory.io().close());
                 held.forEach(LogDirectory::release);
             }
         }
@@ -266,10 +256,9 @@ public final class LogDirectories {
     /// @param held receives the opened directories
     /// @return the unusable directories, with the reason
     private static Map<Path, String> openDirectories(
-            Clock clock,
+            LogEnvironment environment,
             Tasks tasks,
             LogTimers timers,
-            Disk disk,
             LogDirectorySettings settings,
             Map<Path, String> knownUnusable,
             Set<Path> locked,
@@ -280,14 +269,17 @@ public final class LogDirectories {
             String reason = knownUnusable.get(path);
             try {
                 if (reason == null) {
+                    var io =
+                            new DirectoryIo(
+                                    environment,
+                                    tasks,
+                                    timers,
+                                    settings.threads(),
+                                    settings.directories(),
+                                    path);
                     held.add(
                             LogDirectory.open(
-                                    clock,
-                                    disk,
-                                    path.toAbsolutePath(),
-                                    settings,
-                                    new DirectoryWorkers(clock, tasks, timers, settings, path),
-                                    locked.contains(path.toAbsolutePath())));
+                                    environment.disk(), io, settings, locked.contains(io.path())));
                     continue;
                 }
                 last = new LogDirectoryException(path, reason, null);
@@ -376,7 +368,9 @@ public final class LogDirectories {
         if (directoryListener != null) {
             directoryListener.onOffline(offlineDirectory);
         }
-        changes.worker(directory)
+        directory
+                .io()
+                .changes()
                 .submit(() -> {
                     directory.health().distrustPageCache();
                     lost.forEach(each -> each.maintenance().abandon());
@@ -691,16 +685,13 @@ public final class LogDirectories {
     /// Measures the file system of a log directory. The result is unknown if the directory is
     /// offline.
     public DiskVolume volume(Path path) {
-        return directories.stream()
-                .filter(each -> each.path().equals(path) && each.health().failure() == null)
-                .findFirst()
-                .map(each -> Objects.requireNonNull(spaces.get(each)).volume())
-                .orElse(DiskVolume.UNKNOWN);
+        LogDirectory directory = placement.online(path);
+        return directory == null ? DiskVolume.UNKNOWN : directory.io().space().volume();
     }
 
     private DiskSpace space(LogDirectory directory) {
         return directory.health().failure() == null
-                ? Objects.requireNonNull(spaces.get(directory)).get()
+                ? directory.io().space().get()
                 : DiskSpace.UNKNOWN;
     }
 
@@ -751,7 +742,7 @@ public final class LogDirectories {
     /// broker has lost no data.
     public void recordBrokerEpoch(long brokerEpoch) {
         for (LogDirectory directory : placement.online()) {
-            directory.workers().run(() -> directory.recordBrokerEpoch(brokerEpoch));
+            directory.io().run(() -> directory.recordBrokerEpoch(brokerEpoch));
         }
     }
 
@@ -772,11 +763,9 @@ public final class LogDirectories {
         return all ? first.orElse(-1) : -1;
     }
 
-    /// Applies new values of [LogDirectorySettings#recoveryThreads], which after startup only close
-    /// logs, and of [LogDirectorySettings#ioThreads].
-    public void resizePools(int recoveryThreads, int ioThreads) {
-        this.recoveryThreads = recoveryThreads;
-        directories.forEach(directory -> directory.workers().resize(ioThreads));
+    /// Closes [DirectoryIo#requests] ahead of the logs, because requests also use other components.
+    public void closeRequestWorkers() {
+        directories.forEach(each -> each.io().requests().close(WorkerPool.CLOSE_TIMEOUT_MS));
     }
 
     /// Shuts down cleanly: flushes everything, then writes the clean-shutdown marker in each
@@ -799,7 +788,10 @@ public final class LogDirectories {
         }
         var stop =
                 new CleanShutdown(
-                        environment.disk(), directory.fileSystem(), tasks, recoveryThreads);
+                        environment.disk(),
+                        directory.fileSystem(),
+                        tasks,
+                        settings.threads().recovery().getAsInt());
         boolean closedCleanly = stop.close(directory.path(), allIn(directory));
         try {
             checkpoints.writeRecoveryPoints(directory);
@@ -866,9 +858,7 @@ public final class LogDirectories {
 
     private void shutDown(LogDirectory directory, Consumer<LogDirectory> closeLogs) {
         try {
-            changes.worker(directory).close();
-            Objects.requireNonNull(spaces.get(directory)).close();
-            directory.workers().close();
+            directory.io().close();
             closeLogs.accept(directory);
         } finally {
             directory.release();

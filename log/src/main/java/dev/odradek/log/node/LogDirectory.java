@@ -5,8 +5,8 @@ import dev.odradek.base.disk.DirectoryLock;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskFailureKind;
 import dev.odradek.base.disk.FileSystemFlush;
-import dev.odradek.base.time.Clock;
 import dev.odradek.log.DirectoryHealth;
+import dev.odradek.log.DirectoryIo;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.checkpoint.CleanShutdownMarker;
 import dev.odradek.log.checkpoint.CorruptCheckpointException;
@@ -52,7 +52,7 @@ final class LogDirectory implements PartitionLog.Checkpoints {
     private volatile OptionalLong brokerEpochAtShutdown;
     private final DirectoryHealth health;
     private final FileSystemFlush fileSystem;
-    private final DirectoryWorkers workers;
+    private final DirectoryIo io;
     private volatile TruncationListener truncationListener = (_, _) -> {};
     private volatile Consumer<PartitionLog> logStartWriter = _ -> {};
 
@@ -75,27 +75,25 @@ final class LogDirectory implements PartitionLog.Checkpoints {
 
     private LogDirectory(
             Disk disk,
-            Path path,
+            DirectoryIo io,
             @Nullable DirectoryLock lock,
             @Nullable Uuid id,
             Trust trust,
             boolean mayHideFailedWrites,
             OptionalLong brokerEpochAtShutdown,
             Map<TopicPartition, LogSummary> summaries,
-            DirectoryHealth health,
-            FileSystemFlush fileSystem,
-            DirectoryWorkers workers) {
+            FileSystemFlush fileSystem) {
         this.disk = disk;
-        this.path = path;
+        this.path = io.path();
         this.lock = lock;
         this.id = id;
         this.trust = trust;
         this.markedClean = trust == Trust.CLEAN_STOP;
         this.mayHideFailedWrites = mayHideFailedWrites;
         this.brokerEpochAtShutdown = brokerEpochAtShutdown;
-        this.health = health;
+        this.health = io.health();
         this.fileSystem = fileSystem;
-        this.workers = workers;
+        this.io = io;
         this.summaries = summaries;
     }
 
@@ -105,12 +103,8 @@ final class LogDirectory implements PartitionLog.Checkpoints {
     /// @param locked whether the caller has already locked the directory and will unlock it
     /// @throws LogDirectoryException if the directory is unusable
     static LogDirectory open(
-            Clock clock,
-            Disk disk,
-            Path path,
-            LogDirectorySettings settings,
-            DirectoryWorkers workers,
-            boolean locked) {
+            Disk disk, DirectoryIo io, LogDirectorySettings settings, boolean locked) {
+        Path path = io.path();
         DirectoryLock lock = null;
         try {
             createDurably(disk, path);
@@ -128,16 +122,14 @@ final class LogDirectory implements PartitionLog.Checkpoints {
             }
             return new LogDirectory(
                     disk,
-                    path,
+                    io,
                     lock,
                     id,
                     trust,
                     PageCacheMark.mayHideFailedWrites(disk, path),
                     brokerEpoch,
                     summaries,
-                    new DirectoryHealth(clock, disk, path),
-                    disk.fileSystemFlush(path),
-                    workers);
+                    disk.fileSystemFlush(path));
         } catch (IOException e) {
             release(lock, path);
             throw new LogDirectoryException(
@@ -228,8 +220,8 @@ final class LogDirectory implements PartitionLog.Checkpoints {
         return health;
     }
 
-    DirectoryWorkers workers() {
-        return workers;
+    DirectoryIo io() {
+        return io;
     }
 
     /// Returns the flusher for the whole file system that holds the directory.
@@ -248,7 +240,7 @@ final class LogDirectory implements PartitionLog.Checkpoints {
 
     /// Whether `log` is in this directory.
     boolean contains(PartitionLog log) {
-        return log.isIn(health);
+        return io.equals(log.io());
     }
 
     /// Returns the directory ID, or null if the directory has none.

@@ -1,5 +1,6 @@
 package dev.odradek.log.node;
 
+import dev.odradek.log.DirectoryIo;
 import dev.odradek.log.producer.ProducerSettings;
 import java.nio.file.Path;
 import java.util.List;
@@ -10,8 +11,6 @@ import org.jspecify.annotations.Nullable;
 /// @param directories `log.dirs`
 /// @param clusterId the cluster ID required in `meta.properties`; null accepts any
 /// @param nodeId the node ID required in `meta.properties`; -1 accepts any
-/// @param recoveryThreads `num.recovery.threads.per.data.dir`
-/// @param ioThreads `num.io.threads`, for each directory
 /// @param flushCheckMs `log.flush.scheduler.interval.ms`
 /// @param recoveryPointCheckpointMs `log.flush.offset.checkpoint.interval.ms`
 /// @param logStartCheckpointMs `log.flush.start.offset.checkpoint.interval.ms`
@@ -26,8 +25,7 @@ public record LogDirectorySettings(
         List<Path> directories,
         @Nullable String clusterId,
         int nodeId,
-        int recoveryThreads,
-        int ioThreads,
+        DirectoryIo.Threads threads,
         long flushCheckMs,
         long recoveryPointCheckpointMs,
         long logStartCheckpointMs,
@@ -50,8 +48,7 @@ public record LogDirectorySettings(
                 directories,
                 clusterId,
                 nodeId,
-                2,
-                8,
+                DirectoryIo.Threads.fixed(2, 8),
                 Long.MAX_VALUE,
                 60_000,
                 60_000,

@@ -81,8 +81,8 @@ final class LogLoading {
     void load(Tasks tasks, List<LogDirectory> directories) {
         long startedMs = environment.clock().monotonicMs();
         progressLoggedMs.set(startedMs);
-        try (WorkerPool pool =
-                tasks.pool("log-recovery", settings.recoveryThreads() * directories.size())) {
+        int threads = settings.threads().recovery().getAsInt() * directories.size();
+        try (WorkerPool pool = tasks.pool("log-recovery", threads)) {
             for (LogDirectory directory : directories) {
                 try {
                     submit(pool, directory);
@@ -453,7 +453,7 @@ final class LogLoading {
         preallocate(recovered, config);
         LogDirectory directory = at.directory();
         return new PartitionLog(
-                environments.computeIfAbsent(directory, in -> environment.with(in.workers())),
+                environments.computeIfAbsent(directory, in -> environment.with(in.io())),
                 at.partition(),
                 topicId,
                 at.path(),

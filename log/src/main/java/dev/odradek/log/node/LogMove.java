@@ -159,7 +159,7 @@ final class LogMove {
     private void logFailure(LogFailureException e) {
         failures.error(() ->
                 "Failed to move %s to %s, retrying: %s"
-                        .formatted(original.topicPartition(), future.directory().getParent(), e));
+                        .formatted(original.topicPartition(), future.io().path(), e));
     }
 
     /// Copies the remaining records while the source log is frozen.

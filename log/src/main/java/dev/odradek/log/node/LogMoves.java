@@ -3,6 +3,7 @@ package dev.odradek.log.node;
 import dev.odradek.base.time.Clock;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.LogFailureException;
+import dev.odradek.log.LogTimers;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.checkpoint.OffsetCheckpoint;
 import dev.odradek.log.compact.Throttle;
@@ -216,11 +217,8 @@ public final class LogMoves {
     /// @throws LogFailureException if the log cannot be moved or does not exist
     private void begin(TopicPartition partition, Path destination) {
         PartitionLog future = futures.get(partition);
-        if (future != null && !destination.equals(future.directory().getParent())) {
-            log.info(
-                    "Canceling the replica move of {} to {}",
-                    partition,
-                    future.directory().getParent());
+        if (future != null && !destination.equals(future.io().path())) {
+            log.info("Canceling the replica move of {} to {}", partition, future.io().path());
             cancel(partition, false);
             future = null;
         }
@@ -271,7 +269,7 @@ public final class LogMoves {
     private void start(PartitionLog original, PartitionLog future) {
         var move = new LogMove(original, future, this);
         moves.put(original.topicPartition(), move);
-        log.info("Started moving {} to {}", original, future.directory().getParent());
+        log.info("Started moving {} to {}", original, future.io().path());
         queue.add(move);
         // Check for failures now: a directory goes offline without taking the partition's lock, so
         // the offline handling may have missed this move.
@@ -418,7 +416,7 @@ public final class LogMoves {
             log.info(
                     "Moved {} to {}; appends were blocked for {} ms",
                     now,
-                    now.directory().getParent(),
+                    now.io().path(),
                     clock.monotonicMs() - startedMs);
             // Announce the new directory again, because the old one may have been reported to the
             // controller in the meantime.

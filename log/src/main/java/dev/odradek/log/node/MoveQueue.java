@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.Tasks;
 import dev.odradek.base.task.WorkerPool;
+import dev.odradek.log.LogTimers;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.HashSet;

@@ -144,7 +144,7 @@ final class PartitionRenames {
     private void schedule(long delayMs, Path path, Runnable task) {
         for (LogDirectory each : directories) {
             if (each.path().equals(path.getParent())) {
-                each.workers().schedule(delayMs, task);
+                each.io().schedule(delayMs, task);
             }
         }
     }

@@ -8,9 +8,11 @@ import dev.odradek.base.measure.Timer;
 import dev.odradek.base.task.Tasks;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
+import dev.odradek.log.DirectoryIo;
 import dev.odradek.log.LogFailureException;
 import dev.odradek.log.PartitionLog;
 import java.io.IOException;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Set;
@@ -30,7 +32,7 @@ import org.slf4j.LoggerFactory;
 /// own `fdatasync`.
 ///
 /// Each log directory has one instance, which runs one round at a time on the directory's workers.
-final class WriteBack {
+final class WriteBack implements DirectoryIo.Flusher {
     private static final Logger log = LoggerFactory.getLogger(WriteBack.class);
     private static final BugLog bugs = new BugLog(log);
 
@@ -48,7 +50,6 @@ final class WriteBack {
     private final Disk disk;
     private final Tasks tasks;
     private final LogDirectory directory;
-    private final DirectoryWorkers workers;
     private final AdaptiveWindow window;
     private final boolean slowsAppends;
     private final Timer flushes;
@@ -61,6 +62,12 @@ final class WriteBack {
 
     @GuardedBy("this")
     private boolean started;
+
+    // The logs written to since the last round started.
+    @GuardedBy("this")
+    private Set<PartitionLog> unflushed = new LinkedHashSet<>();
+
+    private volatile boolean hasWritten;
 
     // Everything appended before this time is durable. Valid only while `armed` is true.
     private volatile long flushedBeforeMs;
@@ -81,15 +88,28 @@ final class WriteBack {
         this.disk = disk;
         this.tasks = tasks;
         this.directory = directory;
-        this.workers = directory.workers();
         this.window = new AdaptiveWindow(directory.path(), window, clock.monotonicMs());
         this.slowsAppends = window.slowsAppends();
         this.flushes = flushes;
         this.checkpoint = checkpoint;
         this.nextCheckpointMs = clock.monotonicMs() + CHECKPOINT_MS_MIN;
         this.flushedBeforeMs = clock.monotonicMs();
-        workers.setWriteListener(this::arm);
-        workers.setBacklogCheck(this::isBehind);
+    }
+
+    @Override
+    public void onUnflushedData(PartitionLog written) {
+        synchronized (this) {
+            unflushed.add(written);
+            hasWritten = true;
+        }
+        arm();
+    }
+
+    private synchronized Set<PartitionLog> takeWritten() {
+        Set<PartitionLog> taken = unflushed;
+        unflushed = new LinkedHashSet<>();
+        hasWritten = false;
+        return taken;
     }
 
     /// Starts the rounds: two per window while there are writes.
@@ -103,7 +123,7 @@ final class WriteBack {
     /// Schedules a round if any log has been written to and no round is scheduled yet. May be
     /// called from any thread.
     private void arm() {
-        if (armed || !workers.hasWritten()) {
+        if (armed || !hasWritten) {
             return;
         }
         synchronized (this) {
@@ -118,7 +138,9 @@ final class WriteBack {
     @GuardedBy("this")
     private void scheduleRound() {
         if (started) {
-            workers.schedule(Math.max(1, window.lengthMs() / 2), this::runRoundAndReschedule);
+            directory
+                    .io()
+                    .schedule(Math.max(1, window.lengthMs() / 2), this::runRoundAndReschedule);
         }
     }
 
@@ -127,7 +149,7 @@ final class WriteBack {
             round();
         } finally {
             synchronized (this) {
-                armed = workers.hasWritten() || window.isGrown();
+                armed = hasWritten || window.isGrown();
                 if (armed) {
                     scheduleRound();
                 }
@@ -141,13 +163,11 @@ final class WriteBack {
     /// Returns an upper bound on the age of the oldest unflushed record in ms, or 0 if all are
     /// flushed.
     long unflushedMs() {
-        return armed && (flushing || workers.hasWritten())
-                ? clock.monotonicMs() - flushedBeforeMs
-                : 0;
+        return armed && (flushing || hasWritten) ? clock.monotonicMs() - flushedBeforeMs : 0;
     }
 
-    /// Whether appends must wait for their flush.
-    boolean isBehind() {
+    @Override
+    public boolean isBehind() {
         return slowsAppends && isTooOld(unflushedMs());
     }
 
@@ -162,8 +182,8 @@ final class WriteBack {
     /// Flushes what has been written since the last round.
     void round() {
         long startMs = clock.monotonicMs();
-        flushing = workers.hasWritten();
-        Set<PartitionLog> written = workers.takeWritten();
+        flushing = hasWritten;
+        Set<PartitionLog> written = takeWritten();
         List<PartitionLog> due =
                 written.stream().filter(each -> each.maintenance().needsBackgroundFlush()).toList();
         LongSummaryStatistics sizes =
@@ -229,7 +249,7 @@ final class WriteBack {
             }
         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
             bugs.report("flushing the logs in " + directory.path(), bug);
-            logs.forEach(workers::onUnflushedData);
+            logs.forEach(this::onUnflushedData);
         }
     }
 
@@ -238,7 +258,7 @@ final class WriteBack {
             // Give each thread several logs, because otherwise starting the thread costs more than
             // it saves.
             int threads = Math.clamp(logs.size() / LOGS_PER_THREAD, 1, GroupFlush.THREADS);
-            try (WorkerPool pool = tasks.pool(workers.poolName("log-write-back"), threads)) {
+            try (WorkerPool pool = tasks.pool(directory.io().poolName("log-write-back"), threads)) {
                 logs.forEach(each -> pool.execute(() -> flush(each)));
             }
         }
@@ -252,7 +272,7 @@ final class WriteBack {
         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
             bugs.report("flushing " + each, bug);
             // Retry the log in the next round.
-            workers.onUnflushedData(each);
+            onUnflushedData(each);
         }
     }
 

@@ -15,6 +15,7 @@ import dev.odradek.base.task.Tasks;
 import dev.odradek.base.task.ThreadTasks;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
+import dev.odradek.log.DirectoryIo;
 import dev.odradek.log.FlushConfig;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.PartitionLog;
@@ -97,8 +98,7 @@ final class DirectoryIsolationTest {
                         PATHS,
                         "cluster",
                         1,
-                        1,
-                        IO_THREADS,
+                        DirectoryIo.Threads.fixed(1, IO_THREADS),
                         PERIOD_MS,
                         PERIOD_MS,
                         PERIOD_MS,
@@ -212,14 +212,14 @@ final class DirectoryIsolationTest {
     void movedLogUsesTheWorkersOfItsNewDirectory() throws Exception {
         PartitionLog original = logIn(STALLED, FLUSHED);
         PartitionLog resident = logIn(HEALTHY, FLUSHED);
-        assertThat(original.writes()).isNotSameAs(resident.writes());
+        assertThat(original.io().writes()).isNotSameAs(resident.io().writes());
 
         directories.moves().move(original.topicPartition(), HEALTHY.toString());
 
         await("the move", () -> directories.moves().count() == 0);
         assertThat(directories.all())
                 .hasSize(2)
-                .allSatisfy(log -> assertThat(log.writes()).isSameAs(resident.writes()));
+                .allSatisfy(log -> assertThat(log.io().writes()).isSameAs(resident.io().writes()));
     }
 
     @Test
@@ -376,7 +376,7 @@ final class DirectoryIsolationTest {
                     }
                 };
         try (TaskQueue loop = tasks.queue("loop", 1)) {
-            loop.execute(() -> log.writes().submit(loop, write));
+            loop.execute(() -> log.io().writes().submit(loop, write));
             return end.get(30, TimeUnit.SECONDS);
         }
     }

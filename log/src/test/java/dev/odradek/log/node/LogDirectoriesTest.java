@@ -11,6 +11,7 @@ import dev.odradek.base.task.ThreadTasks;
 import dev.odradek.base.time.Clock;
 import dev.odradek.log.Batches;
 import dev.odradek.log.CleanedLog;
+import dev.odradek.log.DirectoryIo;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.LogFailureException;
 import dev.odradek.log.LogSlice;
@@ -340,8 +341,7 @@ final class LogDirectoriesTest {
                         base.directories(),
                         base.clusterId(),
                         base.nodeId(),
-                        1,
-                        8,
+                        DirectoryIo.Threads.fixed(1, 8),
                         1_000,
                         1_000,
                         1_000,

@@ -3,6 +3,7 @@ package dev.odradek.log.node;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.HandleCache;
 import dev.odradek.base.time.Clock;
+import dev.odradek.log.DirectoryIo;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.producer.ProducerSettings;
@@ -86,8 +87,7 @@ public final class SimulatedNode {
                 List.of(DIRECTORY),
                 null,
                 -1,
-                1,
-                8,
+                DirectoryIo.Threads.fixed(1, 8),
                 Long.MAX_VALUE,
                 Long.MAX_VALUE,
                 Long.MAX_VALUE,

@@ -6,6 +6,7 @@ import dev.odradek.base.disk.RealDisk;
 import dev.odradek.base.task.ThreadTasks;
 import dev.odradek.base.time.Clock;
 import dev.odradek.log.Batches;
+import dev.odradek.log.DirectoryIo;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.LogRead;
 import dev.odradek.log.LogSlice;
@@ -81,8 +82,7 @@ public final class TestNode implements AutoCloseable {
                         base.directories(),
                         null,
                         -1,
-                        1,
-                        8,
+                        DirectoryIo.Threads.fixed(1, 8),
                         Long.MAX_VALUE,
                         Long.MAX_VALUE,
                         Long.MAX_VALUE,

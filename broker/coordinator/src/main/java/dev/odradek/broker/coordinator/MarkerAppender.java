@@ -60,7 +60,7 @@ public final class MarkerAppender {
                     return () -> {};
                 }
                 var write = new MarkerWrite(end, partition, waiter);
-                partition.log().writes().submit(loop, write);
+                partition.log().io().writes().submit(loop, write);
                 return write::abandon;
             }
         }

@@ -2,9 +2,9 @@ package dev.odradek.broker.replica;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.disk.DiskThresholds;
-import dev.odradek.base.disk.WriteLane;
 import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.base.task.TaskQueue;
+import dev.odradek.log.DirectoryIo;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -25,7 +25,7 @@ final class BusyDirectories {
 
     private final TaskQueue loop;
     private final Fetcher fetcher;
-    private final Map<WriteLane, Directory> busy = new LinkedHashMap<>();
+    private final Map<DirectoryIo, Directory> busy = new LinkedHashMap<>();
     // Whether a partition of a late directory may still be included in fetches.
     private boolean needsReview;
 
@@ -44,10 +44,10 @@ final class BusyDirectories {
         this.fetcher = fetcher;
     }
 
-    /// Records the start of an append or flush in the log directory of `lane`. The caller must call
+    /// Records the start of an append or flush in a log directory. The caller must call
     /// [Directory#end] when it has finished.
-    Directory begin(WriteLane lane) {
-        Directory directory = busy.computeIfAbsent(lane, Directory::new);
+    Directory begin(DirectoryIo io) {
+        Directory directory = busy.computeIfAbsent(io, Directory::new);
         directory.operations++;
         return directory;
     }
@@ -92,23 +92,23 @@ final class BusyDirectories {
     /// append was submitted.
     private @Nullable Directory directoryOf(FollowedPartition partition) {
         Directory appending = partition.state().appendDirectory();
-        return appending != null ? appending : busy.get(partition.lane());
+        return appending != null ? appending : busy.get(partition.io());
     }
 
     /// A directory with operations in progress.
     final class Directory {
-        private final WriteLane lane;
+        private final DirectoryIo io;
         private final List<FollowedPartition> excluded = new ArrayList<>();
         private int operations;
         private @Nullable ScheduledTask lateTimer;
         private boolean isLate;
 
-        private Directory(WriteLane lane) {
-            this.lane = lane;
+        private Directory(DirectoryIo io) {
+            this.io = io;
         }
 
-        WriteLane lane() {
-            return lane;
+        DirectoryIo io() {
+            return io;
         }
 
         /// Starts the timer that marks this directory as late. Called only when an operation does
@@ -130,7 +130,7 @@ final class BusyDirectories {
             if (--operations > 0) {
                 return;
             }
-            busy.remove(lane);
+            busy.remove(io);
             if (lateTimer != null) {
                 lateTimer.cancel();
             }

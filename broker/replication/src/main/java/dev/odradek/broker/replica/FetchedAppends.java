@@ -5,6 +5,7 @@ import dev.odradek.base.disk.WriteLane;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.replica.BusyDirectories.Directory;
 import dev.odradek.log.AppendOutcome;
+import dev.odradek.log.DirectoryIo;
 import dev.odradek.wire.message.FetchResponse.PartitionData;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
@@ -19,7 +20,7 @@ final class FetchedAppends {
     private final TaskQueue loop;
     private final BusyDirectories directories;
     private final Fetcher fetcher;
-    private final Map<WriteLane, DirectoryWrite> gathered = new LinkedHashMap<>();
+    private final Map<DirectoryIo, DirectoryWrite> gathered = new LinkedHashMap<>();
 
     /// Callbacks that run on the event loop and must not throw.
     interface Fetcher {
@@ -75,7 +76,7 @@ final class FetchedAppends {
         FollowedPartition partition = append.partition;
         DirectoryWrite write =
                 gathered.computeIfAbsent(
-                        partition.lane(), lane -> new DirectoryWrite(directories.begin(lane)));
+                        partition.io(), io -> new DirectoryWrite(directories.begin(io)));
         partition.state().beginAppend(write.directory);
         append.records.retain();
         write.appends.add(append);
@@ -88,7 +89,7 @@ final class FetchedAppends {
             List<DirectoryWrite> writes = List.copyOf(gathered.values());
             gathered.clear();
             for (DirectoryWrite write : writes) {
-                write.directory.lane().submit(loop, write);
+                write.directory.io().writes().submit(loop, write);
             }
         }
     }

@@ -1,10 +1,10 @@
 package dev.odradek.broker.replica;
 
 import dev.odradek.base.check.OwnedBy;
-import dev.odradek.base.disk.WriteLane;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.RemoteLookups.LogState;
 import dev.odradek.log.AppendOutcome;
+import dev.odradek.log.DirectoryIo;
 import dev.odradek.log.LogTiering.Restart;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.epoch.EpochEndOffset;
@@ -166,9 +166,8 @@ final class FollowedPartition {
         return partition;
     }
 
-    /// The [WriteLane] that runs the writes of the log's directory.
-    WriteLane lane() {
-        return partition.log().writes();
+    DirectoryIo io() {
+        return partition.log().io();
     }
 
     int leaderEpoch() {

@@ -18,8 +18,8 @@ import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.node.NodePart;
 import dev.odradek.broker.partition.BatchAppender;
 import dev.odradek.broker.partition.BrokerMeters;
-import dev.odradek.broker.partition.DirectoryPools;
 import dev.odradek.broker.partition.metrics.TrafficMetrics;
+import dev.odradek.log.node.LogDirectories;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
@@ -40,7 +40,8 @@ public final class PartitionIoPart implements NodePart {
 
     private final BrokerMeters meters;
     private final boolean hasTieredStorage;
-    private final DirectoryPools directoryPools;
+    private final LogDirectories logs;
+    private final WorkerPool anyDirectoryWorkers;
     private final WorkerPool requestWorkers;
     private final BatchAppender appender;
     private final FetchService.Limits fetchLimits;
@@ -57,7 +58,9 @@ public final class PartitionIoPart implements NodePart {
         IntSupplier threads = node.threads(ThreadCounts::blockingHandlerWork);
         this.meters = replicas.meters();
         this.hasTieredStorage = replicas.replication().context().remote().lookups().isEnabled();
-        this.directoryPools = new DirectoryPools(node.tasks(), threads);
+        this.logs = replicas.logs();
+        this.anyDirectoryWorkers =
+                node.tasks().pool("directory-request-" + logs.paths().size(), threads);
         this.requestWorkers = node.tasks().pool("request-worker", threads);
         this.appender =
                 new BatchAppender(
@@ -125,9 +128,9 @@ public final class PartitionIoPart implements NodePart {
         return fetchLimits;
     }
 
-    /// Workers for requests that block on a log directory.
-    public DirectoryPools directoryPools() {
-        return directoryPools;
+    /// Workers for requests that visit several log directories in one call.
+    public WorkerPool anyDirectoryWorkers() {
+        return anyDirectoryWorkers;
     }
 
     /// Workers for slow requests that need no disk.
@@ -146,7 +149,12 @@ public final class PartitionIoPart implements NodePart {
 
     @Override
     public void close(Shutdown shutdown) {
-        shutdown.step("the per-directory request workers", directoryPools::close);
+        shutdown.step(
+                "the per-directory request workers",
+                () -> {
+                    anyDirectoryWorkers.close(WorkerPool.CLOSE_TIMEOUT_MS);
+                    logs.closeRequestWorkers();
+                });
         shutdown.step("the request workers", requestWorkers::close);
         if (customSelector != null) {
             customSelector.close();

@@ -68,7 +68,7 @@ final class PausedPartitions {
     /// @param change returns whether it made progress; if not, the partition backs off
     void truncateOnWorker(FollowedPartition partition, BooleanSupplier change) {
         fetcher.exclude(partition);
-        partition.lane().submit(loop, new Truncation(partition, change));
+        partition.io().writes().submit(loop, new Truncation(partition, change));
     }
 
     private final class Truncation implements WriteLane.Write {

@@ -545,7 +545,7 @@ final class ReplicaFetcher
         if (!partition.partition().log().awaitsFlush(endOffset)) {
             return;
         }
-        Directory directory = directories.begin(partition.lane());
+        Directory directory = directories.begin(partition.io());
         CommitWaiter waiter = error -> run(() -> onFlushed(partition, directory, error));
         if (partition.partition().whenFlushed(endOffset, waiter)) {
             directory.delayed();

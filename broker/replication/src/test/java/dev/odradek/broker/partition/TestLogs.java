@@ -6,6 +6,7 @@ import dev.odradek.base.disk.RealDisk;
 import dev.odradek.base.task.Tasks;
 import dev.odradek.base.task.ThreadTasks;
 import dev.odradek.base.time.Clock;
+import dev.odradek.log.DirectoryIo;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.TieringConfig;
@@ -88,8 +89,7 @@ public final class TestLogs implements AutoCloseable {
                         base.directories(),
                         null,
                         -1,
-                        1,
-                        8,
+                        new DirectoryIo.Threads(() -> 1, () -> 8, () -> 1),
                         Long.MAX_VALUE,
                         Long.MAX_VALUE,
                         Long.MAX_VALUE,
@@ -115,9 +115,13 @@ public final class TestLogs implements AutoCloseable {
 
     /// Returns logs on a simulated disk, without threads or background work.
     public static TestLogs inMemory() {
-        var clock = new SimClock();
-        var disk = new SimDisk(new Random(1), clock, MetadataOrder.JOURNALLED);
-        var logs = new TestLogs(Path.of("/data"), disk.mount(), new SimTasks(clock, new Random(1)));
+        return inMemory(new SimTasks(new SimClock(), new Random(1)));
+    }
+
+    /// Like [#inMemory()], with workers that run on `tasks`.
+    public static TestLogs inMemory(SimTasks tasks) {
+        var disk = new SimDisk(new Random(1), new SimClock(), MetadataOrder.JOURNALLED);
+        var logs = new TestLogs(Path.of("/data"), disk.mount(), tasks);
         logs.isMonotonicTimeFrozen = true;
         return logs;
     }

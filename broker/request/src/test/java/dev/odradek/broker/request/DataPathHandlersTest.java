@@ -7,6 +7,7 @@ import static dev.odradek.broker.partition.TestLogs.batch;
 import static dev.odradek.broker.partition.TestLogs.registration;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.base.disk.RealDisk;
 import dev.odradek.broker.coordinator.cluster.TopicAutoCreation;
 import dev.odradek.broker.dispatch.CapturingResponder;
 import dev.odradek.broker.dispatch.ListenerRole;
@@ -16,7 +17,6 @@ import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.dispatch.TestConnection;
 import dev.odradek.broker.metadata.TestCluster;
 import dev.odradek.broker.partition.BatchAppender;
-import dev.odradek.broker.partition.DirectoryPools;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.Partitions;
 import dev.odradek.broker.partition.ReplicaContext;
@@ -70,7 +70,6 @@ class DataPathHandlersTest {
 
     private final SimTasks tasks = new SimTasks(new SimClock(), new Random(3));
     private final TestConnection connection = new TestConnection(tasks, ListenerRole.BROKER);
-    private final DirectoryPools workers = new DirectoryPools(tasks, () -> 1);
     private final TestCluster cluster =
             new TestCluster()
                     .broker(1, "PLAINTEXT")
@@ -107,7 +106,7 @@ class DataPathHandlersTest {
 
     @BeforeEach
     void open(@TempDir Path path) {
-        logs = new TestLogs(path);
+        logs = new TestLogs(path, new RealDisk(), tasks);
         led = logs.led(0);
         partitions.add(led);
         followed = logs.partition(1);
@@ -326,7 +325,7 @@ class DataPathHandlersTest {
                                 .currentLeaderEpoch(epoch));
         var request = new ListOffsetsRequest().replicaId(-1);
         request.topics().add(topic);
-        return call(new ListOffsetsHandler(directory, workers), version, request)
+        return call(new ListOffsetsHandler(directory), version, request)
                 .topics()
                 .getFirst()
                 .partitions()

@@ -37,20 +37,13 @@ public final class ShareDeliveryPart implements NodePart {
                         new ClusterDeadLetterTopics(
                                 node, replication.lookup(), io, controller, timeoutMs),
                         timers,
-                        io.directoryPools(),
                         node.clock(),
                         timeoutMs);
         var configs = new GroupConfigs(node.live(), node.metadata().cluster());
         this.service =
                 new ShareFetchService(
                         replication.lookup(),
-                        new ShareContext(
-                                node.clock(),
-                                timers,
-                                io.directoryPools(),
-                                states,
-                                deadLetters,
-                                configs),
+                        new ShareContext(node.clock(), timers, states, deadLetters, configs),
                         node.coldReads(),
                         io.fetchLimits(),
                         node.config().get(ShareGroupSettings.GROUP_SHARE_MAX_SHARE_SESSIONS));

@@ -3,6 +3,7 @@ package dev.odradek.broker.share;
 import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.task.QueueClosedException;
+import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.partition.OffsetQuery;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.wire.ErrorCode;
@@ -64,19 +65,18 @@ final class StateLoader {
 
     private void chooseStart(
             PartitionResult state, BiConsumer<StoredState, InFlightRecords> onLoaded) {
+        WorkerPool workers = owner.partition().log().io().requests();
         try {
-            context.workers()
-                    .of(owner.partition())
-                    .execute(() -> {
-                        String reset = context.configs().apply(owner.groupId()).offsetReset();
-                        var _ =
-                                ShareStartOffset.find(
-                                                owner.partition(),
-                                                reset,
-                                                context.clock().wallMs(),
-                                                context.timers())
-                                        .thenAccept(start -> onStartFound(state, start, onLoaded));
-                    });
+            workers.execute(() -> {
+                String reset = context.configs().apply(owner.groupId()).offsetReset();
+                var _ =
+                        ShareStartOffset.find(
+                                        owner.partition(),
+                                        reset,
+                                        context.clock().wallMs(),
+                                        context.timers())
+                                .thenAccept(start -> onStartFound(state, start, onLoaded));
+            });
         } catch (QueueClosedException e) {
             // The node is shutting down.
             owner.close(ErrorCode.NOT_LEADER_OR_FOLLOWER);

@@ -7,11 +7,11 @@ import static dev.odradek.broker.share.ShareMember.fetchRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.disk.ColdReads;
+import dev.odradek.base.disk.RealDisk;
 import dev.odradek.base.measure.Metrics;
 import dev.odradek.broker.config.ShareFetchConfig;
 import dev.odradek.broker.fetch.FetchService;
 import dev.odradek.broker.fixture.MetricReader;
-import dev.odradek.broker.partition.DirectoryPools;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.broker.partition.TestLogs;
@@ -55,7 +55,7 @@ class ArchiverTest {
     /// Lets a member acquire the first two of three records, which is the in-flight limit.
     @BeforeEach
     void open(@TempDir Path path) {
-        logs = new TestLogs(path);
+        logs = new TestLogs(path, new RealDisk(), tasks);
         partition = logs.led(0);
         var timers = tasks.queue("timers", 100);
         var states =
@@ -70,7 +70,6 @@ class ArchiverTest {
                         new ShareContext(
                                 clock,
                                 timers,
-                                new DirectoryPools(tasks, () -> 1),
                                 states,
                                 writer,
                                 _ ->

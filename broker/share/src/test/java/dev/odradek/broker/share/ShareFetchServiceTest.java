@@ -10,6 +10,7 @@ import static dev.odradek.broker.share.ShareMember.fetchRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.disk.ColdReads;
+import dev.odradek.base.disk.RealDisk;
 import dev.odradek.base.measure.Metrics;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.config.ShareFetchConfig;
@@ -18,7 +19,6 @@ import dev.odradek.broker.dispatch.FetchKey;
 import dev.odradek.broker.dispatch.ScriptedAdmission;
 import dev.odradek.broker.fetch.FetchService;
 import dev.odradek.broker.fixture.MetricReader;
-import dev.odradek.broker.partition.DirectoryPools;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.broker.partition.TestLogs;
@@ -82,7 +82,7 @@ class ShareFetchServiceTest {
 
     @BeforeEach
     void open(@TempDir Path path) {
-        logs = new TestLogs(path);
+        logs = new TestLogs(path, new RealDisk(), tasks);
         partition = logs.led(0);
         PartitionLookup lookup =
                 (topicId, _, index, _) ->
@@ -95,7 +95,6 @@ class ShareFetchServiceTest {
                         new ShareContext(
                                 clock,
                                 tasks.queue("share-timer", 100),
-                                new DirectoryPools(tasks, () -> 1),
                                 states,
                                 new FakeDeadLetterTopics().writer(tasks, clock),
                                 _ -> config),
@@ -878,7 +877,7 @@ class ShareFetchServiceTest {
     void releasesFetchedRecordsIfEventLoopClosesDuringStateWrite(@TempDir Path path) {
         var remote = new FakeRemoteReader();
         logs.close();
-        logs = new TestLogs(path);
+        logs = new TestLogs(path, new RealDisk(), tasks);
         partition = logs.tiered(0, 10, remote);
         remote.arrive(batch("a"), batch("b"));
         TaskQueue loop = tasks.queue("closing-loop", 100);

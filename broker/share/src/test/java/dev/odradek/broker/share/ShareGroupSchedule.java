@@ -4,10 +4,10 @@ import static dev.odradek.broker.partition.TestLogs.BROKER;
 import static dev.odradek.broker.partition.TestLogs.registration;
 
 import dev.odradek.base.disk.ColdReads;
+import dev.odradek.base.disk.RealDisk;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.config.ShareFetchConfig;
 import dev.odradek.broker.fetch.FetchService;
-import dev.odradek.broker.partition.DirectoryPools;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.broker.partition.TestLogs;
@@ -86,7 +86,7 @@ final class ShareGroupSchedule {
         this.random = new Random(seed);
         this.tasks = new SimTasks(clock, random);
         this.deletesRecords = random.nextBoolean();
-        this.logs = new TestLogs(directory);
+        this.logs = new TestLogs(directory, new RealDisk(), tasks);
         this.partition = logs.led(0);
         TaskQueue coordinator = tasks.queue("coordinator", 10_000);
         String offsetReset = random.nextInt(3) == 0 ? "earliest" : "latest";
@@ -112,7 +112,6 @@ final class ShareGroupSchedule {
                         new ShareContext(
                                 clock,
                                 tasks.queue("timers", 10_000),
-                                new DirectoryPools(tasks, () -> 1),
                                 states,
                                 topics.writer(tasks, clock),
                                 _ -> config),

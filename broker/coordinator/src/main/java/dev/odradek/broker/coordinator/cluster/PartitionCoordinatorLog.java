@@ -1,7 +1,5 @@
 package dev.odradek.broker.coordinator.cluster;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.odradek.broker.coordinator.CoordinatorLog;
 import dev.odradek.broker.partition.Leadership.Leading;
 import dev.odradek.broker.partition.Partition;
@@ -52,7 +50,7 @@ final class PartitionCoordinatorLog implements CoordinatorLog {
 
     @Override
     public Path logDirectory() {
-        return requireNonNull(partition.log().directory().getParent());
+        return partition.log().io().path();
     }
 
     @Override

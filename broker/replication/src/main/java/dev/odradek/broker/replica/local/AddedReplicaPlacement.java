@@ -117,7 +117,7 @@ public final class AddedReplicaPlacement implements MetadataPublisher.Subscriber
         for (Partition partition : partitions.all()) {
             Candidate host =
                     partition.isAdding(brokerId)
-                            ? candidates.get(partition.log().directory().getParent())
+                            ? candidates.get(partition.log().io().path())
                             : null;
             if (host != null) {
                 host.incomingReplicas++;

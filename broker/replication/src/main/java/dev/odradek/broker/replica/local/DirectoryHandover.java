@@ -123,8 +123,8 @@ public final class DirectoryHandover implements Replicator {
             TopicPartition id = partition.topicPartition();
             PartitionRegistration registration =
                     image.topics().partition(id.topic(), id.partition());
-            Path directory = partition.log().directory().getParent();
-            if (registration != null && directory != null) {
+            Path directory = partition.log().io().path();
+            if (registration != null) {
                 check(partition, registration, unusable.contains(directory));
                 if (stalled.contains(directory) && unusable.contains(directory)) {
                     isDispensable.merge(directory, isReplaced(registration), Boolean::logicalAnd);

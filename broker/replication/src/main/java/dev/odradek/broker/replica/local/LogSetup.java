@@ -2,7 +2,9 @@ package dev.odradek.broker.replica.local;
 
 import dev.odradek.balance.BalancerSettings;
 import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.LiveThreadCounts;
 import dev.odradek.broker.config.NodeEnvironment;
+import dev.odradek.broker.config.ThreadCounts;
 import dev.odradek.broker.config.table.CleanerSettings;
 import dev.odradek.broker.config.table.EntityQuotaSettings;
 import dev.odradek.broker.config.table.LogSettings;
@@ -11,6 +13,7 @@ import dev.odradek.broker.config.table.OwnSettings;
 import dev.odradek.broker.config.table.ReplicationSettings;
 import dev.odradek.broker.config.table.TransactionSettings;
 import dev.odradek.broker.metadata.LiveConfig;
+import dev.odradek.log.DirectoryIo;
 import dev.odradek.log.compact.CleanerLimits;
 import dev.odradek.log.node.FlushWindow;
 import dev.odradek.log.node.LogDirectories;
@@ -36,13 +39,19 @@ final class LogSetup {
         var producers = ProducerSettings.defaults();
         configureProducers(producers, config);
         live.onChange(changed -> configureProducers(producers, changed));
+        var counts = new LiveThreadCounts(live::current, environment.tasks().processors());
+        var threads =
+                new DirectoryIo.Threads(
+                        () -> live.current().get(LogSettings.NUM_RECOVERY_THREADS_PER_DATA_DIR),
+                        counts.limit(each -> each.config().get(NodeSettings.NUM_IO_THREADS)),
+                        counts.limit(ThreadCounts::blockingHandlerWork));
         LogDirectories logs =
                 LogDirectories.load(
                         environment.clock(),
                         environment.tasks(),
                         environment.handles(),
                         environment.random(),
-                        settings(config, clusterId, producers),
+                        settings(config, clusterId, threads, producers),
                         // Topic-level configs are applied with the first image.
                         _ -> TopicLogs.beforeMetadata(config),
                         unusable,
@@ -50,10 +59,6 @@ final class LogSetup {
                         environment.flushes());
         limitMoves(logs, config);
         live.onChange(changed -> limitMoves(logs, changed));
-        live.onChange(changed ->
-                logs.resizePools(
-                        changed.get(LogSettings.NUM_RECOVERY_THREADS_PER_DATA_DIR),
-                        changed.get(NodeSettings.NUM_IO_THREADS)));
         return logs;
     }
 
@@ -65,13 +70,15 @@ final class LogSetup {
     }
 
     private static LogDirectorySettings settings(
-            BrokerConfig config, String clusterId, ProducerSettings producers) {
+            BrokerConfig config,
+            String clusterId,
+            DirectoryIo.Threads threads,
+            ProducerSettings producers) {
         return new LogDirectorySettings(
                 config.logDirs(),
                 clusterId,
                 config.nodeId(),
-                config.get(LogSettings.NUM_RECOVERY_THREADS_PER_DATA_DIR),
-                config.get(NodeSettings.NUM_IO_THREADS),
+                threads,
                 config.get(LogSettings.LOG_FLUSH_SCHEDULER_INTERVAL_MS),
                 config.get(LogSettings.LOG_FLUSH_OFFSET_CHECKPOINT_INTERVAL_MS),
                 config.get(LogSettings.LOG_FLUSH_START_OFFSET_CHECKPOINT_INTERVAL_MS),

@@ -267,7 +267,7 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
             // A log that has just moved to this directory may not be attached to the partition yet.
             if (hosted != null
                     && (logs.get(id) == null
-                            || directory.path().equals(hosted.log().directory().getParent()))) {
+                            || directory.path().equals(hosted.log().io().path()))) {
                 lost.put(id, hosted.topicId());
                 takeOffline(id);
             }

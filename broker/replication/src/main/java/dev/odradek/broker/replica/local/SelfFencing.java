@@ -85,8 +85,7 @@ public final class SelfFencing {
         }
         List<Partition> inDirectory =
                 partitions.all().stream()
-                        .filter(each ->
-                                directory.directory().equals(each.log().directory().getParent()))
+                        .filter(each -> directory.directory().equals(each.log().io().path()))
                         .toList();
         return inSync(image, inDirectory).stream().anyMatch(each -> each.isr().size() > 1);
     }

@@ -4,7 +4,6 @@ import dev.odradek.base.logging.BugLog;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.dispatch.Responder;
-import dev.odradek.broker.partition.DirectoryPools;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.log.LogConfig;
@@ -33,11 +32,9 @@ public final class DeleteRecordsHandler
             new BugLog(LoggerFactory.getLogger("dev.odradek.broker.request.DeleteRecordsHandler"));
 
     private final PartitionLookup lookup;
-    private final DirectoryPools workers;
 
-    public DeleteRecordsHandler(PartitionLookup lookup, DirectoryPools workers) {
+    public DeleteRecordsHandler(PartitionLookup lookup) {
         this.lookup = lookup;
-        this.workers = workers;
     }
 
     @Override
@@ -51,7 +48,7 @@ public final class DeleteRecordsHandler
             DeleteRecordsRequest request,
             Responder<DeleteRecordsResponse> reply) {
         var delayed = new DelayedDeleteRecords(context, reply);
-        DirectoryPools.Batch batch = workers.batch();
+        var batch = new DirectoryJobs();
         var response = new DeleteRecordsResponse();
         for (DeleteRecordsTopic topic : request.topics()) {
             var result = new DeleteRecordsTopicResult().name(topic.name());
@@ -69,7 +66,7 @@ public final class DeleteRecordsHandler
             String topic,
             DeleteRecordsPartition requested,
             DelayedDeleteRecords delayed,
-            DirectoryPools.Batch batch) {
+            DirectoryJobs batch) {
         var result =
                 new DeleteRecordsPartitionResult()
                         .partitionIndex(requested.partitionIndex())

@@ -4,7 +4,6 @@ import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.dispatch.WorkerResponses;
-import dev.odradek.broker.partition.DirectoryPools;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.log.ActiveProducer;
@@ -25,11 +24,9 @@ import java.util.Optional;
 public final class DescribeProducersHandler
         implements RequestHandler<DescribeProducersRequest, DescribeProducersResponse> {
     private final PartitionLookup lookup;
-    private final DirectoryPools workers;
 
-    public DescribeProducersHandler(PartitionLookup lookup, DirectoryPools workers) {
+    public DescribeProducersHandler(PartitionLookup lookup) {
         this.lookup = lookup;
-        this.workers = workers;
     }
 
     @Override
@@ -42,7 +39,7 @@ public final class DescribeProducersHandler
             RequestContext context,
             DescribeProducersRequest request,
             Responder<DescribeProducersResponse> reply) {
-        DirectoryPools.Batch batch = workers.batch();
+        var batch = new DirectoryJobs();
         var response = new DescribeProducersResponse();
         for (TopicRequest topic : request.topics()) {
             var result = new TopicResponse().name(topic.name());
@@ -62,7 +59,7 @@ public final class DescribeProducersHandler
 
     /// Describes the producers of one partition. Followers respond too, so that tools can compare
     /// the producer state of replicas.
-    private PartitionResponse describe(String topic, int index, DirectoryPools.Batch batch) {
+    private PartitionResponse describe(String topic, int index, DirectoryJobs batch) {
         var result = new PartitionResponse().partitionIndex(index);
         Optional<String> violation = TopicNames.validationError(topic);
         if (violation.isPresent()) {

@@ -4,7 +4,6 @@ import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.dispatch.WorkerResponses;
-import dev.odradek.broker.partition.DirectoryPools;
 import dev.odradek.broker.partition.OffsetQuery;
 import dev.odradek.broker.partition.OffsetSearch;
 import dev.odradek.broker.partition.Partition;
@@ -35,11 +34,9 @@ public final class ListOffsetsHandler
     private static final int FIRST_VERSION_WITH_EPOCH = 4;
 
     private final PartitionLookup lookup;
-    private final DirectoryPools workers;
 
-    public ListOffsetsHandler(PartitionLookup lookup, DirectoryPools workers) {
+    public ListOffsetsHandler(PartitionLookup lookup) {
         this.lookup = lookup;
-        this.workers = workers;
     }
 
     @Override
@@ -52,7 +49,7 @@ public final class ListOffsetsHandler
             RequestContext context,
             ListOffsetsRequest request,
             Responder<ListOffsetsResponse> reply) {
-        DirectoryPools.Batch batch = workers.batch();
+        var batch = new DirectoryJobs();
         var delayed = new DelayedListOffsets();
         ListOffsetsResponse response = prepare(context.apiVersion(), request, batch, delayed);
         batch.start(bug -> {
@@ -70,7 +67,7 @@ public final class ListOffsetsHandler
     private ListOffsetsResponse prepare(
             short version,
             ListOffsetsRequest request,
-            DirectoryPools.Batch batch,
+            DirectoryJobs batch,
             DelayedListOffsets delayed) {
         Set<TopicPartition> seen = new HashSet<>();
         Set<TopicPartition> repeated = new HashSet<>();

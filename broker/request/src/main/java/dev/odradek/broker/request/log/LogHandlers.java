@@ -3,7 +3,6 @@ package dev.odradek.broker.request.log;
 import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.node.NodePart;
-import dev.odradek.broker.partition.DirectoryPools;
 import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.broker.replica.PartitionIoPart;
 import dev.odradek.broker.replica.ReplicationPart;
@@ -25,7 +24,6 @@ public record LogHandlers(
     public List<RequestHandler<?, ?>> handlers() {
         PartitionLookup lookup = replication.lookup();
         LogDirectories logs = replication.logs();
-        DirectoryPools pools = io.directoryPools();
         var leaders = new CurrentLeaders(node.metadata().cluster(), lookup);
         return List.of(
                 new FetchHandler(
@@ -34,12 +32,12 @@ public record LogHandlers(
                         leaders,
                         replication.partnerDeadlines(),
                         authorization.fetchPermissions(Apis.FETCH)),
-                new ListOffsetsHandler(lookup, pools),
+                new ListOffsetsHandler(lookup),
                 new OffsetForLeaderEpochHandler(lookup),
-                new DeleteRecordsHandler(lookup, pools),
-                new DescribeProducersHandler(lookup, pools),
-                new AlterReplicaLogDirsHandler(logs.moves(), lookup, pools.ofAnyDirectory()),
+                new DeleteRecordsHandler(lookup),
+                new DescribeProducersHandler(lookup),
+                new AlterReplicaLogDirsHandler(logs.moves(), lookup, io.anyDirectoryWorkers()),
                 new DescribeLogDirsHandler(
-                        logs, pools.ofAnyDirectory(), replication.usage()::respond));
+                        logs, io.anyDirectoryWorkers(), replication.usage()::respond));
     }
 }

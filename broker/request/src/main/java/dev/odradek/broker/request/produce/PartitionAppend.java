@@ -70,7 +70,7 @@ abstract class PartitionAppend implements WriteLane.Write, PartitionListener {
         if (records != null) {
             records.retain();
         }
-        partition.log().writes().submit(loop, this);
+        partition.log().io().writes().submit(loop, this);
     }
 
     @Override

@@ -13,7 +13,6 @@ import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.dispatch.TestConnection;
 import dev.odradek.broker.metadata.TestCluster;
-import dev.odradek.broker.partition.DirectoryPools;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.Partitions;
 import dev.odradek.broker.partition.ReplicaContext;
@@ -54,7 +53,6 @@ class LogHandlersTest {
 
     private final SimTasks tasks = new SimTasks(new SimClock(), new Random(3));
     private final TestConnection connection = new TestConnection(tasks, ListenerRole.BROKER);
-    private final DirectoryPools workers = new DirectoryPools(tasks, () -> 1);
     private final TestCluster cluster =
             new TestCluster()
                     .broker(1, "PLAINTEXT")
@@ -97,7 +95,7 @@ class LogHandlersTest {
                                 .offset(offset));
         var request = new DeleteRecordsRequest();
         request.topics().add(wanted);
-        return call(new DeleteRecordsHandler(directory, workers), 2, request)
+        return call(new DeleteRecordsHandler(directory), 2, request)
                 .topics()
                 .getFirst()
                 .partitions()
@@ -202,7 +200,7 @@ class LogHandlersTest {
     private DescribeLogDirsResponse.DescribeLogDirsResult directories(
             @Nullable List<DescribeLogDirsRequest.DescribableLogDirTopic> topics) {
         var handler =
-                new DescribeLogDirsHandler(logs.logs, workers.ofAnyDirectory(), _ -> List.of());
+                new DescribeLogDirsHandler(logs.logs, tasks.pool("workers", 1), _ -> List.of());
         return call(handler, 4, new DescribeLogDirsRequest().topics(topics)).results().getFirst();
     }
 
@@ -238,7 +236,7 @@ class LogHandlersTest {
         topic.partitionIndexes().add(index);
         var request = new DescribeProducersRequest();
         request.topics().add(topic);
-        return call(new DescribeProducersHandler(directory, workers), 0, request)
+        return call(new DescribeProducersHandler(directory), 0, request)
                 .topics()
                 .getFirst()
                 .partitions()

@@ -11,10 +11,10 @@ import static dev.odradek.log.OffsetForTime.LATEST_TIERED;
 import static dev.odradek.log.OffsetForTime.MAX_TIMESTAMP;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.base.disk.RealDisk;
 import dev.odradek.broker.dispatch.CapturingResponder;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.TestConnection;
-import dev.odradek.broker.partition.DirectoryPools;
 import dev.odradek.broker.partition.OffsetQuery;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
@@ -57,13 +57,12 @@ class TieredListOffsetsTest {
 
     @BeforeEach
     void open(@TempDir Path path) {
-        logs = new TestLogs(path);
+        logs = new TestLogs(path, new RealDisk(), tasks);
         partitions = List.of(partition(0), partition(1));
         log = partitions.getFirst().log();
         handler =
                 new ListOffsetsHandler(
-                        (_, _, index, _) -> new PartitionLookup.Found(partitions.get(index)),
-                        new DirectoryPools(tasks, () -> 1));
+                        (_, _, index, _) -> new PartitionLookup.Found(partitions.get(index)));
     }
 
     private Partition partition(int index) {

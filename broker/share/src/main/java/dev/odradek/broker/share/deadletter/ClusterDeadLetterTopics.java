@@ -111,8 +111,10 @@ public final class ClusterDeadLetterTopics implements DeadLetterTopics {
                             ErrorCode.KAFKA_STORAGE_ERROR, "its log directory is stalled");
             case PartitionLookup.Found(Partition partition) -> {
                 try {
-                    io.directoryPools()
-                            .of(partition)
+                    partition
+                            .log()
+                            .io()
+                            .requests()
                             .execute(() -> append(partition, batch, callback));
                 } catch (QueueClosedException e) {
                     callback.onResult(

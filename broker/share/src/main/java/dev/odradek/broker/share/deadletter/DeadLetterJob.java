@@ -7,9 +7,9 @@ import dev.odradek.base.retry.ExponentialBackoff;
 import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.base.task.TaskQueue;
+import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.text.LogText;
 import dev.odradek.base.time.Clock;
-import dev.odradek.broker.partition.DirectoryPools;
 import dev.odradek.broker.share.deadletter.DeadLetterRoute.Destination;
 import dev.odradek.log.LogFailureException;
 import dev.odradek.wire.ErrorCode;
@@ -42,7 +42,6 @@ final class DeadLetterJob {
     record Context(
             DeadLetterTopics topics,
             TaskQueue queue,
-            DirectoryPools workers,
             Clock clock,
             long attemptTimeoutMs,
             RequestSlots slots,
@@ -141,10 +140,9 @@ final class DeadLetterJob {
                         destination.copiesRecords() && !omitsCopy,
                         context.topics().isDeadLetterTopic(source.topic()));
         List<DeadLetterRange> ranges = List.copyOf(remaining);
+        WorkerPool workers = source.partition().log().io().requests();
         try {
-            context.workers()
-                    .of(source.partition())
-                    .execute(() -> buildAndSend(destination, ranges, target, slot));
+            workers.execute(() -> buildAndSend(destination, ranges, target, slot));
         } catch (QueueClosedException e) {
             // The node is shutting down, and the next leader takes over.
             slot.end(() -> {});

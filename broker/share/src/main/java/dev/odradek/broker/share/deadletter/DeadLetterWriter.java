@@ -3,7 +3,6 @@ package dev.odradek.broker.share.deadletter;
 import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
-import dev.odradek.broker.partition.DirectoryPools;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,19 +22,13 @@ public final class DeadLetterWriter {
     private final Map<String, DeadLetterMeters> meters = new ConcurrentHashMap<>();
 
     /// @param queue runs the jobs and their callbacks, none of which block
-    /// @param workers build the batches
     /// @param requestTimeoutMs the timeout of the requests that `topics` sends
     public DeadLetterWriter(
-            DeadLetterTopics topics,
-            TaskQueue queue,
-            DirectoryPools workers,
-            Clock clock,
-            int requestTimeoutMs) {
+            DeadLetterTopics topics, TaskQueue queue, Clock clock, int requestTimeoutMs) {
         this.context =
                 new DeadLetterJob.Context(
                         topics,
                         queue,
-                        workers,
                         clock,
                         // An attempt reads the log before it sends its request.
                         2L * requestTimeoutMs,

@@ -37,7 +37,7 @@ public final class DeadLetterChainSchedule {
 
     private final Random random;
     private final SimTasks tasks;
-    private final TestLogs logs = TestLogs.inMemory();
+    private final TestLogs logs;
     private final FakeDeadLetterTopics leaders = new FakeDeadLetterTopics();
     private final DeadLetterWriter writer;
     private final List<Topic> topics = new ArrayList<>();
@@ -76,6 +76,7 @@ public final class DeadLetterChainSchedule {
         var clock = new SimClock();
         this.random = new Random(seed);
         this.tasks = new SimTasks(clock, random);
+        this.logs = TestLogs.inMemory(tasks);
         this.writer = leaders.writer(tasks, clock);
         topics.add(new Topic("orders"));
         for (int i = random.nextInt(5); i >= 0; i--) {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
+import dev.odradek.base.disk.RealDisk;
 import dev.odradek.broker.fixture.CapturedLog;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.TestLogs;
@@ -59,7 +60,7 @@ class DeadLetterWriterTest {
 
     @BeforeEach
     void open(@TempDir Path path) {
-        logs = new TestLogs(path);
+        logs = new TestLogs(path, new RealDisk(), tasks);
         partition = logs.led(0);
         topics.route = destination(1, 10_000, true);
     }

@@ -2,7 +2,6 @@ package dev.odradek.broker.share.deadletter;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.odradek.broker.partition.DirectoryPools;
 import dev.odradek.broker.share.deadletter.DeadLetterRoute.Destination;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
@@ -65,12 +64,7 @@ public final class FakeDeadLetterTopics implements DeadLetterTopics {
 
     /// Creates a writer for this topic.
     public DeadLetterWriter writer(SimTasks tasks, SimClock clock) {
-        return new DeadLetterWriter(
-                this,
-                tasks.queue("dead-letters", 10_000),
-                new DirectoryPools(tasks, () -> 1),
-                clock,
-                TIMEOUT_MS);
+        return new DeadLetterWriter(this, tasks.queue("dead-letters", 10_000), clock, TIMEOUT_MS);
     }
 
     /// Handles a batch as a healthy leader does.

@@ -1,41 +1,33 @@
-package dev.odradek.broker.partition;
+package dev.odradek.broker.request.log;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.base.task.ThreadTasks;
-import dev.odradek.base.time.Clock;
-import java.io.IOException;
-import java.nio.file.Files;
+import dev.odradek.base.disk.RealDisk;
+import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.partition.TestLogs;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class DirectoryPoolsTest {
-    private final ThreadTasks tasks =
-            new ThreadTasks(
-                    Clock.system(),
-                    (name, failure) -> {
-                        throw new AssertionError(name, failure);
-                    });
-
+class DirectoryJobsTest {
     @Test
     void blockedDirectoryDelaysOnlyItsOwnRequests(@TempDir Path root) throws Exception {
         var disk = new CompletableFuture<Boolean>();
-        try (var first = logs(root, "a");
-                var second = logs(root, "b");
-                var workers = new DirectoryPools(tasks, () -> 1)) {
-            Partition stalled = first.led(0);
-            Partition healthy = second.led(0);
-            DirectoryPools.Batch both = workers.batch();
+        List<Path> paths = List.of(root.resolve("a"), root.resolve("b"));
+        try (var logs = new TestLogs(paths, new RealDisk(), null)) {
+            Partition stalled = logs.led(0);
+            Partition healthy = logs.led(1);
+            var both = new DirectoryJobs();
             both.add(stalled, () -> disk.orTimeout(60, SECONDS).join());
             both.add(healthy, () -> {});
             CompletableFuture<Optional<Throwable>> bothEnd = start(both);
 
             var bug = new IllegalStateException("planted");
-            DirectoryPools.Batch other = workers.batch();
+            var other = new DirectoryJobs();
             other.add(
                     healthy,
                     () -> {
@@ -49,11 +41,7 @@ class DirectoryPoolsTest {
         }
     }
 
-    private static TestLogs logs(Path root, String name) throws IOException {
-        return new TestLogs(Files.createDirectory(root.resolve(name)));
-    }
-
-    private static CompletableFuture<Optional<Throwable>> start(DirectoryPools.Batch batch) {
+    private static CompletableFuture<Optional<Throwable>> start(DirectoryJobs batch) {
         var end = new CompletableFuture<Optional<Throwable>>();
         batch.start(failure -> end.complete(Optional.ofNullable(failure)));
         return end;

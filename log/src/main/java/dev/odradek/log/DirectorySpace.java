@@ -1,12 +1,10 @@
-package dev.odradek.log.node;
+package dev.odradek.log;
 
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.TimedWorker;
 import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.task.Tasks;
 import dev.odradek.base.time.Clock;
-import dev.odradek.log.DiskSpace;
-import dev.odradek.log.DiskVolume;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.slf4j.Logger;
@@ -18,7 +16,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// Thread-safe.
 public final class DirectorySpace {
-    private static final Logger log = LoggerFactory.getLogger(DirectorySpace.class);
+    private static final Logger log =
+            LoggerFactory.getLogger("dev.odradek.log.node.DirectorySpace");
     private static final RateLimitedLog failures = RateLimitedLog.forFailures(log);
 
     private final Disk disk;

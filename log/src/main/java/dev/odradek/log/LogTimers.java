@@ -1,32 +1,30 @@
-package dev.odradek.log.node;
+package dev.odradek.log;
 
 import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.Tasks;
 import dev.odradek.base.task.WorkerPool;
-import dev.odradek.log.LogFailureException;
-import dev.odradek.log.LogScheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The timer shared by all log directories, and a worker pool for tasks that belong to no
-/// directory. The timer only hands tasks to workers. Disk I/O must run on the [DirectoryWorkers] of
-/// the directory concerned.
-final class LogTimers implements LogScheduler, AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(LogTimers.class);
+/// directory. The timer only hands tasks to workers. Disk I/O must run on the [DirectoryIo] of the
+/// directory concerned.
+public final class LogTimers implements LogScheduler, AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger("dev.odradek.log.node.LogTimers");
     private static final BugLog bugs = new BugLog(log);
     private static final int QUEUE_CAPACITY = 1_000_000;
 
     private final TaskQueue queue;
     private final WorkerPool workers;
 
-    LogTimers(Tasks tasks) {
+    public LogTimers(Tasks tasks) {
         this.queue = tasks.queue("log-timer", QUEUE_CAPACITY);
         this.workers = tasks.pool("log-manager", 1);
     }
 
     /// Returns the timer queue.
-    TaskQueue queue() {
+    public TaskQueue queue() {
         return queue;
     }
 
