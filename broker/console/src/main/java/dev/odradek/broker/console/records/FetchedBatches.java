@@ -1,7 +1,7 @@
 package dev.odradek.broker.console.records;
 
+import dev.odradek.broker.client.AbortedBatches;
 import dev.odradek.wire.codec.BufferedRecords;
-import dev.odradek.wire.message.FetchResponse.AbortedTransaction;
 import dev.odradek.wire.message.FetchResponse.PartitionData;
 import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.BatchScanner;
@@ -10,11 +10,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.Comparator;
-import java.util.HashSet;
-import java.util.List;
-import java.util.PriorityQueue;
-import org.jspecify.annotations.Nullable;
 
 /// The batches that one fetch returned for a partition, accessible in any order.
 final class FetchedBatches {
@@ -42,32 +37,15 @@ final class FetchedBatches {
                         : Unpooled.EMPTY_BUFFER;
         this.fetchOffset = fetchOffset;
         this.isCommitted = isCommitted;
-        index(data.abortedTransactions());
+        index(new AbortedBatches(data.abortedTransactions()));
     }
 
-    /// Finds the batches and, as a consumer does, those that belong to aborted transactions.
-    private void index(@Nullable List<AbortedTransaction> transactions) {
-        var upcoming =
-                new PriorityQueue<AbortedTransaction>(
-                        Comparator.comparingLong(AbortedTransaction::firstOffset));
-        if (transactions != null) {
-            upcoming.addAll(transactions);
-        }
-        var abortingProducers = new HashSet<Long>();
+    private void index(AbortedBatches filter) {
         starts[0] = bytes.readerIndex();
         var scanner = new BatchScanner().over(bytes);
         while (scanner.next()) {
             RecordBatchView batch = scanner.batch();
-            while (!upcoming.isEmpty() && upcoming.element().firstOffset() <= batch.baseOffset()) {
-                abortingProducers.add(upcoming.remove().producerId());
-            }
-            if (batch.isTransactional() && !abortingProducers.isEmpty()) {
-                if (batch.isControl()) {
-                    abortingProducers.remove(batch.producerId());
-                } else {
-                    aborted.set(count, abortingProducers.contains(batch.producerId()));
-                }
-            }
+            aborted.set(count, filter.isNextAborted(batch));
             addBatchEndingAt(batch.endAt());
         }
         // Unframed bytes after some batches are the start of the next fetch.

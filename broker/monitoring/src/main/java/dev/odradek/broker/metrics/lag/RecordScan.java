@@ -1,6 +1,7 @@
 package dev.odradek.broker.metrics.lag;
 
 import dev.odradek.base.logging.RateLimitedLog;
+import dev.odradek.broker.client.AbortedBatches;
 import dev.odradek.wire.compress.DecompressionLimitException;
 import dev.odradek.wire.compress.MalformedCompressionException;
 import dev.odradek.wire.message.FetchResponse.AbortedTransaction;
@@ -37,10 +38,11 @@ final class RecordScan {
     /// The offsets of the transaction markers among the batches, by producer ID.
     private final Map<Long, TreeSet<Long>> markers = new HashMap<>();
 
-    /// The first offsets of aborted transactions, by producer ID; null if they are unknown.
-    private final @Nullable Map<Long, TreeSet<Long>> aborted;
-
     private final Set<Long> abortMarkers = new HashSet<>();
+    private final AbortedBatches aborted;
+
+    /// Whether the read was limited to the last stable offset.
+    private final boolean isStable;
 
     private enum Outcome {
         VISIBLE,
@@ -62,14 +64,8 @@ final class RecordScan {
 
     private RecordScan(RecordRead read, @Nullable List<AbortedTransaction> transactions) {
         this.read = read;
-        if (transactions == null) {
-            aborted = null;
-        } else {
-            aborted = new HashMap<>();
-            for (AbortedTransaction each : transactions) {
-                offsetsOf(aborted, each.producerId()).add(each.firstOffset());
-            }
-        }
+        this.aborted = new AbortedBatches(transactions);
+        this.isStable = transactions != null;
     }
 
     private List<ScanResult> scan(ByteBuf batches) {
@@ -111,7 +107,7 @@ final class RecordScan {
                             ? ControlRecords.endTxnMarker(cursor)
                             : null;
             if (marker != null) {
-                offsetsOf(markers, batch.producerId()).add(batch.lastOffset());
+                markersOf(batch).add(batch.lastOffset());
                 if (!marker.committed()) {
                     abortMarkers.add(batch.lastOffset());
                 }
@@ -120,6 +116,7 @@ final class RecordScan {
     }
 
     private void scan(RecordBatchView batch, RecordCursor cursor) {
+        boolean isAborted = aborted.isNextAborted(batch);
         if (batch.isControl() || batch.lastOffset() < wanted()) {
             return;
         }
@@ -127,7 +124,7 @@ final class RecordScan {
             throw new MalformedBatchException(batch.at(), "checksum mismatch");
         }
         Outcome outcome = batch.isTransactional() ? outcome(batch) : Outcome.VISIBLE;
-        if (outcome == Outcome.ABORTED) {
+        if (isAborted || outcome == Outcome.ABORTED) {
             return;
         }
         if (batch.magic() < 2) {
@@ -141,19 +138,13 @@ final class RecordScan {
         }
     }
 
-    /// Returns the outcome of the transaction that a batch belongs to.
+    /// Returns the outcome of a batch's transaction, provided that it is not listed as aborted.
     private Outcome outcome(RecordBatchView batch) {
-        TreeSet<Long> ends = offsetsOf(markers, batch.producerId());
-        Long end = ends.higher(batch.lastOffset());
+        Long end = markersOf(batch).higher(batch.lastOffset());
         if (end != null) {
             return abortMarkers.contains(end) ? Outcome.ABORTED : Outcome.VISIBLE;
         }
-        if (aborted == null) {
-            return Outcome.UNDECIDED;
-        }
-        // The producer's latest aborted transaction includes the batch unless a marker is between.
-        Long first = offsetsOf(aborted, batch.producerId()).floor(batch.lastOffset());
-        return first != null && ends.ceiling(first) == null ? Outcome.ABORTED : Outcome.VISIBLE;
+        return isStable ? Outcome.VISIBLE : Outcome.UNDECIDED;
     }
 
     private void onRecord(long offset, long timestampMs, Outcome outcome) {
@@ -171,7 +162,7 @@ final class RecordScan {
         return read.offsets().get(results.size());
     }
 
-    private static TreeSet<Long> offsetsOf(Map<Long, TreeSet<Long>> offsets, long producerId) {
-        return offsets.computeIfAbsent(producerId, _ -> new TreeSet<>());
+    private TreeSet<Long> markersOf(RecordBatchView batch) {
+        return markers.computeIfAbsent(batch.producerId(), _ -> new TreeSet<>());
     }
 }

@@ -34,7 +34,7 @@ class PlantedLagBugsTest extends PlantedBugSuite {
                             .foundBy(LAG_IS_TRUE, 1, BUILD),
                     bug(FAULT, "ABORTED_LIST_IGNORED")
                             .describedAs("aborted records count if their marker was not read")
-                            .plantedBy(dropCall(LAG + "RecordScan", "outcome", "floor"))
+                            .plantedBy(dropCall(LAG + "RecordScan", "scan", "isNextAborted"))
                             .foundBy(LAG_IS_TRUE, 1, BUILD),
                     bug(FAULT, "CACHED_AFTER_ABORT")
                             .describedAs("a record stays cached after its transaction is aborted")
