@@ -32,6 +32,7 @@
     <module>broker/net</module>
     <module>broker/cluster</module>
     <module>broker/replication</module>
+    <module>broker/balancer</module>
     <module>broker/coordinator</module>
     <module>broker/share</module>
     <module>broker/tier</module>

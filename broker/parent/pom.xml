@@ -26,6 +26,7 @@
       <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-net</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-cluster</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-replication</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-balancer</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-coordinator</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-share</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-tier</artifactId><version>${project.version}</version></dependency>
@@ -37,6 +38,7 @@
       <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-plugin</artifactId><version>${project.version}</version></dependency>
 
       <!-- Test fixtures for dependent modules. -->
+      <dependency><groupId>dev.odradek</groupId><artifactId>odradek-raft</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-rpc</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-security</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-net</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>

@@ -236,6 +236,7 @@ record ArchitectureRules(String root) {
             rules.add(
                     noClasses()
                             .that(resideIn(module.packages()))
+                            .and(not(resideIn(module.foreignSubpackages())))
                             .should()
                             .dependOnClassesThat(ours().and(not(resideIn(module.visible()))))
                             .because(

@@ -5,18 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import javax.xml.parsers.DocumentBuilderFactory;
-import javax.xml.xpath.XPathFactory;
-import javax.xml.xpath.XPathNodes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.w3c.dom.Node;
 
 /// Checks the product against `ArchitectureRules`, and checks that the rules detect planted
 /// violations.
@@ -51,23 +46,10 @@ class ArchitectureTest {
     @ParameterizedTest
     @EnumSource
     void brokerModuleMatchesItsPackagesAndMavenDependencies(BrokerModule module) throws Exception {
-        Path folder = Path.of(module.folder());
-        try (Stream<Path> packages =
-                Files.list(folder.resolve("src/main/java/dev/odradek/broker"))) {
-            assertThat(packages.map(each -> "broker." + each.getFileName()))
-                    .containsExactlyInAnyOrderElementsOf(module.packages());
-        }
-        var declared =
-                XPathFactory.newInstance()
-                        .newXPath()
-                        .evaluateExpression(
-                                "/project/dependencies/dependency[not(type)]/artifactId[starts-with(., 'odradek-broker-')]",
-                                DocumentBuilderFactory.newInstance()
-                                        .newDocumentBuilder()
-                                        .parse(folder.resolve("pom.xml").toFile()),
-                                XPathNodes.class);
-        assertThat(declared)
-                .extracting(Node::getTextContent)
+        var source = new SourceModule(Path.of(module.folder()));
+        assertThat(source.packages()).containsExactlyInAnyOrderElementsOf(module.packages());
+        assertThat(source.dependencies())
+                .filteredOn(name -> name.startsWith("odradek-broker-"))
                 .containsExactlyInAnyOrderElementsOf(
                         module.uses().stream()
                                 .map(used -> "odradek-broker-" + used.folder())

@@ -5,34 +5,51 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// The Maven modules under `broker/`, from the bottom up. A module may use the modules that it
 /// lists and their dependencies. The module `broker` itself may use all of them.
 enum BrokerModule {
-    CONFIG(List.of("config")),
-    RPC(List.of("dispatch", "pipeline", "peer")),
-    SECURITY(List.of("security"), CONFIG, RPC),
-    NET(List.of("net"), SECURITY),
-    CLUSTER(List.of("metadata", "forward", "liveness", "node", "client", "balancer"), CONFIG, RPC),
-    REPLICATION(List.of("partition", "fetch", "replica", "load"), CLUSTER),
-    COORDINATOR(List.of("coordinator"), REPLICATION),
-    SHARE(List.of("share"), REPLICATION),
-    TIER(List.of("tier"), REPLICATION),
-    S3(List.of("s3"), TIER),
-    MONITORING(List.of("metrics", "logging", "telemetry"), COORDINATOR),
-    REQUEST(List.of("request"), SECURITY, COORDINATOR, SHARE),
-    CONSOLE(List.of("console"), NET, MONITORING),
-    SCHEMA(List.of("schema"), CONSOLE),
-    PLUGIN(List.of("plugin"), SECURITY, MONITORING, TIER);
+    CONFIG(List.of("broker.config")),
+    RPC(List.of("broker.dispatch", "broker.pipeline", "broker.peer")),
+    SECURITY(List.of("broker.security"), CONFIG, RPC),
+    NET(List.of("broker.net"), SECURITY),
+    CLUSTER(
+            List.of(
+                    "broker.metadata",
+                    "broker.forward",
+                    "broker.liveness",
+                    "broker.node",
+                    "broker.client"),
+            CONFIG,
+            RPC),
+    REPLICATION(List.of("broker.partition", "broker.fetch", "broker.replica"), CLUSTER),
+    BALANCER(
+            List.of(
+                    "balance",
+                    "controller.balance",
+                    "broker.balancer",
+                    "broker.load",
+                    "broker.replica.slow"),
+            REPLICATION),
+    COORDINATOR(List.of("broker.coordinator"), REPLICATION),
+    SHARE(List.of("broker.share"), REPLICATION),
+    TIER(List.of("broker.tier"), REPLICATION),
+    S3(List.of("broker.s3"), TIER),
+    MONITORING(List.of("broker.metrics", "broker.logging", "broker.telemetry"), COORDINATOR),
+    REQUEST(List.of("broker.request"), SECURITY, COORDINATOR, SHARE),
+    CONSOLE(List.of("broker.console"), NET, MONITORING, BALANCER),
+    SCHEMA(List.of("broker.schema"), CONSOLE),
+    PLUGIN(List.of("broker.plugin"), SECURITY, MONITORING, TIER);
 
     private static final List<String> BELOW_ALL =
-            List.of("base", "wire", "log", "raft", "metadata", "balance", "controller");
+            List.of("base", "wire", "log", "raft", "metadata", "controller");
 
     private final List<String> packages;
     private final List<BrokerModule> uses;
 
     BrokerModule(List<String> packages, BrokerModule... uses) {
-        this.packages = packages.stream().map(name -> "broker." + name).toList();
+        this.packages = packages;
         this.uses = List.of(uses);
     }
 
@@ -43,6 +60,14 @@ enum BrokerModule {
     /// Returns the packages of this module, relative to `dev.odradek`.
     List<String> packages() {
         return packages;
+    }
+
+    /// Returns the subpackages of [#packages()] that belong to other modules.
+    List<String> foreignSubpackages() {
+        return Stream.of(values())
+                .flatMap(module -> module.packages.stream())
+                .filter(other -> packages.stream().anyMatch(own -> other.startsWith(own + ".")))
+                .toList();
     }
 
     /// Returns the direct dependencies of this module.

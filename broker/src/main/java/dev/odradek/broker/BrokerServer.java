@@ -1,5 +1,6 @@
 package dev.odradek.broker;
 
+import dev.odradek.broker.balancer.OrderedMovesPart;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.table.NodeSettings;
 import dev.odradek.broker.config.table.TieredStorageSettings;
@@ -114,6 +115,7 @@ final class BrokerServer {
         this.replication =
                 new ReplicationPart(
                         node, logs, membership, tier == null ? RemoteTier.NONE : tier.remote());
+        var moves = new OrderedMovesPart(node, membership.lifecycle(), logs.directories());
         this.handovers = new HandoverPart(node, membership, replication);
         this.coordinators = new CoordinatorsPart(node, membership, replication, policies);
         var io =
@@ -130,6 +132,7 @@ final class BrokerServer {
                 NodeParts.of(
                         logs,
                         replication,
+                        moves,
                         shares, // Writes to the share coordinator, so it closes first.
                         coordinators, // Load the partitions that replication has applied.
                         membership,

@@ -29,6 +29,7 @@ import dev.odradek.broker.node.NodePart;
 import dev.odradek.broker.plugin.Plugins;
 import dev.odradek.controller.Controller;
 import dev.odradek.controller.balance.BalancerStatus;
+import dev.odradek.controller.balance.ClusterBalancer;
 import dev.odradek.controller.spi.ControllerSettings;
 import dev.odradek.controller.spi.MutationQuotas;
 import dev.odradek.controller.spi.Quorum;
@@ -52,6 +53,7 @@ final class ControllerServer implements NodePart {
     private final TaskQueue queue;
     private final WorkerPool planner;
     private final WorkerPool reports;
+    private final ClusterBalancer balancer;
     private final Controller controller;
     private final LeaderElections elections;
 
@@ -70,13 +72,16 @@ final class ControllerServer implements NodePart {
                 environment.tasks().queue("controller-" + config.nodeId(), QUEUE_CAPACITY, load);
         this.planner = environment.tasks().pool("balancer-" + config.nodeId(), 1);
         this.reports = environment.tasks().pool("balancer-report", 1);
+        Quorum quorum = Quorum.of(node.metadata().quorum());
+        ControllerSettings settings = settings(node, plugins);
+        this.balancer = new ClusterBalancer(queue, planner, environment.clock(), quorum, settings);
         this.controller =
                 new Controller(
                         queue,
-                        planner,
+                        balancer,
                         environment.clock(),
-                        Quorum.of(node.metadata().quorum()),
-                        settings(node, plugins),
+                        quorum,
+                        settings,
                         new ClusterConfigRules(
                                 node.live()::current,
                                 plugins.taskAssignors(config).stream()
@@ -125,7 +130,7 @@ final class ControllerServer implements NodePart {
     }
 
     BalancerStatus balancerStatus() {
-        return controller.balancerStatus();
+        return balancer.status();
     }
 
     /// Returns the in-process channel to this controller.
@@ -138,7 +143,7 @@ final class ControllerServer implements NodePart {
         return new BalancerReporter(
                 local,
                 node.nodeId(),
-                controller::balancerStatus,
+                balancer::status,
                 controller::committedImage,
                 reports,
                 node.clock());
@@ -195,7 +200,7 @@ final class ControllerServer implements NodePart {
                 node.metadata().quorum()::highWatermark,
                 load,
                 node.clock());
-        BalancerMetrics.add(metrics, controller::balancerStatus);
+        BalancerMetrics.add(metrics, balancer::status);
     }
 
     /// Must be called after the metadata quorum has closed, because the quorum calls the

@@ -1,115 +1,68 @@
 package dev.odradek.controller;
 
 import dev.odradek.base.check.OwnedBy;
-import dev.odradek.base.task.TaskExecutor;
-import dev.odradek.base.task.TaskQueue;
-import dev.odradek.base.time.Clock;
-import dev.odradek.controller.balance.BalanceControl;
-import dev.odradek.controller.balance.BalancerStatus;
-import dev.odradek.controller.balance.MetadataWriter;
-import dev.odradek.controller.balance.fence.EarlyFenceControl;
-import dev.odradek.controller.balance.slow.SlowBrokers;
-import dev.odradek.controller.broker.BrokerControl;
 import dev.odradek.controller.broker.BrokerSessions;
+import dev.odradek.controller.broker.HeartbeatHandler;
 import dev.odradek.controller.decision.ClusterView;
 import dev.odradek.controller.decision.Decision;
-import dev.odradek.controller.spi.ControllerSettings;
-import dev.odradek.controller.spi.Quorum;
+import dev.odradek.controller.decision.LeaderFitness;
+import dev.odradek.controller.topic.Avoidance;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.raft.driver.CommittedBatch;
 import dev.odradek.raft.driver.LeaderAndEpoch;
 import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.wire.PrivateTag;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Assembles the parts of the balancer, and connects them to one controller.
+/// The balancer, as the [Controller] sees it: it follows the controller's events, advises on
+/// elections and placement, and appends records of its own. The defaults leave the cluster alone.
 @OwnedBy("the controller's queue")
-final class Balancer {
-    final SlowBrokers slowBrokers = new SlowBrokers();
-    final BalanceControl moves;
-    private final EarlyFenceControl earlyFences;
-
+public interface Balancer {
+    /// Connects the balancer to the metadata log. Called once, before any other method.
+    ///
     /// @param newest supplies the state that includes all appended records
     /// @param append appends the records of a decision, unless leadership is lost
-    Balancer(
-            TaskQueue queue,
-            TaskExecutor planner,
-            Clock clock,
-            Quorum quorum,
-            ControllerSettings settings,
-            Supplier<ClusterView> newest,
-            Consumer<Decision<?>> append) {
-        moves =
-                new BalanceControl(
-                        queue,
-                        planner,
-                        clock,
-                        new Writer(newest, append),
-                        slowBrokers,
-                        settings.sessionTimeoutMs());
-        earlyFences =
-                new EarlyFenceControl(
-                        settings.nodeId(), queue, clock, quorum.contacts(), newest, append);
+    default void attach(Supplier<ClusterView> newest, Consumer<Decision<?>> append) {}
+
+    /// Returns the handlers of the balancer's fields in broker heartbeats.
+    default Map<PrivateTag, HeartbeatHandler> heartbeatHandlers() {
+        return Map.of();
     }
 
-    void extendHeartbeats(BrokerControl brokers) {
-        brokers.extendHeartbeats(PrivateTag.LOAD, moves.loads());
-        brokers.extendHeartbeats(PrivateTag.SLOWNESS, slowBrokers);
-        brokers.extendHeartbeats(PrivateTag.SILENT_PARTNERS, earlyFences);
-        brokers.extendHeartbeats(PrivateTag.DIRECTORY_MOVES, moves.directoryMoves());
+    /// Returns the ratings by which an election chooses among eligible replicas.
+    default LeaderFitness.Ratings ratings() {
+        return LeaderFitness.Ratings.ALL_HEALTHY;
     }
 
-    /// May be called from any thread.
-    BalancerStatus status() {
-        return moves.status().with(earlyFences.counts());
+    /// Returns the brokers that new partitions should avoid, each with the strongest reason.
+    default Map<Integer, Avoidance> avoidedBrokers(ClusterView view) {
+        return Map.of();
     }
 
-    void onCommitted(CommittedBatch batch, ClusterImage committed) {
-        earlyFences.onCommitted(batch);
-        moves.onCommitted(committed);
-    }
+    /// Called with the records of elections that an operator has requested.
+    default void onOperatorElections(List<VersionedRecord> records) {}
 
-    void onSnapshot(ClusterImage committed) {
-        earlyFences.onSnapshot(committed);
-        moves.onSnapshot(committed);
-    }
+    /// Called for each batch that this node has appended.
+    ///
+    /// @param before the image without the batch
+    default void onAppended(ClusterImage before, List<VersionedRecord> records) {}
 
-    void onAppended(ClusterImage before, List<VersionedRecord> records) {
-        moves.onAppended(before, records);
-    }
+    /// Called for each committed batch, on an active or a standby controller.
+    default void onCommitted(CommittedBatch batch, ClusterImage committed) {}
 
-    void onLeaderChange(LeaderAndEpoch leader) {
-        earlyFences.onLeaderChange(leader);
-    }
+    /// Called when a snapshot has replaced the metadata.
+    default void onSnapshot(ClusterImage committed) {}
 
-    /// Called before the controller appends its first records.
-    void beforeActivation(BrokerSessions sessions) {
-        earlyFences.activate(sessions);
-    }
+    default void onLeaderChange(LeaderAndEpoch leader) {}
 
-    void onActivated() {
-        moves.onActive(true);
-    }
+    /// Called before a newly elected controller appends its first records.
+    default void beforeActivation(BrokerSessions sessions) {}
 
-    void deactivate() {
-        earlyFences.deactivate();
-        moves.onActive(false);
-    }
+    /// Called after it has appended them.
+    default void onActivated() {}
 
-    private record Writer(Supplier<ClusterView> newest, Consumer<Decision<?>> log)
-            implements MetadataWriter {
-        @Override
-        public ClusterView view() {
-            return newest.get();
-        }
-
-        @Override
-        public boolean append(List<VersionedRecord> records) {
-            long end = view().image().provenance().offset();
-            log.accept(Decision.atomic(records, true));
-            return view().image().provenance().offset() > end;
-        }
-    }
+    default void onDeactivated() {}
 }

@@ -2,10 +2,8 @@ package dev.odradek.controller;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.logging.BugLog;
-import dev.odradek.base.task.TaskExecutor;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
-import dev.odradek.controller.balance.BalancerStatus;
 import dev.odradek.controller.broker.BrokerSessions;
 import dev.odradek.controller.decision.ClusterHistory;
 import dev.odradek.controller.decision.ClusterView;
@@ -103,13 +101,12 @@ public final class Controller implements QuorumListener {
     private volatile int claimedEpoch = STANDBY;
 
     /// @param queue the queue that owns the controller
-    /// @param planner runs the balancer's planner, which may compute for seconds
     /// @param bootstrap the records with which an empty log begins, as written by formatting
     /// @param mutations the controller mutation quotas of clients
     /// @param random the source of topic IDs and replica placement
     public Controller(
             TaskQueue queue,
-            TaskExecutor planner,
+            Balancer balancer,
             Clock clock,
             Quorum quorum,
             ControllerSettings settings,
@@ -118,6 +115,7 @@ public final class Controller implements QuorumListener {
             MutationQuotas mutations,
             RandomGenerator random) {
         this.queue = queue;
+        this.balancer = balancer;
         this.clock = clock;
         this.quorum = quorum;
         this.settings = settings;
@@ -130,7 +128,7 @@ public final class Controller implements QuorumListener {
                 new SnapshotTrigger(
                         clock, settings.snapshotAfterBytes(), settings.snapshotAfterMs());
         Consumer<Decision<?>> append = decision -> run(_ -> decision, _ -> {}, _ -> {});
-        balancer = new Balancer(queue, planner, clock, quorum, settings, this::view, append);
+        balancer.attach(this::view, append);
         recovery = new UncleanRecovery(queue, clock, this::view, append);
         handovers = new HandoverControl(queue, clock, this::view, append);
         controls =
@@ -161,11 +159,6 @@ public final class Controller implements QuorumListener {
     /// this node is active. May be called from any thread.
     public Map<Integer, Long> heartbeats() {
         return isActive() ? sessions.heartbeatTimes() : Map.of();
-    }
-
-    /// Returns the state of the balancer. May be called from any thread.
-    public BalancerStatus balancerStatus() {
-        return balancer.status();
     }
 
     /// Returns the controller's metrics. May be called from any thread.
@@ -434,7 +427,7 @@ public final class Controller implements QuorumListener {
         claimedEpoch = STANDBY;
         tasks.stop();
         history.discardUncommitted();
-        balancer.deactivate();
+        balancer.onDeactivated();
         recovery.reset(STANDBY);
         while (!pending.isEmpty()) {
             runCallback(pending.remove().lost());
@@ -553,7 +546,7 @@ public final class Controller implements QuorumListener {
 
     private ClusterView view() {
         return new ClusterView(history.newest(), configs)
-                .with(balancer.slowBrokers)
+                .with(balancer.ratings())
                 .with(handovers)
                 .with(recovery);
     }

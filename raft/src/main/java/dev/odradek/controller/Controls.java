@@ -62,17 +62,13 @@ final class Controls {
         this.wallMs = wallMs;
         registrations = new RegistrationControl(settings, sessions, recovery::onUncleanRestart);
         partitions = new PartitionControl(handovers);
-        elections =
-                new RequestedElections(
-                        partitions, handovers, balancer.slowBrokers::onOperatorElections);
+        elections = new RequestedElections(partitions, handovers, balancer::onOperatorElections);
         brokers = new BrokerControl(sessions);
-        balancer.extendHeartbeats(brokers);
+        balancer.heartbeatHandlers().forEach(brokers::extendHeartbeats);
         brokers.extendHeartbeats(PrivateTag.HANDOVER, handovers);
         brokers.extendHeartbeats(PrivateTag.LOG_ENDS, recovery);
         configs = new ConfigControl(settings.configPolicy());
-        topics =
-                new TopicControl(
-                        settings, configs, mutations, balancer.moves::avoidedBrokers, random);
+        topics = new TopicControl(settings, configs, mutations, balancer::avoidedBrokers, random);
         deletion = new TopicDeletion(settings, mutations);
         features = new FeatureControl(settings, quorum);
         quotas = new QuotaControl(settings);

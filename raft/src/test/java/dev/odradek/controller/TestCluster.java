@@ -1,7 +1,5 @@
 package dev.odradek.controller;
 
-import dev.odradek.balance.BalancerMode;
-import dev.odradek.balance.BalancerSettings;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.controller.spi.ApiError;
 import dev.odradek.controller.spi.BalancerConfig;
@@ -13,6 +11,8 @@ import dev.odradek.controller.spi.MutationQuotas;
 import dev.odradek.controller.spi.Quorum;
 import dev.odradek.controller.spi.TokenSettings;
 import dev.odradek.controller.spi.TopicPolicy;
+import dev.odradek.metadata.BalancerMode;
+import dev.odradek.metadata.BalancerSettings;
 import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ConfigResource;
@@ -57,11 +57,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Queue;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -79,18 +79,17 @@ public final class TestCluster {
     static final int BATCH_BYTES = 100;
 
     private static final long SNAPSHOT_AFTER_BYTES = 20 << 20;
+    private static final BiFunction<TestCluster, ControllerSettings, Balancer> NO_BALANCER =
+            (_, _) -> new Balancer() {};
 
     public final SimClock clock = new SimClock();
     public final SimTasks tasks = new SimTasks(clock, new SplittableRandom(1));
     public final SimProcess process = tasks.process();
-    final TaskQueue queue = process.queue("controller", 1000);
+    public final TaskQueue queue = process.queue("controller", 1000);
     public final TestLog log = new TestLog(new NodeContacts(clock));
     public final TestConfigs configs = new TestConfigs();
     public final Map<Integer, Long> epochs = new HashMap<>();
     public final Controller controller;
-
-    /// While not null, receives the balancer's planning tasks, which otherwise run at once.
-    public @Nullable Queue<Runnable> heldPlans;
 
     boolean autoCommit = true;
     TopicPolicy topicPolicy = TopicPolicy.NONE;
@@ -99,50 +98,50 @@ public final class TestCluster {
     /// @param leaderImbalanceCheckMs 0 to disable automatic preferred leader election
     private TestCluster(
             List<VersionedRecord> bootstrap, long leaderImbalanceCheckMs, long snapshotAfterBytes) {
-        this(bootstrap, leaderImbalanceCheckMs, snapshotAfterBytes, MutationQuotas.NONE);
+        this(
+                bootstrap,
+                leaderImbalanceCheckMs,
+                snapshotAfterBytes,
+                MutationQuotas.NONE,
+                NO_BALANCER);
     }
 
     private TestCluster(
             List<VersionedRecord> bootstrap,
             long leaderImbalanceCheckMs,
             long snapshotAfterBytes,
-            MutationQuotas mutations) {
+            MutationQuotas mutations,
+            BiFunction<TestCluster, ControllerSettings, Balancer> balancer) {
+        var settings =
+                new ControllerSettings(
+                        CONTROLLER,
+                        CLUSTER_ID,
+                        1,
+                        (short) 1,
+                        true,
+                        9_000,
+                        500,
+                        leaderImbalanceCheckMs,
+                        UNCLEAN_ELECTION_CHECK_MS,
+                        snapshotAfterBytes,
+                        3_600_000,
+                        Feature.supported(false),
+                        ip -> !ip.contains("!"),
+                        TOKENS,
+                        topic -> topicPolicy.check(topic),
+                        (resource, changes) -> configPolicy.check(resource, changes));
         controller =
                 new Controller(
                         queue,
-                        this::plan,
+                        balancer.apply(this, settings),
                         clock,
                         log,
-                        new ControllerSettings(
-                                CONTROLLER,
-                                CLUSTER_ID,
-                                1,
-                                (short) 1,
-                                true,
-                                9_000,
-                                500,
-                                leaderImbalanceCheckMs,
-                                UNCLEAN_ELECTION_CHECK_MS,
-                                snapshotAfterBytes,
-                                3_600_000,
-                                Feature.supported(false),
-                                ip -> !ip.contains("!"),
-                                TOKENS,
-                                topic -> topicPolicy.check(topic),
-                                (resource, changes) -> configPolicy.check(resource, changes)),
+                        settings,
                         configs,
                         bootstrap,
                         mutations,
                         new SplittableRandom(7));
         lead(1);
-    }
-
-    private void plan(Runnable task) {
-        if (heldPlans == null) {
-            task.run();
-        } else {
-            heldPlans.add(task);
-        }
     }
 
     /// Returns a new cluster at the latest metadata version with its default features. The
@@ -172,7 +171,21 @@ public final class TestCluster {
                 bootstrap(MetadataVersion.LATEST_PRODUCTION),
                 LEADER_IMBALANCE_CHECK_MS,
                 SNAPSHOT_AFTER_BYTES,
-                mutations);
+                mutations,
+                NO_BALANCER);
+    }
+
+    /// @param balancer creates the balancer from the cluster's queue, clock and log
+    public static TestCluster withBalancer(
+            MetadataVersion version,
+            long leaderImbalanceCheckMs,
+            BiFunction<TestCluster, ControllerSettings, Balancer> balancer) {
+        return new TestCluster(
+                bootstrap(version),
+                leaderImbalanceCheckMs,
+                SNAPSHOT_AFTER_BYTES,
+                MutationQuotas.NONE,
+                balancer);
     }
 
     static List<VersionedRecord> bootstrap(MetadataVersion version) {

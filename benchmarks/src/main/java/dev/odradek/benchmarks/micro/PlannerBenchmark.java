@@ -1,11 +1,8 @@
 package dev.odradek.benchmarks.micro;
 
-import dev.odradek.balance.BalancerMode;
-import dev.odradek.balance.BalancerSettings;
 import dev.odradek.balance.BrokerConditions;
 import dev.odradek.balance.BrokerLoad;
 import dev.odradek.balance.DirectoryLoad;
-import dev.odradek.balance.PartitionId;
 import dev.odradek.balance.Plan;
 import dev.odradek.balance.PlanInput;
 import dev.odradek.balance.PlannerMemory;
@@ -15,12 +12,15 @@ import dev.odradek.balance.planner.Planner;
 import dev.odradek.balance.report.ReplicaReport;
 import dev.odradek.balance.report.ReplicaRole;
 import dev.odradek.balance.report.ReplicaTable;
+import dev.odradek.metadata.BalancerMode;
+import dev.odradek.metadata.BalancerSettings;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ImageDelta;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.Provenance;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.raft.record.VersionedRecord;
+import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.metadata.PartitionRecord;
 import dev.odradek.wire.metadata.RegisterBrokerRecord;

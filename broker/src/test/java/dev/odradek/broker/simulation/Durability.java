@@ -1,11 +1,11 @@
 package dev.odradek.broker.simulation;
 
-import dev.odradek.balance.PartitionId;
 import dev.odradek.broker.partition.Leadership.Leading;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package dev.odradek.broker.simulation;
 
-import dev.odradek.balance.BalancerMode;
-import dev.odradek.balance.BalancerSettings;
 import dev.odradek.balance.Goal;
 import dev.odradek.broker.replica.local.StrayLog;
 import dev.odradek.controller.decision.ClusterView;
 import dev.odradek.controller.decision.LeaderFitness;
 import dev.odradek.controller.decision.PartitionChange;
+import dev.odradek.metadata.BalancerMode;
+import dev.odradek.metadata.BalancerSettings;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
 import java.util.List;
@@ -34,7 +34,7 @@ public final class PlantedBalancer {
         return mode != BalancerMode.OFF;
     }
 
-    public static boolean plansEverything(BalancerMode mode, Goal goal) {
+    public static boolean plansEverything(Goal goal, BalancerMode mode) {
         return true;
     }
 

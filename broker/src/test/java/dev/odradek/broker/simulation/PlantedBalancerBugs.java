@@ -75,7 +75,7 @@ final class PlantedBalancerBugs {
                                     replaceCall(
                                             "balance.planner.Planner",
                                             "plan",
-                                            "plans",
+                                            "isPlannedIn",
                                             REPLACEMENTS + "plansEverything"))
                             .foundBy(MoveChecks.OFF_MEANS_OFF, 10, LONG),
                     bug(DISOBEDIENCE, "EXCLUSION_IGNORED")
@@ -146,7 +146,7 @@ final class PlantedBalancerBugs {
                             .describedAs("brokers are fenced early in mode advise")
                             .plantedBy(
                                     replaceCall(
-                                            "balance.BalancerSettings",
+                                            "metadata.BalancerSettings",
                                             "fencesEarly",
                                             "acts",
                                             REPLACEMENTS + "actsUnlessOff"))

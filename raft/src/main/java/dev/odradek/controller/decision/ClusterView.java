@@ -2,10 +2,9 @@ package dev.odradek.controller.decision;
 
 import static dev.odradek.metadata.PartitionRegistration.NO_LEADER;
 
-import dev.odradek.balance.BalancerSettings;
-import dev.odradek.balance.PartitionId;
 import dev.odradek.controller.spi.ApiError;
 import dev.odradek.controller.spi.ConfigRules;
+import dev.odradek.metadata.BalancerSettings;
 import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.DirectoryId;
@@ -14,6 +13,7 @@ import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.codec.Uuid;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,7 +1,7 @@
 package dev.odradek.controller.decision;
 
-import dev.odradek.balance.PartitionId;
 import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.wire.PartitionId;
 import java.util.function.BiPredicate;
 
 /// Delays planned leader changes until the successor has the records that the leader has

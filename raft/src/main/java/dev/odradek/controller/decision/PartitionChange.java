@@ -3,13 +3,13 @@ package dev.odradek.controller.decision;
 import static dev.odradek.metadata.PartitionRegistration.NO_LEADER;
 import static dev.odradek.metadata.PartitionRegistration.NO_LEADER_CHANGE;
 
-import dev.odradek.balance.PartitionId;
 import dev.odradek.controller.decision.ReplicaLogs.Awaited;
 import dev.odradek.controller.decision.ReplicaLogs.Ballot;
 import dev.odradek.metadata.LeaderRecoveryState;
 import dev.odradek.metadata.MetadataVersion;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.raft.record.VersionedRecord;
+import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.metadata.PartitionChangeRecord;
 import java.util.ArrayList;

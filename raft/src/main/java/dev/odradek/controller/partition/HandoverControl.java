@@ -1,6 +1,5 @@
 package dev.odradek.controller.partition;
 
-import dev.odradek.balance.PartitionId;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
@@ -13,6 +12,7 @@ import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.raft.record.VersionedRecord;
+import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.message.BrokerHeartbeatRequest;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -200,7 +200,7 @@ public final class HandoverControl implements Handovers, HeartbeatHandler {
                 .entrySet()
                 .removeIf(each -> {
                     PartitionId id = each.getKey();
-                    var partition = view.image().topics().partition(id.topicId(), id.index());
+                    var partition = view.image().topics().partition(id.topicId(), id.partition());
                     return partition == null || !each.getValue().isWanted(view, partition);
                 });
         var waiting = waitingReassignments(view);
@@ -208,10 +208,11 @@ public final class HandoverControl implements Handovers, HeartbeatHandler {
         var records = new ArrayList<VersionedRecord>();
         for (PartitionId id : waiting) {
             TopicImage topic = Objects.requireNonNull(view.image().topics().topic(id.topicId()));
-            PartitionRegistration partition = Objects.requireNonNull(topic.partition(id.index()));
+            PartitionRegistration partition =
+                    Objects.requireNonNull(topic.partition(id.partition()));
             if (records.size() < PartitionControl.ELECTIONS_MAX
                     && !mustWait(id, partition.leader())) {
-                PartitionChange change = view.change(topic, id.index(), partition);
+                PartitionChange change = view.change(topic, id.partition(), partition);
                 onReady(view, id, partition, change);
                 change.record().ifPresent(records::add);
             }

@@ -1,6 +1,6 @@
 package dev.odradek.controller.partition;
 
-import dev.odradek.balance.PartitionId;
+import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.codec.MessageReader;
 import dev.odradek.wire.codec.MessageWriter;
 import io.netty.buffer.ByteBufUtil;
@@ -25,7 +25,7 @@ public final class HandoverTag {
         writer.writeLength(partitions.size(), true);
         for (PartitionId partition : partitions) {
             writer.writeUuid(partition.topicId());
-            writer.writeInt(partition.index());
+            writer.writeInt(partition.partition());
         }
         return ByteBufUtil.getBytes(writer.buffer());
     }

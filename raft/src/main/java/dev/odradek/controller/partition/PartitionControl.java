@@ -1,6 +1,5 @@
 package dev.odradek.controller.partition;
 
-import dev.odradek.balance.PartitionId;
 import dev.odradek.controller.decision.ClusterView;
 import dev.odradek.controller.decision.Decision;
 import dev.odradek.controller.decision.LeaderFitness;
@@ -14,6 +13,7 @@ import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.PrivateTag;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.AlterPartitionRequest;

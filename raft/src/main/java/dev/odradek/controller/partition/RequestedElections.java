@@ -1,17 +1,18 @@
 package dev.odradek.controller.partition;
 
-import dev.odradek.balance.PartitionId;
 import dev.odradek.controller.decision.ClusterView;
 import dev.odradek.controller.decision.Decision;
+import dev.odradek.raft.record.VersionedRecord;
+import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.message.ElectLeadersRequest;
 import dev.odradek.wire.message.ElectLeadersResponse;
 import dev.odradek.wire.metadata.PartitionChangeRecord;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 
 /// Handles ElectLeaders. The current leaders first get a short time to hand their partitions over.
 /// After that the elections take place anyway, because the operator may be replacing a leader that
@@ -21,13 +22,13 @@ public final class RequestedElections {
 
     private final PartitionControl partitions;
     private final HandoverControl handovers;
-    private final UnaryOperator<Decision<ElectLeadersResponse>> observer;
+    private final Consumer<List<VersionedRecord>> observer;
 
-    /// @param observer sees the elections that the operator has requested, and returns them
+    /// @param observer receives the records of the elections that the operator has requested
     public RequestedElections(
             PartitionControl partitions,
             HandoverControl handovers,
-            UnaryOperator<Decision<ElectLeadersResponse>> observer) {
+            Consumer<List<VersionedRecord>> observer) {
         this.partitions = partitions;
         this.handovers = handovers;
         this.observer = observer;
@@ -45,7 +46,8 @@ public final class RequestedElections {
             ElectLeadersRequest request,
             Set<PartitionId> awaited,
             long timeoutMs) {
-        var immediate = observer.apply(partitions.elect(view, request, awaited));
+        var immediate = partitions.elect(view, request, awaited);
+        observer.accept(immediate.records());
         if (timeoutMs <= 0) {
             return immediate;
         }
@@ -53,7 +55,7 @@ public final class RequestedElections {
         for (var record : immediate.records()) {
             if (record.message() instanceof PartitionChangeRecord change) {
                 var id = new PartitionId(change.topicId(), change.partitionId());
-                var partition = view.image().topics().partition(id.topicId(), id.index());
+                var partition = view.image().topics().partition(id.topicId(), id.partition());
                 if (partition != null
                         && handovers.mayCooperate(partition.leader())
                         && handovers.deferElection(id, partition, (_, _) -> true)) {

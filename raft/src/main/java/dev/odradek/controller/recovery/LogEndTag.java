@@ -1,6 +1,6 @@
 package dev.odradek.controller.recovery;
 
-import dev.odradek.balance.PartitionId;
+import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.codec.MessageReader;
 import dev.odradek.wire.codec.MessageWriter;
 import io.netty.buffer.ByteBufUtil;
@@ -36,7 +36,7 @@ public final class LogEndTag {
         writer.writeLength(report.entries().size(), true);
         for (Entry entry : report.entries()) {
             writer.writeUuid(entry.partition().topicId());
-            writer.writeInt(entry.partition().index());
+            writer.writeInt(entry.partition().partition());
             writer.writeInt(entry.leaderEpoch());
             writer.writeLong(entry.end().endOffset());
             writer.writeLong(entry.end().highWatermark());

@@ -2,7 +2,6 @@ package dev.odradek.controller.recovery;
 
 import static dev.odradek.metadata.PartitionRegistration.NO_LEADER;
 
-import dev.odradek.balance.PartitionId;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.task.TaskQueue;
@@ -16,6 +15,7 @@ import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.raft.record.VersionedRecord;
+import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.BrokerHeartbeatRequest;
 import dev.odradek.wire.metadata.PartitionChangeRecord;
@@ -172,7 +172,7 @@ public final class UncleanRecovery implements ReplicaLogs, HeartbeatHandler {
 
     private static @Nullable PartitionRegistration find(ClusterImage image, PartitionId id) {
         TopicImage topic = image.topics().topic(id.topicId());
-        return topic == null ? null : topic.partition(id.index());
+        return topic == null ? null : topic.partition(id.partition());
     }
 
     @Override
@@ -242,7 +242,9 @@ public final class UncleanRecovery implements ReplicaLogs, HeartbeatHandler {
     }
 
     private static String name(ClusterImage image, PartitionId id) {
-        return Objects.requireNonNull(image.topics().topic(id.topicId())).name() + "-" + id.index();
+        return Objects.requireNonNull(image.topics().topic(id.topicId())).name()
+                + "-"
+                + id.partition();
     }
 
     /// Time limits, config changes and unregistered brokers can also end a wait. The interval grows
@@ -266,8 +268,8 @@ public final class UncleanRecovery implements ReplicaLogs, HeartbeatHandler {
             TopicImage topic = view.image().topics().topic(id.topicId());
             if (waitingSinceMs.containsKey(id)
                     && topic != null
-                    && topic.partition(id.index()) instanceof PartitionRegistration partition) {
-                view.electIfLeaderless(topic, id.index(), partition).ifPresent(records::add);
+                    && topic.partition(id.partition()) instanceof PartitionRegistration partition) {
+                view.electIfLeaderless(topic, id.partition(), partition).ifPresent(records::add);
             }
         }
         if (!records.isEmpty()) {

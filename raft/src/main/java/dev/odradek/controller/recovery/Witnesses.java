@@ -1,9 +1,9 @@
 package dev.odradek.controller.recovery;
 
-import dev.odradek.balance.PartitionId;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.controller.decision.ClusterView;
 import dev.odradek.metadata.TopicImage;
+import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.codec.Uuid;
 import java.util.HashMap;
 import java.util.HashSet;

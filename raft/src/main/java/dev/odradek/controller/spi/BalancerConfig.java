@@ -1,6 +1,6 @@
 package dev.odradek.controller.spi;
 
-import dev.odradek.balance.BalancerSettings;
+import dev.odradek.metadata.BalancerSettings;
 import java.util.List;
 
 /// The balancer's settings as they apply.

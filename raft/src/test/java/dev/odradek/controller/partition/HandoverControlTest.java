@@ -4,10 +4,10 @@ import static dev.odradek.controller.TestCluster.assigned;
 import static dev.odradek.controller.TestCluster.assignment;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.balance.PartitionId;
 import dev.odradek.controller.TestCluster;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.PrivateTag;
 import dev.odradek.wire.codec.RawTaggedField;
 import dev.odradek.wire.codec.Uuid;
@@ -108,21 +108,6 @@ class HandoverControlTest {
         handOver(1, 2);
         assertThat(partition().leader()).isEqualTo(2);
         assertThat(heartbeat(1)).isEmpty();
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void drainElectsAfterHandoverUnlessBalancerIsOff(boolean isSwitchedOff) {
-        create(1, 2);
-        cluster.balancer("mode", "heal").balancer("drain", 1);
-        advance(40_000);
-        assertThat(heartbeat(1)).hasSize(1);
-        if (isSwitchedOff) {
-            cluster.balancer("mode", "off");
-        }
-
-        handOver(1, 2);
-        assertThat(partition().leader()).isEqualTo(isSwitchedOff ? 1 : 2);
     }
 
     @ParameterizedTest

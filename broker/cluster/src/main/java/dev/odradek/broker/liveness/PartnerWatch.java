@@ -5,7 +5,7 @@ import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
 import dev.odradek.base.time.PauseDetector;
 import dev.odradek.broker.metadata.HeartbeatExtension;
-import dev.odradek.controller.balance.fence.SilenceTag;
+import dev.odradek.controller.broker.SilenceTag;
 import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
 import java.util.ArrayList;

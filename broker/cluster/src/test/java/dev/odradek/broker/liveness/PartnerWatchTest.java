@@ -2,7 +2,7 @@ package dev.odradek.broker.liveness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.controller.balance.fence.SilenceTag;
+import dev.odradek.controller.broker.SilenceTag;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ImageLoader;
 import dev.odradek.raft.record.VersionedRecord;

@@ -1,11 +1,11 @@
 package dev.odradek.broker.config;
 
-import dev.odradek.balance.BalancerMode;
-import dev.odradek.balance.BalancerSettings;
 import dev.odradek.broker.config.setting.LinearPattern;
 import dev.odradek.broker.config.setting.Setting;
 import dev.odradek.broker.config.table.OwnBalancerSettings;
 import dev.odradek.controller.spi.BalancerConfig;
+import dev.odradek.metadata.BalancerMode;
+import dev.odradek.metadata.BalancerSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

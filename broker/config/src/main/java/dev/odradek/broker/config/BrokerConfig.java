@@ -1,6 +1,5 @@
 package dev.odradek.broker.config;
 
-import dev.odradek.balance.BalancerSettings;
 import dev.odradek.broker.config.file.LocalPath;
 import dev.odradek.broker.config.file.ValueSource;
 import dev.odradek.broker.config.setting.HostPort;
@@ -16,6 +15,7 @@ import dev.odradek.broker.config.table.QuorumSettings;
 import dev.odradek.broker.config.table.SecuritySettings;
 import dev.odradek.broker.config.table.Settings;
 import dev.odradek.controller.spi.BalancerConfig;
+import dev.odradek.metadata.BalancerSettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -3,14 +3,14 @@ package dev.odradek.broker.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.odradek.balance.BalancerMode;
-import dev.odradek.balance.BalancerSettings;
 import dev.odradek.broker.config.admin.ChangeOutcome;
 import dev.odradek.broker.config.admin.ClusterConfigRules;
 import dev.odradek.broker.config.admin.ConfigChange;
 import dev.odradek.broker.config.admin.ConfigChanges;
 import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.config.setting.Scope;
+import dev.odradek.metadata.BalancerMode;
+import dev.odradek.metadata.BalancerSettings;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.ConfigsImage;
 import java.util.HashMap;

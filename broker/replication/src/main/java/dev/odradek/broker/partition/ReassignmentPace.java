@@ -1,9 +1,9 @@
 package dev.odradek.broker.partition;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.odradek.balance.BalancerSettings;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.time.Clock;
+import dev.odradek.metadata.BalancerSettings;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.wire.TopicPartition;

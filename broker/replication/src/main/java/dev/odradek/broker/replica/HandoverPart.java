@@ -1,6 +1,5 @@
 package dev.odradek.broker.replica;
 
-import dev.odradek.balance.PartitionId;
 import dev.odradek.broker.metadata.BrokerLifecycle;
 import dev.odradek.broker.metadata.HeartbeatExtension;
 import dev.odradek.broker.metadata.MetadataPublisher;
@@ -12,6 +11,7 @@ import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.controller.partition.HandoverTag;
 import dev.odradek.metadata.ImageDelta;
 import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.PrivateTag;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -51,7 +51,7 @@ public final class HandoverPart implements NodePart, HeartbeatExtension {
     }
 
     private void prepare(PartitionId id) {
-        if (replication.lookup().find(id.topicId(), "", id.index(), true)
+        if (replication.lookup().find(id.topicId(), "", id.partition(), true)
                 instanceof PartitionLookup.Found(Partition partition)) {
             partition.requestHandover();
         }

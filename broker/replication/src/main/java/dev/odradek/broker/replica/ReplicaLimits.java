@@ -1,6 +1,6 @@
 package dev.odradek.broker.replica;
 
-import dev.odradek.balance.BalancerSettings;
+import dev.odradek.metadata.BalancerSettings;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 

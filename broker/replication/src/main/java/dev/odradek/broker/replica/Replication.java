@@ -1,6 +1,5 @@
 package dev.odradek.broker.replica;
 
-import dev.odradek.balance.BalancerSettings;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
@@ -11,6 +10,7 @@ import dev.odradek.broker.partition.RemoteTier;
 import dev.odradek.broker.partition.ReplicaContext;
 import dev.odradek.broker.partition.ReplicationThrottle;
 import dev.odradek.broker.partition.Replicator;
+import dev.odradek.metadata.BalancerSettings;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ImageDelta;
 import java.util.concurrent.Executor;

@@ -1,10 +1,7 @@
 package dev.odradek.broker.replica;
 
-import dev.odradek.balance.BalancerMode;
-import dev.odradek.balance.BalancerSettings;
 import dev.odradek.base.measure.Metrics;
 import dev.odradek.base.task.TaskQueue;
-import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.client.BrokerClient;
 import dev.odradek.broker.config.table.TransactionSettings;
 import dev.odradek.broker.liveness.PartnerDeadlines;
@@ -32,7 +29,6 @@ import dev.odradek.broker.replica.local.LogDirFailureHandler;
 import dev.odradek.broker.replica.local.LogDirectoryMonitor;
 import dev.odradek.broker.replica.local.LogEndReporter;
 import dev.odradek.broker.replica.local.LogsPart;
-import dev.odradek.broker.replica.local.OrderedMoves;
 import dev.odradek.broker.replica.local.ReplacedLogs;
 import dev.odradek.broker.replica.local.ReplicaApplier;
 import dev.odradek.broker.replica.local.SelfFencing;
@@ -40,6 +36,7 @@ import dev.odradek.broker.replica.local.TopicConfigChanges;
 import dev.odradek.broker.replica.local.TopicLogs;
 import dev.odradek.broker.replica.usage.UsageReporter;
 import dev.odradek.log.node.LogDirectories;
+import dev.odradek.metadata.BalancerSettings;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.wire.PrivateTag;
@@ -72,7 +69,6 @@ public final class ReplicationPart implements NodePart {
     private final LogDirectoryMonitor spaceReview;
     private final UsageReporter usage;
     private final LogEndReporter logEnds;
-    private final WorkerPool moveStarter;
 
     public ReplicationPart(
             NodeContext node, LogsPart logs, MembershipPart membership, RemoteTier remote) {
@@ -119,16 +115,6 @@ public final class ReplicationPart implements NodePart {
                 new LogDirectoryMonitor(queue, node.metadata(), replicas, handover, replaced);
         this.usage =
                 new UsageReporter(node, partitions, replication.context().meters(), directories);
-        this.moveStarter = node.tasks().pool("log-move-order", 1);
-        lifecycle.extendHeartbeats(
-                PrivateTag.DIRECTORY_MOVES,
-                new OrderedMoves(
-                        node.nodeId(),
-                        directories,
-                        node::image,
-                        () -> balancer().mode() != BalancerMode.OFF,
-                        node.lifecycleQueue(),
-                        moveStarter));
         directories.setListener(new LogDirFailureHandler(node, replicas, lifecycle));
         lifecycle.extendHeartbeats(PrivateTag.SILENT_PARTNERS, partnerWatch());
         this.logEnds =
@@ -277,6 +263,5 @@ public final class ReplicationPart implements NodePart {
     @Override
     public void close(Shutdown shutdown) {
         queue.close();
-        shutdown.step("the start of replica moves", moveStarter::close);
     }
 }

@@ -2,9 +2,9 @@ package dev.odradek.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.balance.BalancerMode;
-import dev.odradek.balance.BalancerSettings;
 import dev.odradek.log.PartitionLog;
+import dev.odradek.metadata.BalancerMode;
+import dev.odradek.metadata.BalancerSettings;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.wire.metadata.ConfigRecord;
 import java.io.IOException;

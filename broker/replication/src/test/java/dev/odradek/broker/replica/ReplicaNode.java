@@ -1,6 +1,5 @@
 package dev.odradek.broker.replica;
 
-import dev.odradek.balance.BalancerSettings;
 import dev.odradek.base.disk.ColdReads;
 import dev.odradek.base.disk.HandleCache;
 import dev.odradek.base.task.TaskQueue;
@@ -19,6 +18,7 @@ import dev.odradek.log.PartitionLog;
 import dev.odradek.log.checkpoint.MetaProperties;
 import dev.odradek.log.node.LogDirectories;
 import dev.odradek.log.node.LogDirectorySettings;
+import dev.odradek.metadata.BalancerSettings;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ImageDelta;
 import dev.odradek.sim.MetadataOrder;

@@ -17,7 +17,6 @@ import java.util.function.LongSupplier;
 public final class ControllerMetrics {
     private static final String CONTROLLER = "kafka.controller:type=KafkaController,name=";
     private static final String QUEUE = "kafka.controller:type=ControllerEventManager,name=";
-    private static final String EARLY_FENCES = "odradek.controller:type=EarlyFences,name=";
     private static final String BROKER = ",broker=*";
 
     // The values of Kafka's BrokerRegistrationState metric.
@@ -42,7 +41,6 @@ public final class ControllerMetrics {
             QueueLoad queue,
             Clock clock) {
         addCluster(metrics, controller);
-        addEarlyFences(metrics, controller);
         elections.addTo(metrics);
         metrics.gauge(
                 CONTROLLER + "IgnoredStaticVoters", () -> ignoresVoters.getAsBoolean() ? 1 : 0);
@@ -83,17 +81,6 @@ public final class ControllerMetrics {
                                                 new Metric.Gauge(() ->
                                                         clock.monotonicMs() - lastHeartbeatMs),
                                                 Integer.toString(broker))));
-    }
-
-    private static void addEarlyFences(Metrics metrics, Controller controller) {
-        metrics.gauge(
-                EARLY_FENCES + "Fences", () -> controller.balancerStatus().earlyFences().fences());
-        metrics.gauge(
-                EARLY_FENCES + "FalseAlarms",
-                () -> controller.balancerStatus().earlyFences().falseAlarms());
-        metrics.gauge(
-                EARLY_FENCES + "LongestSilenceMs",
-                () -> controller.balancerStatus().earlyFences().longestSilenceMs());
     }
 
     private static Provenance applied(Controller controller) {

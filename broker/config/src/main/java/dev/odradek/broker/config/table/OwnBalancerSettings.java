@@ -1,6 +1,6 @@
 package dev.odradek.broker.config.table;
 
-import static dev.odradek.balance.BalancerSettings.DEFAULTS;
+import static dev.odradek.metadata.BalancerSettings.DEFAULTS;
 
 import dev.odradek.broker.config.setting.Bounds;
 import dev.odradek.broker.config.setting.Scope;

@@ -1,12 +1,12 @@
 package dev.odradek.broker.replica.local;
 
-import dev.odradek.balance.BalancerSettings;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.broker.metadata.MetadataPublisher;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.Partitions;
 import dev.odradek.log.DiskVolume;
 import dev.odradek.log.node.LogDirectories;
+import dev.odradek.metadata.BalancerSettings;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.DirectoryId;
 import dev.odradek.metadata.ImageDelta;

@@ -1,7 +1,6 @@
 package dev.odradek.broker.replica.local;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.odradek.balance.PartitionId;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.broker.metadata.HeartbeatExtension;
 import dev.odradek.broker.metadata.MetadataPublisher;
@@ -17,6 +16,7 @@ import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicChange;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.metadata.TopicsDelta;
+import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import java.util.ArrayList;

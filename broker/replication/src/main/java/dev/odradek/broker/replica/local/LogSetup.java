@@ -1,6 +1,5 @@
 package dev.odradek.broker.replica.local;
 
-import dev.odradek.balance.BalancerSettings;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.LiveThreadCounts;
 import dev.odradek.broker.config.NodeEnvironment;
@@ -19,6 +18,7 @@ import dev.odradek.log.node.FlushWindow;
 import dev.odradek.log.node.LogDirectories;
 import dev.odradek.log.node.LogDirectorySettings;
 import dev.odradek.log.producer.ProducerSettings;
+import dev.odradek.metadata.BalancerSettings;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;

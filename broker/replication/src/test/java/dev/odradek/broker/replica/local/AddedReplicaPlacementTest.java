@@ -9,10 +9,10 @@ import static dev.odradek.broker.replica.local.ThreeDirectories.TOPIC;
 import static dev.odradek.broker.replica.local.ThreeDirectories.TOPIC_ID;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.balance.BalancerMode;
-import dev.odradek.balance.BalancerSettings;
 import dev.odradek.broker.partition.Partitions;
 import dev.odradek.log.LogConfig;
+import dev.odradek.metadata.BalancerMode;
+import dev.odradek.metadata.BalancerSettings;
 import dev.odradek.metadata.ImageDelta;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Message;

@@ -25,22 +25,22 @@ import java.util.List;
 import java.util.Random;
 
 /// The logs and the metadata of a broker with three log directories, each on a simulated volume.
-final class ThreeDirectories {
-    static final int BROKER = 1;
-    static final String TOPIC = "orders";
-    static final Uuid TOPIC_ID = new Uuid(7, 7);
-    static final Path A = Path.of("/a");
-    static final Path B = Path.of("/b");
-    static final Path C = Path.of("/c");
-    static final long CAPACITY_BYTES = 100_000_000;
+public final class ThreeDirectories {
+    public static final int BROKER = 1;
+    public static final String TOPIC = "orders";
+    public static final Uuid TOPIC_ID = new Uuid(7, 7);
+    public static final Path A = Path.of("/a");
+    public static final Path B = Path.of("/b");
+    public static final Path C = Path.of("/c");
+    public static final long CAPACITY_BYTES = 100_000_000;
 
-    final SimClock clock = new SimClock();
-    final SimTasks tasks = new SimTasks(clock, new Random(1));
-    final SimDisk disk = new SimDisk(new Random(1), clock, MetadataOrder.JOURNALLED);
-    final LogDirectories logs;
-    ClusterImage image = ClusterImage.EMPTY;
+    public final SimClock clock = new SimClock();
+    public final SimTasks tasks = new SimTasks(clock, new Random(1));
+    public final SimDisk disk = new SimDisk(new Random(1), clock, MetadataOrder.JOURNALLED);
+    public final LogDirectories logs;
+    public ClusterImage image = ClusterImage.EMPTY;
 
-    ThreeDirectories() {
+    public ThreeDirectories() {
         Disk mount = disk.mount();
         List<Path> paths = List.of(A, B, C);
         try {
@@ -65,11 +65,11 @@ final class ThreeDirectories {
                 new TopicRecord().name(TOPIC).topicId(TOPIC_ID));
     }
 
-    static Uuid id(Path directory) {
+    public static Uuid id(Path directory) {
         return new Uuid(1, 1_000 + directory.toString().charAt(1));
     }
 
-    ImageDelta publish(Message... records) {
+    public ImageDelta publish(Message... records) {
         var delta = new ImageDelta(image);
         for (Message record : records) {
             delta.replay(VersionedRecord.of(record, 0));

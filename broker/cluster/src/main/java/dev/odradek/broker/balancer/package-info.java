@@ -1,6 +1,0 @@
-/// Shows the state of the balancer: as JSON reports, which any node can request from the active
-/// controller, and as metrics.
-@NullMarked
-package dev.odradek.broker.balancer;
-
-import org.jspecify.annotations.NullMarked;
