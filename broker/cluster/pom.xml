@@ -14,6 +14,7 @@
   <dependencies>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-config</artifactId></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-rpc</artifactId></dependency>
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
 
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-rpc</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>test</scope></dependency>

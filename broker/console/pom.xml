@@ -17,7 +17,6 @@
   </properties>
 
   <dependencies>
-    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-net</artifactId></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-monitoring</artifactId></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-balancer</artifactId></dependency>

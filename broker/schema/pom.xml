@@ -9,10 +9,10 @@
     <relativePath>../parent/pom.xml</relativePath>
   </parent>
   <artifactId>odradek-broker-schema</artifactId>
-  <name>Odradek broker/schema: Avro and Protobuf for the console</name>
+  <name>Odradek broker/schema: Avro and Protobuf</name>
 
   <dependencies>
-    <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-console</artifactId></dependency>
+    <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-cluster</artifactId></dependency>
     <dependency>
       <groupId>org.apache.avro</groupId><artifactId>avro</artifactId><version>1.12.2</version>
       <!-- Only container files need it. -->
@@ -31,6 +31,7 @@
     <!-- Avro logs through its own copy of SLF4J, which warns unless it has a back end. -->
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><version>${slf4j.version}</version><scope>runtime</scope></dependency>
 
+    <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-console</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-console</artifactId><type>test-jar</type></dependency>
   </dependencies>
 

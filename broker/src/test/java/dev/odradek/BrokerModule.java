@@ -13,14 +13,15 @@ enum BrokerModule {
     CONFIG(List.of("broker.config")),
     RPC(List.of("broker.dispatch", "broker.pipeline", "broker.peer")),
     SECURITY(List.of("broker.security"), CONFIG, RPC),
-    NET(List.of("broker.net"), SECURITY),
+    NET(List.of("broker.net", "broker.access"), SECURITY),
     CLUSTER(
             List.of(
                     "broker.metadata",
                     "broker.forward",
                     "broker.liveness",
                     "broker.node",
-                    "broker.client"),
+                    "broker.client",
+                    "broker.format"),
             CONFIG,
             RPC),
     REPLICATION(List.of("broker.partition", "broker.fetch", "broker.replica"), CLUSTER),
@@ -39,7 +40,7 @@ enum BrokerModule {
     MONITORING(List.of("broker.metrics", "broker.logging", "broker.telemetry"), COORDINATOR),
     REQUEST(List.of("broker.request"), SECURITY, COORDINATOR, SHARE),
     CONSOLE(List.of("broker.console"), NET, MONITORING, BALANCER),
-    SCHEMA(List.of("broker.schema"), CONSOLE),
+    SCHEMA(List.of("broker.schema"), CLUSTER),
     PLUGIN(List.of("broker.plugin"), SECURITY, MONITORING, TIER);
 
     private static final List<String> BELOW_ALL =

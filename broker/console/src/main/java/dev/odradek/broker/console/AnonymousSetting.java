@@ -1,12 +1,12 @@
 package dev.odradek.broker.console;
 
+import dev.odradek.broker.access.AnonymousAccess.Rule;
+import dev.odradek.broker.access.AnonymousAccess.Scope;
+import dev.odradek.broker.access.Hosts;
+import dev.odradek.broker.access.ListenerPolicy;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.Listener;
 import dev.odradek.broker.config.table.OwnSettings;
-import dev.odradek.broker.console.access.AnonymousAccess.Rule;
-import dev.odradek.broker.console.access.AnonymousAccess.Scope;
-import dev.odradek.broker.console.access.Hosts;
-import dev.odradek.broker.console.access.ListenerPolicy;
 import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.security.acl.Authorization;
 import dev.odradek.broker.security.tls.TlsSettings;

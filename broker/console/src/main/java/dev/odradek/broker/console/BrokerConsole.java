@@ -3,7 +3,7 @@ package dev.odradek.broker.console;
 import dev.odradek.base.measure.Metrics;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.WorkerPool;
-import dev.odradek.broker.console.access.Access;
+import dev.odradek.broker.access.Access;
 import dev.odradek.broker.console.cluster.ConsoleNode;
 import dev.odradek.broker.coordinator.EndOffsets;
 import dev.odradek.broker.coordinator.cluster.CoordinatorsPart;

@@ -2,7 +2,7 @@ package dev.odradek.broker.console;
 
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.WorkerPool;
-import dev.odradek.broker.console.access.Access;
+import dev.odradek.broker.access.Access;
 import dev.odradek.broker.console.health.HealthChecks;
 import dev.odradek.broker.metrics.text.MetricsText;
 import dev.odradek.broker.metrics.text.MetricsText.Part;

@@ -1,10 +1,10 @@
 package dev.odradek.broker.console;
 
 import dev.odradek.base.task.TaskQueue;
-import dev.odradek.broker.console.access.HttpAuthenticator;
-import dev.odradek.broker.console.access.Identity;
-import dev.odradek.broker.console.access.LoginMethod;
-import dev.odradek.broker.console.access.LoginOptions;
+import dev.odradek.broker.access.HttpAuthenticator;
+import dev.odradek.broker.access.Identity;
+import dev.odradek.broker.access.LoginMethod;
+import dev.odradek.broker.access.LoginOptions;
 import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.console.json.Input;
 import dev.odradek.broker.console.json.JsonObject;

@@ -1,8 +1,8 @@
 package dev.odradek.broker.console;
 
 import dev.odradek.base.task.WorkerPool;
+import dev.odradek.broker.access.Access;
 import dev.odradek.broker.config.table.NetworkSettings;
-import dev.odradek.broker.console.access.Access;
 import dev.odradek.broker.console.api.AclsApi;
 import dev.odradek.broker.console.api.BalancerApi;
 import dev.odradek.broker.console.api.ClientValuesApi;

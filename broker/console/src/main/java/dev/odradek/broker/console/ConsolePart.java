@@ -2,10 +2,10 @@ package dev.odradek.broker.console;
 
 import dev.odradek.base.measure.Metrics;
 import dev.odradek.base.task.WorkerPool;
+import dev.odradek.broker.access.Access;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.table.NetworkSettings;
 import dev.odradek.broker.config.table.OwnSettings;
-import dev.odradek.broker.console.access.Access;
 import dev.odradek.broker.console.health.CatchUp;
 import dev.odradek.broker.console.health.ControllerContact;
 import dev.odradek.broker.console.health.HealthChecks;

@@ -1,10 +1,10 @@
 package dev.odradek.broker.console;
 
 import dev.odradek.base.time.Clock;
-import dev.odradek.broker.console.access.Access;
-import dev.odradek.broker.console.access.HttpAuthenticator;
-import dev.odradek.broker.console.access.Identity;
-import dev.odradek.broker.console.access.Proxies;
+import dev.odradek.broker.access.Access;
+import dev.odradek.broker.access.HttpAuthenticator;
+import dev.odradek.broker.access.Identity;
+import dev.odradek.broker.access.Proxies;
 import dev.odradek.broker.console.cluster.ConsoleUser;
 import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.net.http.HttpPages;

@@ -1,15 +1,15 @@
 package dev.odradek.broker.console;
 
 import dev.odradek.base.net.Subnet;
+import dev.odradek.broker.access.Access;
+import dev.odradek.broker.access.AnonymousAccess;
+import dev.odradek.broker.access.HttpAuthenticator;
+import dev.odradek.broker.access.ListenerPolicy;
+import dev.odradek.broker.access.ListenerPolicy.Encryption;
+import dev.odradek.broker.access.Proxies;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.DelegationTokens;
 import dev.odradek.broker.config.table.OwnSettings;
-import dev.odradek.broker.console.access.Access;
-import dev.odradek.broker.console.access.AnonymousAccess;
-import dev.odradek.broker.console.access.HttpAuthenticator;
-import dev.odradek.broker.console.access.ListenerPolicy;
-import dev.odradek.broker.console.access.ListenerPolicy.Encryption;
-import dev.odradek.broker.console.access.Proxies;
 import dev.odradek.broker.dispatch.Authenticator;
 import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.dispatch.ListenerRole;

@@ -1,6 +1,6 @@
 package dev.odradek.broker.console;
 
-import dev.odradek.broker.console.access.Identity;
+import dev.odradek.broker.access.Identity;
 import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.wire.ErrorCode;
 import java.util.concurrent.Semaphore;

@@ -1,7 +1,7 @@
 package dev.odradek.broker.console;
 
-import dev.odradek.broker.console.access.Hosts;
-import dev.odradek.broker.console.access.Proxies;
+import dev.odradek.broker.access.Hosts;
+import dev.odradek.broker.access.Proxies;
 import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.net.http.HttpPages.Request;
 import java.util.Locale;

@@ -3,7 +3,7 @@ package dev.odradek.broker.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.json.Json;
-import dev.odradek.broker.console.access.Proxies;
+import dev.odradek.broker.access.Proxies;
 import dev.odradek.broker.console.api.ConsoleOperation;
 import dev.odradek.broker.console.json.Input;
 import dev.odradek.broker.console.json.JsonObject;

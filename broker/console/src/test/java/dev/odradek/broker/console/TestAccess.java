@@ -2,11 +2,11 @@ package dev.odradek.broker.console;
 
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
-import dev.odradek.broker.console.access.Access;
-import dev.odradek.broker.console.access.AnonymousAccess;
-import dev.odradek.broker.console.access.HttpAuthenticator;
-import dev.odradek.broker.console.access.ListenerPolicy;
-import dev.odradek.broker.console.access.Proxies;
+import dev.odradek.broker.access.Access;
+import dev.odradek.broker.access.AnonymousAccess;
+import dev.odradek.broker.access.HttpAuthenticator;
+import dev.odradek.broker.access.ListenerPolicy;
+import dev.odradek.broker.access.Proxies;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.net.HttpMeters;
 import dev.odradek.broker.net.http.HttpPages;

@@ -1,8 +1,8 @@
 package dev.odradek.broker.schema;
 
-import dev.odradek.broker.console.format.DecodingException;
-import dev.odradek.broker.console.format.PayloadReader;
-import dev.odradek.broker.console.format.SchemaCompiler;
+import dev.odradek.broker.format.DecodingException;
+import dev.odradek.broker.format.PayloadReader;
+import dev.odradek.broker.format.SchemaCompiler;
 import java.util.List;
 import org.apache.avro.NameValidator;
 import org.apache.avro.Schema;

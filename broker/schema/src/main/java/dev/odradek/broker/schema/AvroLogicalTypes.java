@@ -1,6 +1,6 @@
 package dev.odradek.broker.schema;
 
-import dev.odradek.broker.console.format.BoundedJson;
+import dev.odradek.broker.format.BoundedJson;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.DateTimeException;

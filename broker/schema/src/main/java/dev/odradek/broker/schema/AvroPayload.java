@@ -1,7 +1,7 @@
 package dev.odradek.broker.schema;
 
-import dev.odradek.broker.console.format.BoundedJson;
-import dev.odradek.broker.console.format.DecodingException;
+import dev.odradek.broker.format.BoundedJson;
+import dev.odradek.broker.format.DecodingException;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package dev.odradek.broker.schema;
 
-import dev.odradek.broker.console.format.BoundedJson;
+import dev.odradek.broker.format.BoundedJson;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.Instant;

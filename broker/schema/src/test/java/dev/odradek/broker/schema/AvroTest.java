@@ -4,9 +4,9 @@ import static dev.odradek.broker.schema.Payloads.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.odradek.broker.console.format.DecodingException;
-import dev.odradek.broker.console.format.PayloadReader;
-import dev.odradek.broker.console.format.SchemaCompiler.Source;
+import dev.odradek.broker.format.DecodingException;
+import dev.odradek.broker.format.PayloadReader;
+import dev.odradek.broker.format.SchemaCompiler.Source;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.stream.Stream;

@@ -1,9 +1,9 @@
 package dev.odradek.broker.schema;
 
 import dev.odradek.base.json.Json;
-import dev.odradek.broker.console.format.BoundedJson;
-import dev.odradek.broker.console.format.DecodingException;
-import dev.odradek.broker.console.format.PayloadReader;
+import dev.odradek.broker.format.BoundedJson;
+import dev.odradek.broker.format.DecodingException;
+import dev.odradek.broker.format.PayloadReader;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Random;

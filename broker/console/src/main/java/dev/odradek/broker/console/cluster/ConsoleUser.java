@@ -1,7 +1,7 @@
 package dev.odradek.broker.console.cluster;
 
 import dev.odradek.base.time.Clock;
-import dev.odradek.broker.console.access.Identity;
+import dev.odradek.broker.access.Identity;
 import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.peer.ChannelNames;

@@ -1,8 +1,8 @@
 package dev.odradek.broker.console.decode;
 
 import dev.odradek.base.logging.BugLog;
-import dev.odradek.broker.console.format.BoundedJson;
-import dev.odradek.broker.console.format.DecodingException;
+import dev.odradek.broker.format.BoundedJson;
+import dev.odradek.broker.format.DecodingException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;

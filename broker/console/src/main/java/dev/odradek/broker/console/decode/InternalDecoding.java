@@ -1,6 +1,6 @@
 package dev.odradek.broker.console.decode;
 
-import dev.odradek.broker.console.format.DecodingException;
+import dev.odradek.broker.format.DecodingException;
 import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.codec.MalformedMessageException;
 import dev.odradek.wire.codec.Message;

@@ -1,6 +1,6 @@
 package dev.odradek.broker.console.decode;
 
-import dev.odradek.broker.console.format.BoundedJson;
+import dev.odradek.broker.format.BoundedJson;
 import dev.odradek.wire.codec.MalformedMessageException;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.codec.MessageReader;

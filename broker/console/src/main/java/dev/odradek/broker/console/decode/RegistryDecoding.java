@@ -1,14 +1,14 @@
 package dev.odradek.broker.console.decode;
 
 import dev.odradek.base.time.Clock;
-import dev.odradek.broker.console.format.DecodingException;
-import dev.odradek.broker.console.format.PayloadReader;
 import dev.odradek.broker.console.registry.Lookup;
 import dev.odradek.broker.console.registry.Lookup.Found;
 import dev.odradek.broker.console.registry.Lookup.Missing;
 import dev.odradek.broker.console.registry.Lookup.Unavailable;
 import dev.odradek.broker.console.registry.SchemaKey;
 import dev.odradek.broker.console.registry.SchemaRegistry;
+import dev.odradek.broker.format.DecodingException;
+import dev.odradek.broker.format.PayloadReader;
 import java.nio.ByteBuffer;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;

@@ -1,9 +1,10 @@
 package dev.odradek.broker.console.registry;
 
-import dev.odradek.broker.console.format.DecodingException;
-import dev.odradek.broker.console.format.PayloadReader;
-import dev.odradek.broker.console.format.SchemaCompiler;
-import dev.odradek.broker.console.format.SchemaCompiler.Source;
+import dev.odradek.broker.format.DecodingException;
+import dev.odradek.broker.format.PayloadReader;
+import dev.odradek.broker.format.SchemaCompiler;
+import dev.odradek.broker.format.SchemaCompiler.Source;
+import dev.odradek.broker.format.SchemaType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

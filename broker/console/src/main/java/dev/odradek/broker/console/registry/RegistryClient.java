@@ -9,7 +9,7 @@ import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.config.setting.Password;
 import dev.odradek.broker.config.table.SchemaRegistrySettings;
-import dev.odradek.broker.console.format.DecodingException;
+import dev.odradek.broker.format.DecodingException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

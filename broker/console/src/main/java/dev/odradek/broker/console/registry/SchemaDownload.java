@@ -2,8 +2,10 @@ package dev.odradek.broker.console.registry;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.odradek.broker.console.format.DecodingException;
-import dev.odradek.broker.console.format.SchemaCompiler.Source;
+import dev.odradek.broker.format.DecodingException;
+import dev.odradek.broker.format.SchemaCompiler.Source;
+import dev.odradek.broker.format.SchemaCompilers;
+import dev.odradek.broker.format.SchemaType;
 import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -8,6 +8,7 @@ import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.console.registry.Lookup.Found;
 import dev.odradek.broker.console.registry.Lookup.Unavailable;
+import dev.odradek.broker.format.SchemaCompilers;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,4 +1,4 @@
-package dev.odradek.broker.console.format;
+package dev.odradek.broker.format;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import java.math.BigDecimal;

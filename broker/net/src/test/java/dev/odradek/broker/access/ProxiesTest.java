@@ -1,11 +1,11 @@
-package dev.odradek.broker.console.access;
+package dev.odradek.broker.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.net.Subnet;
-import dev.odradek.broker.console.TestAccess;
 import dev.odradek.broker.net.http.HttpPages;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,7 +16,10 @@ class ProxiesTest {
             new Proxies(List.of(Subnet.parse("10.1.0.0/16"), Subnet.parse("fd00::1")));
 
     private static HttpPages.Request request(String peer, String header, String value) {
-        return TestAccess.get("/", Map.of(), Map.of(header, value), InetAddress.ofLiteral(peer));
+        var from = new InetSocketAddress(InetAddress.ofLiteral(peer), 50_000);
+        var transport = new HttpPages.Transport(from, null, false);
+        return new HttpPages.Request(
+                false, "/", Map.of(), Map.of(header, value), transport, new byte[0]);
     }
 
     @ParameterizedTest

@@ -1,11 +1,9 @@
-package dev.odradek.broker.console.registry;
+package dev.odradek.broker.format;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.util.JsonRecyclerPools;
-import dev.odradek.broker.console.format.BoundedJson;
-import dev.odradek.broker.console.format.DecodingException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 

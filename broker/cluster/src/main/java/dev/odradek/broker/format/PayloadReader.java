@@ -1,4 +1,4 @@
-package dev.odradek.broker.console.format;
+package dev.odradek.broker.format;
 
 /// Converts data that was written with one schema to JSON. Implementations are thread-safe.
 @FunctionalInterface

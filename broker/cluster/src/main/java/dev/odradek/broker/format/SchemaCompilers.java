@@ -1,10 +1,7 @@
-package dev.odradek.broker.console.registry;
+package dev.odradek.broker.format;
 
 import dev.odradek.base.disk.Disk;
-import dev.odradek.broker.console.format.DecodingException;
-import dev.odradek.broker.console.format.PayloadReader;
-import dev.odradek.broker.console.format.SchemaCompiler;
-import dev.odradek.broker.console.format.SchemaCompiler.Source;
+import dev.odradek.broker.format.SchemaCompiler.Source;
 import dev.odradek.broker.node.ModuleClassLoader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,8 +15,9 @@ import org.slf4j.LoggerFactory;
 /// needs it.
 ///
 /// Thread-safe.
-final class SchemaCompilers {
-    private static final Logger log = LoggerFactory.getLogger(SchemaCompilers.class);
+public final class SchemaCompilers {
+    private static final Logger log =
+            LoggerFactory.getLogger("dev.odradek.broker.console.registry.SchemaCompilers");
 
     /// The system property that names the directory with the module's jar and its `lib` directory.
     /// The start script sets it.
@@ -28,11 +26,11 @@ final class SchemaCompilers {
     private final Disk disk;
     private @Nullable ModuleClassLoader loader;
 
-    SchemaCompilers(Disk disk) {
+    public SchemaCompilers(Disk disk) {
         this.disk = disk;
     }
 
-    SchemaCompiler of(SchemaType type) {
+    public SchemaCompiler of(SchemaType type) {
         return switch (type) {
             case AVRO -> sources -> compile("AvroCompiler", sources);
             case PROTOBUF -> sources -> compile("ProtobufCompiler", sources);

@@ -1,6 +1,6 @@
-package dev.odradek.broker.console.access;
+package dev.odradek.broker.access;
 
-import dev.odradek.broker.console.access.ListenerPolicy.Encryption;
+import dev.odradek.broker.access.ListenerPolicy.Encryption;
 import dev.odradek.broker.net.http.HttpPages.Request;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

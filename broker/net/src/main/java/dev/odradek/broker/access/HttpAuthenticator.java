@@ -1,4 +1,4 @@
-package dev.odradek.broker.console.access;
+package dev.odradek.broker.access;
 
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.text.LogText;

@@ -1,4 +1,4 @@
-package dev.odradek.broker.console.format;
+package dev.odradek.broker.format;
 
 /// Signals a record or a schema that cannot be decoded. The message is shown to the console user.
 ///

@@ -1,7 +1,7 @@
-package dev.odradek.broker.console.registry;
+package dev.odradek.broker.format;
 
 /// The formats of schemas, named as in the registry's field `schemaType`.
-enum SchemaType {
+public enum SchemaType {
     AVRO("Avro"),
     PROTOBUF("Protobuf"),
     JSON("JSON Schema");
@@ -12,7 +12,7 @@ enum SchemaType {
         this.displayName = displayName;
     }
 
-    String displayName() {
+    public String displayName() {
         return displayName;
     }
 }

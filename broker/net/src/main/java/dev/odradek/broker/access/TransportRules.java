@@ -1,4 +1,4 @@
-package dev.odradek.broker.console.access;
+package dev.odradek.broker.access;
 
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.net.http.HttpPages.Request;

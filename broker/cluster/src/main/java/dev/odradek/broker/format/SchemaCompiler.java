@@ -1,4 +1,4 @@
-package dev.odradek.broker.console.format;
+package dev.odradek.broker.format;
 
 import java.util.List;
 

@@ -1,4 +1,4 @@
-package dev.odradek.broker.console.access;
+package dev.odradek.broker.access;
 
 import java.net.InetAddress;
 import java.util.Locale;
