@@ -9,6 +9,7 @@ import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.PartitionId;
+import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.DescribeLogDirsResponse;
 import dev.odradek.wire.message.DescribeLogDirsResponse.DescribeLogDirsPartition;
@@ -29,6 +30,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param logs the replicas that the metadata assigns to the broker, without future logs
 record DescribedBroker(SortedMap<Uuid, DirectoryLoad> directories, List<PolledLog> logs) {
+
+    record PolledLog(
+            TopicPartition name,
+            PartitionId partition,
+            PartitionRegistration registration,
+            long sizeBytes) {}
 
     static DescribedBroker of(
             ClusterImage image, BrokerRegistration broker, DescribeLogDirsResponse response) {
@@ -54,8 +61,8 @@ record DescribedBroker(SortedMap<Uuid, DirectoryLoad> directories, List<PolledLo
                                     directory.usableBytes(),
                                     0,
                                     Disk.UNKNOWN_DEVICE),
-                            logs.get(i).stream().mapToLong(log -> log.sizeBytes).sum()));
-            logs.get(i).forEach(log -> distinct.put(log.partition, log));
+                            logs.get(i).stream().mapToLong(log -> log.sizeBytes()).sum()));
+            logs.get(i).forEach(log -> distinct.put(log.partition(), log));
         }
         return new DescribedBroker(
                 DirectoryLoads.of(directories, !broker.directories().isEmpty()),
@@ -78,7 +85,7 @@ record DescribedBroker(SortedMap<Uuid, DirectoryLoad> directories, List<PolledLo
                     var id = new PartitionId(topic.id(), log.partitionIndex());
                     logs.add(
                             new PolledLog(
-                                    topic.name(),
+                                    new TopicPartition(topic.name(), log.partitionIndex()),
                                     id,
                                     registration,
                                     Math.max(0, log.partitionSize())));
@@ -99,7 +106,7 @@ record DescribedBroker(SortedMap<Uuid, DirectoryLoad> directories, List<PolledLo
         for (List<PolledLog> logs : logsByDirectory) {
             var votes = new TreeMap<Uuid, Integer>();
             for (PolledLog log : logs) {
-                Uuid assigned = log.registration.directory(broker.id());
+                Uuid assigned = log.registration().directory(broker.id());
                 if (assigned != null && unused.contains(assigned)) {
                     votes.merge(assigned, 1, Integer::sum);
                 }

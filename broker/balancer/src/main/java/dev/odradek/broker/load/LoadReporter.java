@@ -6,14 +6,14 @@ import dev.odradek.balance.report.ReplicaTable;
 import dev.odradek.balance.report.ReportSender;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.logging.RateLimitedLog;
+import dev.odradek.broker.client.BrokerClient;
+import dev.odradek.broker.client.DedicatedChannels;
 import dev.odradek.broker.metadata.BrokerLifecycle;
 import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.peer.ChannelNames;
-import dev.odradek.broker.peer.PeerChannel;
 import dev.odradek.broker.peer.VersionCap;
 import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
-import dev.odradek.metadata.Endpoint;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -117,21 +117,20 @@ final class LoadReporter {
                 () -> thread.schedule(POLL_INTERVAL_MS, () -> poll(brokerId, poller));
         ClusterImage image = node.image();
         BrokerRegistration broker = image.broker(brokerId);
-        Endpoint endpoint =
-                broker == null ? null : broker.endpoint(node.interBrokerListener()).orElse(null);
-        if (broker == null || endpoint == null) {
+        if (broker == null) {
             scheduleNext.run();
             return;
         }
-        PeerChannel channel =
-                node.peers().open(ChannelNames.LOAD, endpoint.address(), VersionCap.STABLE);
+        var channels =
+                new DedicatedChannels(address ->
+                        node.peers().open(ChannelNames.LOAD, address, VersionCap.STABLE));
         poller.poll(
                 image,
                 broker,
-                channel,
+                BrokerClient.of(node, channels, LogPoll.TIMEOUT_MS),
                 new ReadEstimate(ownReplicas),
                 sample -> {
-                    channel.close();
+                    channels.close(brokerId);
                     scheduleNext.run();
                     if (poller.equals(pollers.get(brokerId))) {
                         publish(brokerId, sample);

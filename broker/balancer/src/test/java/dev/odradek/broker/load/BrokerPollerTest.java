@@ -11,6 +11,7 @@ import dev.odradek.balance.report.ReplicaRole;
 import dev.odradek.balance.report.ReplicaTable;
 import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.task.TaskQueue;
+import dev.odradek.broker.client.BrokerClient;
 import dev.odradek.broker.fixture.CapturedLog;
 import dev.odradek.broker.peer.PeerChannel;
 import dev.odradek.broker.peer.PeerOutcome;
@@ -171,7 +172,14 @@ class BrokerPollerTest {
     /// The Kafka broker leads the even partitions, which are in its last directory by ID.
     private ClusterImage image() {
         var records = new ArrayList<Message>();
-        records.add(new RegisterBrokerRecord().brokerId(KAFKA).logDirs(DIRECTORIES));
+        var broker = new RegisterBrokerRecord().brokerId(KAFKA).fenced(false).logDirs(DIRECTORIES);
+        broker.endPoints()
+                .add(
+                        new RegisterBrokerRecord.BrokerEndpoint()
+                                .name("PLAINTEXT")
+                                .host("kafka")
+                                .port(9092));
+        records.add(broker);
         records.add(new TopicRecord().name("orders").topicId(ORDERS));
         for (int index = 0; index < partitions; index++) {
             records.add(
@@ -200,7 +208,7 @@ class BrokerPollerTest {
         poller.poll(
                 image,
                 requireNonNull(image.broker(KAFKA)),
-                kafka,
+                new BrokerClient(() -> image, "PLAINTEXT", (_, _) -> kafka, LogPoll.TIMEOUT_MS),
                 new ReadEstimate(ownReplicas),
                 results::add);
         assertThat(results).hasSize(1);

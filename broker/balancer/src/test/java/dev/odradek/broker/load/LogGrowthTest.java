@@ -2,46 +2,42 @@ package dev.odradek.broker.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.broker.load.LogPoll.Offsets;
 import org.junit.jupiter.api.Test;
 
 class LogGrowthTest {
-    private static final long NONE = LogGrowth.NO_OFFSET;
-
-    private final LogGrowth growth = new LogGrowth();
+    private static final LogGrowth FIRST = LogGrowth.first(1_000, new Offsets(0, 10));
 
     @Test
     void usesSizeWhileNothingIsDeleted() {
-        assertThat(growth.update(1_000, 0, 10)).isEqualTo(ReplicaMeter.UNKNOWN);
-        assertThat(growth.update(1_700, 0, 12)).isEqualTo(700);
+        assertThat(FIRST.appendedBytes()).isEqualTo(ReplicaMeter.UNKNOWN);
+        assertThat(FIRST.next(1_700, new Offsets(0, 12)).appendedBytes()).isEqualTo(700);
     }
 
     @Test
     void usesOffsetsWhenRetentionHidesGrowth() {
-        growth.update(1_000, 0, 10);
-
-        assertThat(growth.update(1_000, 5, 15)).isEqualTo(500);
+        assertThat(FIRST.next(1_000, new Offsets(5, 15)).appendedBytes()).isEqualTo(500);
     }
 
     @Test
     void usesRecentRecordSizeWhenCompactionOrTieringShrinksLog() {
-        growth.update(1_000, 0, 1_000_000);
-        growth.update(2_000, 0, 1_000_010);
+        LogGrowth grown =
+                LogGrowth.first(1_000, new Offsets(0, 1_000_000))
+                        .next(2_000, new Offsets(0, 1_000_010));
 
-        assertThat(growth.update(800, 0, 1_000_030)).isEqualTo(2_000);
+        assertThat(grown.next(800, new Offsets(0, 1_000_030)).appendedBytes()).isEqualTo(2_000);
     }
 
     @Test
     void countsNothingForTruncation() {
-        growth.update(1_000, 0, 10);
-
-        assertThat(growth.update(500, 0, 5)).isZero();
+        assertThat(FIRST.next(500, new Offsets(0, 5)).appendedBytes()).isZero();
     }
 
     @Test
     void skipsShrinkingWithoutOffsets() {
-        growth.update(1_000, NONE, NONE);
+        LogGrowth grown = LogGrowth.first(1_000, null).next(1_200, null);
 
-        assertThat(growth.update(1_200, NONE, NONE)).isEqualTo(200);
-        assertThat(growth.update(300, NONE, NONE)).isEqualTo(ReplicaMeter.UNKNOWN);
+        assertThat(grown.appendedBytes()).isEqualTo(200);
+        assertThat(grown.next(300, null).appendedBytes()).isEqualTo(ReplicaMeter.UNKNOWN);
     }
 }

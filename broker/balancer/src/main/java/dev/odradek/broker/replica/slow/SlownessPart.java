@@ -6,18 +6,17 @@ import dev.odradek.base.disk.DiskActivity;
 import dev.odradek.base.disk.DiskProbe;
 import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.WorkerPool;
+import dev.odradek.broker.client.BrokerClient;
 import dev.odradek.broker.metadata.BrokerLifecycle;
 import dev.odradek.broker.metadata.HeartbeatExtension;
 import dev.odradek.broker.node.MembershipPart;
 import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.node.NodePart;
 import dev.odradek.broker.peer.ChannelNames;
-import dev.odradek.broker.peer.PeerChannel.RequestBuilder;
-import dev.odradek.broker.peer.PeerOutcome;
 import dev.odradek.broker.replica.ReplicationPart;
 import dev.odradek.log.node.LogDirectories;
 import dev.odradek.metadata.BrokerRegistration;
-import dev.odradek.metadata.Endpoint;
+import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.PrivateTag;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.FetchRequest;
@@ -26,7 +25,6 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -152,22 +150,16 @@ public final class SlownessPart implements NodePart, HeartbeatExtension {
 
     /// Fetches as a follower, so that no client quota applies.
     private void fetch(int brokerId, LatencyProbes.Completion completion) {
-        Optional<Endpoint> endpoint =
-                Optional.ofNullable(node.image().broker(brokerId))
-                        .flatMap(broker -> broker.endpoint(node.interBrokerListener()));
-        if (endpoint.isEmpty()) {
-            completion.onDone(false);
-            return;
-        }
         var request = new FetchRequest().maxWaitMs(0);
         request.replicaState().replicaId(node.nodeId()).replicaEpoch(lifecycle.brokerEpoch());
-        node.peers()
-                .channel(ChannelNames.LATENCY_PROBE, endpoint.get().address())
+        BrokerClient.of(node, ChannelNames.LATENCY_PROBE, SlownessReport.NO_RESPONSE_MS)
+                .optional()
                 .send(
+                        brokerId,
                         Apis.FETCH,
-                        RequestBuilder.of(request, true),
-                        SlownessReport.NO_RESPONSE_MS,
-                        outcome -> completion.onDone(!(outcome instanceof PeerOutcome.Failed)));
+                        request,
+                        _ -> completion.onDone(true),
+                        e -> completion.onDone(e.error() == ErrorCode.UNSUPPORTED_VERSION));
     }
 
     private void flush(Path directory, LatencyProbes.Completion completion) {

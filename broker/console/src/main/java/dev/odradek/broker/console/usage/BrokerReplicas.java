@@ -1,5 +1,7 @@
 package dev.odradek.broker.console.usage;
 
+import dev.odradek.broker.load.LogGrowth;
+import dev.odradek.broker.load.LogPoll.Offsets;
 import dev.odradek.broker.replica.usage.Rates;
 import dev.odradek.broker.replica.usage.TrafficHistory;
 import dev.odradek.broker.replica.usage.TrafficHistory.Sample;
@@ -8,6 +10,7 @@ import dev.odradek.metadata.TopicImage;
 import dev.odradek.wire.TopicPartition;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -22,14 +25,14 @@ final class BrokerReplicas {
     private final UsageReport.@Nullable Topics reported;
     private final Function<String, @Nullable TopicImage> topics;
     private final long atMs;
-    private volatile boolean areOffsetsDenied;
+    private boolean areOffsetsDenied;
     private TrafficHistory estimate = TrafficHistory.EMPTY;
 
     /// A partition that the broker leads.
     ///
     /// @param end the high watermark
     /// @param growth the rates since the previous query, or null if there was none
-    record Led(long start, long end, @Nullable Rates growth) {}
+    record Led(long start, long end, LogGrowth log, @Nullable Rates growth) {}
 
     /// @param reported null if the broker does not report the traffic of its topics
     /// @param topics finds the topics that existed when the query began, because responses have no
@@ -54,8 +57,10 @@ final class BrokerReplicas {
         directorySizes.merge(directory, sizeBytes, Long::sum);
     }
 
-    void addLeader(TopicPartition partition, long start, long end) {
-        led.put(partition, new Led(start, end, null));
+    /// Marks a replica that was added as the leader.
+    void addLeader(TopicPartition partition, Offsets offsets) {
+        var log = LogGrowth.first(Objects.requireNonNull(size(partition)), offsets);
+        led.put(partition, new Led(offsets.start(), offsets.end(), log, null));
     }
 
     /// Records that the broker denied the query for the offsets of a topic.
@@ -73,8 +78,7 @@ final class BrokerReplicas {
         return queried != null && !queried.id().equals(topic.id());
     }
 
-    /// Completes this object with the growth of the logs that the broker led in both queries. A log
-    /// that retention or compaction has shrunk counts as having received no bytes.
+    /// Completes this object with the growth of the logs that the broker led in both queries.
     BrokerReplicas since(@Nullable BrokerReplicas previous) {
         if (previous == null) {
             estimate = estimate.with(new Sample(atMs, 0, 0, 0, 0));
@@ -87,16 +91,15 @@ final class BrokerReplicas {
         for (var each : led.entrySet()) {
             Led now = each.getValue();
             Led before = previous.led.get(each.getKey());
-            Long size = size(each.getKey());
-            Long sizeBefore = previous.size(each.getKey());
-            if (before != null && size != null && sizeBefore != null) {
+            if (before != null) {
+                LogGrowth log = before.log().next(now.log().sizeBytes(), now.log().offsets());
                 long records = Math.max(0, now.end() - before.end());
-                long bytes = Math.max(0, size - sizeBefore);
+                long bytes = log.appendedBytes();
                 Rates growth =
                         records == 0 && bytes == 0
                                 ? Rates.ZERO
                                 : new Rates(bytes / seconds, 0, records / seconds, 0);
-                each.setValue(new Led(now.start(), now.end(), growth));
+                each.setValue(new Led(now.start(), now.end(), log, growth));
                 bytesIn += bytes;
                 recordsIn += records;
             }

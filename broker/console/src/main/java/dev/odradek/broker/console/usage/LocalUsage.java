@@ -1,6 +1,7 @@
 package dev.odradek.broker.console.usage;
 
 import dev.odradek.broker.console.cluster.ConsoleNode;
+import dev.odradek.broker.load.LogPoll.Offsets;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.replica.usage.UsageReport;
 import dev.odradek.broker.replica.usage.UsageTag.Scope;
@@ -55,7 +56,8 @@ record LocalUsage(ConsoleNode node, Executor workers) {
                 Partition partition = node.partitions().get(log.topicPartition());
                 if (partition != null && partition.isLeader()) {
                     replicas.addLeader(
-                            log.topicPartition(), log.logStartOffset(), log.highWatermark());
+                            log.topicPartition(),
+                            new Offsets(log.logStartOffset(), log.highWatermark()));
                 }
             }
             directory

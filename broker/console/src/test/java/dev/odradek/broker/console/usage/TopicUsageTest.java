@@ -2,6 +2,7 @@ package dev.odradek.broker.console.usage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.broker.load.LogPoll.Offsets;
 import dev.odradek.broker.replica.usage.Rates;
 import dev.odradek.broker.replica.usage.UsageReport;
 import dev.odradek.broker.replica.usage.UsageReport.Remote;
@@ -50,7 +51,7 @@ class TopicUsageTest {
         var replicas = new BrokerReplicas(reported, _ -> ORDERS, 0);
         replicas.addReplica("/data", FIRST, 100);
         replicas.addReplica("/data", SECOND, 200);
-        replicas.addLeader(FIRST, 5, 12);
+        replicas.addLeader(FIRST, new Offsets(5, 12));
         return replicas.since(null);
     }
 
@@ -58,7 +59,7 @@ class TopicUsageTest {
         var replicas = new BrokerReplicas(null, _ -> ORDERS, atMs);
         replicas.addReplica("/data", FIRST, 100);
         replicas.addReplica("/data", SECOND, sizeBytes);
-        replicas.addLeader(SECOND, 0, end);
+        replicas.addLeader(SECOND, new Offsets(0, end));
         return replicas;
     }
 
@@ -91,6 +92,15 @@ class TopicUsageTest {
 
         assertThat(usage.of(recreated)).isEqualTo(new Usage(null, null, null, null, true, false));
         assertThat(usage.withoutPredecessorOf(recreated).size(ODRADEK, FIRST)).isNull();
+    }
+
+    @Test
+    void estimatesTrafficOfCompactedLogFromItsOffsets() {
+        BrokerReplicas grown = kafka(2000, 200, 30).since(kafka(0, 120, 22).since(null));
+
+        BrokerReplicas compacted = kafka(4000, 50, 38).since(grown);
+
+        assertThat(compacted.estimate().current()).isEqualTo(new Rates(40, 0, 4, 0));
     }
 
     @Test
