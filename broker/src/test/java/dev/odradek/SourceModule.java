@@ -37,6 +37,11 @@ record SourceModule(Path folder) {
                         + "[not(type='test-jar' or scope='test')]/artifactId");
     }
 
+    /// Returns the folders of the modules that this POM always builds.
+    List<String> modules() throws Exception {
+        return select("/project/modules/module");
+    }
+
     private List<String> select(String xpath) throws Exception {
         var pom =
                 DocumentBuilderFactory.newInstance()

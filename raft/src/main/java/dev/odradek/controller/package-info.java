@@ -12,7 +12,8 @@
 ///         spi                          settings, policies and the quorum, supplied by the node
 /// ```
 ///
-/// A package depends only on the packages below it and on those that its arrow points to.
+/// A package depends only on the packages below it and on those that its arrow points to. The
+/// [Balancer] is implemented in the module `broker/balancer`.
 ///
 /// The records are those that Apache Kafka 4.3.1 writes at the finalized `metadata.version`, so
 /// either implementation can take over the other's log.

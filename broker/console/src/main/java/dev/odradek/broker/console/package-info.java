@@ -1,15 +1,14 @@
 /// The endpoints of a node's HTTP port: metrics, health checks and the web console. Start with
 /// `ConsolePart`, which assembles them. `Console` routes requests by path, `ConsolePages` serves
 /// the console's files and handles logins, and `ConsoleOperations` lists the operations of the
-/// console API. The HTTP listener itself is in `broker.net.http`.
+/// console API. The HTTP listener itself is in `broker.net.http`, and its access rules are in
+/// `broker.access`.
 ///
 /// | sub-package | content |
 /// | --- | --- |
-/// | `access` | which hosts, proxies and users may use the port |
 /// | `api` | the operations of the console API, in one class per resource |
 /// | `cluster` | the view of the cluster that a user is authorized to see |
 /// | `decode` | keys and values as JSON |
-/// | `format` | the types that the readers of binary formats implement and use |
 /// | `json` | request input, response objects, paging and errors |
 /// | `records` | reading, searching and producing records |
 /// | `registry` | the client of the schema registry, and its cache |

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 
 /// Access rules and requests for tests without a node.
-public final class TestAccess {
+final class TestAccess {
     private TestAccess() {}
 
     /// Returns access rules for one plaintext listener without passwords, and no authorizer.
@@ -56,7 +56,7 @@ public final class TestAccess {
         return new HttpPages.Transport(new InetSocketAddress(peer, 50_000), null, false);
     }
 
-    public static HttpPages.Request get(
+    static HttpPages.Request get(
             String path,
             Map<String, List<String>> query,
             Map<String, String> headers,
