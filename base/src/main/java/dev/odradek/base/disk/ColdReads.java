@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -84,12 +85,6 @@ public final class ColdReads implements AutoCloseable {
                 clock);
     }
 
-    /// Returns the log directory that contains a partition directory.
-    public static Path logDirectory(Path partition) {
-        Path parent = partition.getParent();
-        return parent == null ? partition : parent;
-    }
-
     /// Notified when a byte range has been loaded into the page cache, or the load has failed.
     public interface LoadCallback {
         /// Called on a worker thread, or on the caller's thread if the pool has shut down.
@@ -108,20 +103,19 @@ public final class ColdReads implements AutoCloseable {
         return busyLanes.get() == 0;
     }
 
-    /// Whether the log directory of a partition has reads in flight, and none has completed for
+    /// Whether a log directory has reads in flight, and none has completed for
     /// [DiskThresholds#NO_PROGRESS_MS].
-    public boolean isStalled(Path partition) {
-        Lane lane = isIdle() ? null : lanes.get(logDirectory(partition));
+    public boolean isStalled(Path directory) {
+        Lane lane = isIdle() ? null : lanes.get(directory);
         return lane != null && lane.isStalled();
     }
 
-    /// Runs `task` on a thread that may block on the disk.
+    /// Runs `task` on a thread that may block on a log directory.
     ///
-    /// @param partition a partition directory inside a log directory
     /// @return false if the pool has shut down because the node is stopping
-    public boolean execute(Path partition, Runnable task) {
+    public boolean execute(Path directory, Runnable task) {
         waits.increment();
-        return lane(partition).add(task);
+        return lane(directory).add(task);
     }
 
     /// Loads a range into the page cache, then notifies `loaded`.
@@ -131,7 +125,7 @@ public final class ColdReads implements AutoCloseable {
     public void load(FileLease lease, long position, long sizeBytes, LoadCallback loaded) {
         boolean accepted =
                 execute(
-                        partition(lease.file()),
+                        logDirectory(lease.file()),
                         () -> {
                             IOException failure = null;
                             try {
@@ -167,7 +161,7 @@ public final class ColdReads implements AutoCloseable {
             // Read-ahead is optional. The actual read reports the error.
             return;
         }
-        lane(partition(file)).addReadAhead(lease, position);
+        lane(logDirectory(file)).addReadAhead(lease, position);
     }
 
     /// Shuts down the pool and lets the reads in progress complete.
@@ -177,15 +171,18 @@ public final class ColdReads implements AutoCloseable {
         pool.close();
     }
 
-    private Lane lane(Path partition) {
-        Path directory = logDirectory(partition);
+    private Lane lane(Path directory) {
         Lane known = lanes.get(directory);
         return known != null ? known : lanes.computeIfAbsent(directory, _ -> new Lane());
     }
 
-    private static Path partition(DiskFile file) {
-        Path parent = file.path().getParent();
-        return parent == null ? file.path() : parent;
+    /// Returns the log directory of a file in a partition directory.
+    private static Path logDirectory(DiskFile file) {
+        return parent(parent(file.path()));
+    }
+
+    private static Path parent(Path path) {
+        return Objects.requireNonNullElse(path.getParent(), path);
     }
 
     private boolean submit(Runnable task) {

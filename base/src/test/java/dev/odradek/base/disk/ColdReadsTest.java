@@ -14,8 +14,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ColdReadsTest {
-    private static final Path PARTITION = Path.of("/data/orders-0");
-    private static final Path OTHER_PARTITION = Path.of("/data2/orders-1");
+    private static final Path DIRECTORY = Path.of("/data");
+    private static final Path OTHER_DIRECTORY = Path.of("/data2");
 
     /// A pool whose tasks the test runs manually.
     private static final class ManualPool implements WorkerPool {
@@ -48,7 +48,7 @@ class ColdReadsTest {
 
         @Override
         public Path path() {
-            return PARTITION.resolve("0.log");
+            return DIRECTORY.resolve("orders-0/0.log");
         }
 
         @Override
@@ -120,10 +120,10 @@ class ColdReadsTest {
     @Test
     void limitsWorkersPerDirectory() {
         for (int i = 0; i < 100; i++) {
-            assertThat(coldReads.execute(PARTITION, () -> done.add("here"))).isTrue();
+            assertThat(coldReads.execute(DIRECTORY, () -> done.add("here"))).isTrue();
         }
         int workersPerDirectory = pool.started.size();
-        assertThat(coldReads.execute(OTHER_PARTITION, () -> done.add("elsewhere"))).isTrue();
+        assertThat(coldReads.execute(OTHER_DIRECTORY, () -> done.add("elsewhere"))).isTrue();
 
         assertThat(workersPerDirectory).isEqualTo(8);
         assertThat(pool.started).hasSize(workersPerDirectory + 1);
@@ -136,17 +136,17 @@ class ColdReadsTest {
 
     @Test
     void reportsStallWhileNoReadCompletes() {
-        coldReads.execute(PARTITION, () -> {});
-        assertThat(coldReads.isStalled(PARTITION)).isFalse();
+        coldReads.execute(DIRECTORY, () -> {});
+        assertThat(coldReads.isStalled(DIRECTORY)).isFalse();
 
         nowMs += DiskThresholds.NO_PROGRESS_MS + 1;
-        coldReads.execute(PARTITION, () -> {});
-        assertThat(coldReads.isStalled(PARTITION)).isTrue();
-        assertThat(coldReads.isStalled(OTHER_PARTITION)).isFalse();
+        coldReads.execute(DIRECTORY, () -> {});
+        assertThat(coldReads.isStalled(DIRECTORY)).isTrue();
+        assertThat(coldReads.isStalled(OTHER_DIRECTORY)).isFalse();
 
         runAll();
         nowMs += DiskThresholds.NO_PROGRESS_MS + 1;
-        assertThat(coldReads.isStalled(PARTITION)).isFalse();
+        assertThat(coldReads.isStalled(DIRECTORY)).isFalse();
         assertThat(coldReads.isIdle()).isTrue();
     }
 
@@ -184,7 +184,7 @@ class ColdReadsTest {
     void failsRequestsAfterClose() {
         coldReads.close();
 
-        assertThat(coldReads.execute(PARTITION, () -> done.add("never"))).isFalse();
+        assertThat(coldReads.execute(DIRECTORY, () -> done.add("never"))).isFalse();
         coldReads.load(lease, 0, 1, failure -> done.add(String.valueOf(failure)));
         coldReads.prefetch(lease, 0);
 
@@ -205,12 +205,12 @@ class ColdReadsTest {
     void failedTaskDoesNotBlockLaterTasks() {
         for (int i = 0; i < 10; i++) {
             coldReads.execute(
-                    PARTITION,
+                    DIRECTORY,
                     () -> {
                         throw new IllegalStateException("a bug");
                     });
         }
-        coldReads.execute(PARTITION, () -> done.add("after"));
+        coldReads.execute(DIRECTORY, () -> done.add("after"));
 
         for (int i = 0; i < 20 && !pool.started.isEmpty(); i++) {
             try {

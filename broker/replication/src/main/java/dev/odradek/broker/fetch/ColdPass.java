@@ -54,7 +54,7 @@ final class ColdPass {
 
     /// The log directory that the pass is waiting for.
     Path logDirectory() {
-        return ColdReads.logDirectory(directory);
+        return directory;
     }
 
     /// Returns the pass to the caller. The result of the read in flight will be discarded.
@@ -90,13 +90,12 @@ final class ColdPass {
     /// @return whether the pass is incomplete and must be queued again, for the workers of
     ///   `directory`
     private boolean continueReading() {
-        Path own = logDirectory();
+        Path own = directory;
         int waitingReads = 0;
         for (Step step = next(); step != null; step = next()) {
             Step current = step;
             Path wanted = reads.directory(current);
-            boolean mayWait =
-                    ColdReads.logDirectory(wanted).equals(own) && waitingReads++ < READS_PER_TURN;
+            boolean mayWait = wanted.equals(own) && waitingReads++ < READS_PER_TURN;
             if (mayWait) {
                 add(reads.read(current, true));
             } else if (!ResidentReads.attempt(() -> add(reads.read(current, false)))) {
@@ -110,9 +109,9 @@ final class ColdPass {
         return isTakenBack || reads.isComplete() ? null : reads.next();
     }
 
-    private synchronized boolean moveTo(Path partitionDirectory) {
+    private synchronized boolean moveTo(Path wanted) {
         if (!isTakenBack) {
-            directory = partitionDirectory;
+            directory = wanted;
         }
         return !isTakenBack;
     }

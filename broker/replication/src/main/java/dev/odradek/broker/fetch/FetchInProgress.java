@@ -12,6 +12,7 @@ import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionListener;
 import dev.odradek.broker.partition.RemoteRead;
 import dev.odradek.log.LogOffsets;
+import dev.odradek.log.PartitionLog;
 import dev.odradek.log.ReadBound;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.FetchResponse;
@@ -140,10 +141,9 @@ final class FetchInProgress implements PartitionListener {
         read(new PartitionReads(wanted, omitsPartitions, params, reader, this::isSlow));
     }
 
-    private boolean isSlow(Path partition) {
+    private boolean isSlow(PartitionLog log) {
         return !coldReads.isIdle()
-                && (overdue.contains(ColdReads.logDirectory(partition))
-                        || coldReads.isStalled(partition));
+                && (overdue.contains(log.io().path()) || coldReads.isStalled(log.io().path()));
     }
 
     private void read(PartitionReads reads) {

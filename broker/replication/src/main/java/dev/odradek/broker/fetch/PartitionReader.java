@@ -18,6 +18,7 @@ import dev.odradek.log.LogFailureException;
 import dev.odradek.log.LogOffsets;
 import dev.odradek.log.LogRead;
 import dev.odradek.log.LogSlice;
+import dev.odradek.log.PartitionLog;
 import dev.odradek.log.ReadBound;
 import dev.odradek.log.ReleasableRecords;
 import dev.odradek.log.epoch.EpochEndOffset;
@@ -42,7 +43,7 @@ final class PartitionReader {
     private static final BugLog bugs = new BugLog(log);
     private static final RateLimitedLog failures = RateLimitedLog.forFailures(log);
 
-    private static final Path NO_DIRECTORY = Path.of("");
+    static final Path NO_DIRECTORY = Path.of("");
 
     private final PartitionLookup lookup;
     private final ReplicaSelector selector;
@@ -55,11 +56,11 @@ final class PartitionReader {
         this.throttle = throttle;
     }
 
-    /// Returns the directory that a read of the partition would block on.
+    /// Returns the log directory that a read of the partition would block on.
     Path directory(SessionPartition requested, boolean byTopicId) {
         FetchKey key = requested.key();
         return switch (lookup.find(key.topicId(), key.topic(), key.partition(), byTopicId)) {
-            case PartitionLookup.Found(Partition partition) -> partition.log().directory();
+            case PartitionLookup.Found(Partition partition) -> partition.log().io().path();
             case PartitionLookup.NotHosted _ -> NO_DIRECTORY;
         };
     }
@@ -73,7 +74,7 @@ final class PartitionReader {
             FetchParams params,
             int bytesMax,
             boolean atLeastOneBatch,
-            Predicate<Path> isSkipped) {
+            Predicate<PartitionLog> isSkipped) {
         FetchKey key = requested.key();
         ErrorCode authorizationError =
                 params.authorization().authorizationError(key, params.fetcher().isFollower());
@@ -113,7 +114,7 @@ final class PartitionReader {
             FetchParams params,
             int bytesMax,
             boolean atLeastOneBatch,
-            Predicate<Path> isSkipped) {
+            Predicate<PartitionLog> isSkipped) {
         while (true) {
             int epoch = partition.leadership().epoch();
             PartitionRead read =
@@ -131,7 +132,7 @@ final class PartitionReader {
             FetchParams params,
             int bytesMax,
             boolean atLeastOneBatch,
-            Predicate<Path> isSkipped) {
+            Predicate<PartitionLog> isSkipped) {
         FetchPosition position = requested.position();
         if (position.bytesMax() < 0) {
             return failed(requested, ErrorCode.INVALID_REQUEST);
@@ -186,7 +187,7 @@ final class PartitionReader {
                     params,
                     bytesMax,
                     atLeastOneBatch,
-                    isSkipped.test(partition.log().directory()));
+                    isSkipped.test(partition.log()));
         } catch (LogFailureException e) {
             // Clients retry a damaged offset without end.
             failures.error(
@@ -223,7 +224,7 @@ final class PartitionReader {
             FetchParams params,
             int bytesMax,
             boolean atLeastOneBatch,
-            Predicate<Path> isSkipped) {
+            Predicate<PartitionLog> isSkipped) {
         paced.onLeaderAt(partition.log().sizeBytes(), 1);
         int waitMs = throttle.pace().waitMs();
         if (waitMs > 0) {
@@ -240,7 +241,7 @@ final class PartitionReader {
                         params,
                         limit,
                         atLeastOneBatch || limit < room,
-                        isSkipped.test(partition.log().directory()));
+                        isSkipped.test(partition.log()));
         if (!read.hasRecords()) {
             return read;
         }

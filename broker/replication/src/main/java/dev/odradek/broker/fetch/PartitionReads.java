@@ -3,10 +3,10 @@ package dev.odradek.broker.fetch;
 import dev.odradek.broker.dispatch.FetchKey;
 import dev.odradek.broker.fetch.FetchContext.PartitionRead;
 import dev.odradek.log.LogSlice;
+import dev.odradek.log.PartitionLog;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Predicate;
 
 /// One pass over the partitions of a fetch, which reads each partition in order. If a read would
@@ -16,7 +16,7 @@ final class PartitionReads implements Runnable {
     private final List<SessionPartition> requested;
     private final FetchParams params;
     private final PartitionReader reader;
-    private final Predicate<Path> isSlow;
+    private final Predicate<PartitionLog> isSlow;
     private final boolean omitsPartitions;
     private final boolean isDenied;
     private final List<PartitionRead> reads;
@@ -38,14 +38,13 @@ final class PartitionReads implements Runnable {
     record Step(SessionPartition partition, int bytesMax, boolean atLeastOneBatch) {}
 
     /// @param omitsPartitions whether the fetch has unchanged partitions that are not in the list
-    /// @param isSlow whether the log directory that contains a partition directory is slow;
-    ///   thread-safe
+    /// @param isSlow whether the directory of a log is slow; thread-safe
     PartitionReads(
             List<SessionPartition> requested,
             boolean omitsPartitions,
             FetchParams params,
             PartitionReader reader,
-            Predicate<Path> isSlow) {
+            Predicate<PartitionLog> isSlow) {
         this.requested = requested;
         this.omitsPartitions = omitsPartitions;
         this.params = params;
@@ -64,7 +63,7 @@ final class PartitionReads implements Runnable {
     ///   blocking authorizer call; earlier results are kept
     @Override
     public void run() {
-        Predicate<Path> isSkipped = this::isSkipped;
+        Predicate<PartitionLog> isSkipped = this::isSkipped;
         while (!isComplete()) {
             add(
                     reader.read(
@@ -98,7 +97,7 @@ final class PartitionReads implements Runnable {
         return new Step(requested.get(reads.size()), remainingBytes(), needsBatch());
     }
 
-    /// The directory of the step's partition. Thread-safe.
+    /// The log directory of the step's partition. Thread-safe.
     Path directory(Step step) {
         return reader.directory(step.partition(), params.byTopicId());
     }
@@ -112,7 +111,7 @@ final class PartitionReads implements Runnable {
                 params,
                 step.bytesMax(),
                 step.atLeastOneBatch(),
-                directory -> !mayWait && isSkipped(directory));
+                log -> !mayWait && isSkipped(log));
     }
 
     /// Adds the result of the next read.
@@ -135,8 +134,8 @@ final class PartitionReads implements Runnable {
         if (!omitsPartitions && spread == Spread.UNKNOWN) {
             boolean isSpread =
                     requested.stream()
-                            .map(each -> reader.directory(each, params.byTopicId()).getParent())
-                            .filter(Objects::nonNull)
+                            .map(each -> reader.directory(each, params.byTopicId()))
+                            .filter(each -> !each.equals(PartitionReader.NO_DIRECTORY))
                             .distinct()
                             .skip(1)
                             .findAny()
@@ -146,8 +145,8 @@ final class PartitionReads implements Runnable {
         return omitsPartitions || spread == Spread.SEVERAL_DIRECTORIES;
     }
 
-    private boolean isSkipped(Path directory) {
-        return isSlow.test(directory) && mayDelayOthers();
+    private boolean isSkipped(PartitionLog log) {
+        return isSlow.test(log) && mayDelayOthers();
     }
 
     /// Returns the partitions that have not been read yet.

@@ -116,7 +116,7 @@ class StalledDirectoryFetchTest {
                         clock,
                         new FetchService.Limits(1_000_000, 300_000));
         disk.forbidWaits(loop::isOwner);
-        coldReads.execute(partitions.getFirst().log().directory(), () -> {});
+        coldReads.execute(logDirectory(0), () -> {});
     }
 
     @Test
@@ -177,7 +177,7 @@ class StalledDirectoryFetchTest {
     }
 
     private Path logDirectory(int partition) {
-        return ColdReads.logDirectory(partitions.get(partition).log().directory());
+        return partitions.get(partition).log().io().path();
     }
 
     private void fetch(List<Integer> indexes) {

@@ -193,7 +193,7 @@ final class ShareFetchInProgress implements ShareReader {
     ///   thread
     private boolean handOffToWorker(Path directory) {
         readingOnWorker = true;
-        if (coldReads.execute(directory, () -> readOnWorker(ColdReads.logDirectory(directory)))) {
+        if (coldReads.execute(directory, () -> readOnWorker(directory))) {
             return true;
         }
         // The node is shutting down.
@@ -203,12 +203,12 @@ final class ShareFetchInProgress implements ShareReader {
     }
 
     /// Runs on a worker thread, which blocks only on its own log directory.
-    private void readOnWorker(Path logDirectory) {
+    private void readOnWorker(Path directory) {
         // After an unexpected exception, the fetch completes with the records read so far.
         Runnable continuation = this::onRead;
         try {
             if (!completed) {
-                readRemaining(each -> logDirectory(each).equals(logDirectory));
+                readRemaining(each -> directory(each).equals(directory));
             }
             continuation = this::afterWorker;
         } finally {
@@ -237,16 +237,12 @@ final class ShareFetchInProgress implements ShareReader {
     }
 
     private boolean isInOneDirectory() {
-        return reads.stream().map(ShareFetchInProgress::logDirectory).distinct().count() == 1;
+        return reads.stream().map(ShareFetchInProgress::directory).distinct().count() == 1;
     }
 
     private static Path directory(SharePartitionRead read) {
         Partition partition = read.partition();
-        return partition == null ? NO_DIRECTORY : partition.log().directory();
-    }
-
-    private static Path logDirectory(SharePartitionRead read) {
-        return ColdReads.logDirectory(directory(read));
+        return partition == null ? NO_DIRECTORY : partition.log().io().path();
     }
 
     private void onRead() {

@@ -1,7 +1,6 @@
 package dev.odradek.broker.metrics.lag;
 
 import dev.odradek.base.check.OwnedBy;
-import dev.odradek.base.disk.ColdReads;
 import dev.odradek.broker.client.BrokerClient;
 import dev.odradek.broker.config.TopicConfig;
 import dev.odradek.broker.config.table.LogSettings;
@@ -64,9 +63,7 @@ final class ClusterSources implements LagSources {
                 state.leaderEpoch(),
                 isCompacted(overrides),
                 TopicConfig.overrideOrDefault(overrides, TopicSettings.REMOTE_STORAGE_ENABLE),
-                local != null && isCurrent
-                        ? ColdReads.logDirectory(local.log().directory())
-                        : null);
+                local != null && isCurrent ? local.log().io().path() : null);
     }
 
     /// Avoids building a whole [TopicConfig] for each partition.
