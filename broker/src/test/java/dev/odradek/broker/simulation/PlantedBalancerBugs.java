@@ -234,7 +234,7 @@ final class PlantedBalancerBugs {
                                     dropCall(
                                             "broker.replica.local.ReplacedLogs",
                                             "decide",
-                                            "deleteStray"))
+                                            "delete"))
                             .foundBy(ImpairmentWorkload.REPLACED_LOGS_DELETED, 2, LONG),
                     bug(HARM, "STRAY_DELETED_UNCONFIRMED")
                             .describedAs(

@@ -1,9 +1,7 @@
 package dev.odradek.log.node;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.odradek.base.disk.DiskActivity;
 import dev.odradek.base.disk.HandleCache;
-import dev.odradek.base.disk.ShutdownSteps;
 import dev.odradek.base.disk.Stall;
 import dev.odradek.base.measure.Timer;
 import dev.odradek.base.task.Tasks;
@@ -28,7 +26,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,7 +34,7 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -54,8 +51,6 @@ import org.slf4j.LoggerFactory;
 public final class LogDirectories {
     private static final Logger log = LoggerFactory.getLogger(LogDirectories.class);
 
-    private final LogEnvironment environment;
-    private final Tasks tasks;
     private final LogTimers timers;
     private final LogDirectorySettings settings;
     private final List<LogDirectory> directories;
@@ -63,8 +58,7 @@ public final class LogDirectories {
     private final Map<Path, WriteBack> writeBacks = new LinkedHashMap<>();
     private final Map<TopicPartition, PartitionLog> logs;
     private final PartitionRenames renames;
-    // The directory to which this process last renamed a stray log of each partition.
-    private final Map<TopicPartition, Path> strays = new ConcurrentHashMap<>();
+    private final StrayLogs strays;
     private final FutureLogs futures;
     private final LogMoves moves;
     private final CleanerOffsets cleanerOffsets;
@@ -74,15 +68,16 @@ public final class LogDirectories {
     private final DirectoryPlacement placement;
     private final PartitionLocks locks = new PartitionLocks();
     private final LogChanges changes;
+    private final LogShutdown shutdown;
+    private final AtomicBoolean closed = new AtomicBoolean();
 
     // The offline directories, in the order in which they went offline.
     @GuardedBy("this")
     private final List<OfflineDirectory> offline = new ArrayList<>();
 
     private volatile @Nullable DirectoryListener listener;
-    private volatile boolean closed;
 
-    private LogDirectories(
+    LogDirectories(
             LogEnvironment environment,
             Tasks tasks,
             LogTimers timers,
@@ -90,8 +85,6 @@ public final class LogDirectories {
             List<LogDirectory> directories,
             Map<Path, String> unusable,
             LogLoading loading) {
-        this.environment = environment;
-        this.tasks = tasks;
         this.timers = timers;
         this.settings = settings;
         this.directories = directories;
@@ -100,6 +93,7 @@ public final class LogDirectories {
         this.loading = loading;
         this.logs = new ConcurrentHashMap<>(loading.logs());
         this.renames = new PartitionRenames(environment, directories);
+        this.strays = new StrayLogs(environment.disk(), renames);
         this.futures = new FutureLogs(environment, loading, renames, logs);
         this.cleanerOffsets = new CleanerOffsets(directories, logs::get, futures::get);
         this.checkpoints = new LogCheckpoints(placement, this::allIn, cleanerOffsets);
@@ -124,8 +118,13 @@ public final class LogDirectories {
         unusable.forEach(
                 (path, reason) -> offline.add(new OfflineDirectory(path, null, reason, Set.of())));
         this.changes = new LogChanges(environment, tasks, this, placement);
+        this.shutdown =
+                new LogShutdown(this, directories, environment.disk(), tasks, timers, settings);
         for (LogDirectory directory : directories) {
-            WriteBack writeBack = newWriteBack(directory);
+            Runnable checkpoint = () -> checkpoints.writeRecoveryPoints(directory);
+            var writeBack =
+                    new WriteBack(
+                            environment, tasks, directory, settings.flushWindow(), checkpoint);
             writeBacks.put(directory.path(), writeBack);
             directory.io().setFlusher(writeBack);
             directory.health().onFailure(reason -> onFailure(directory, reason));
@@ -133,17 +132,6 @@ public final class LogDirectories {
             directory.onTruncation(
                     (partition, offset) -> cleanerOffsets.truncated(directory, partition, offset));
         }
-    }
-
-    private WriteBack newWriteBack(LogDirectory directory) {
-        return new WriteBack(
-                environment.clock(),
-                environment.disk(),
-                tasks,
-                directory,
-                settings.flushWindow(),
-                environment.flushes(),
-                () -> checkpoints.writeRecoveryPoints(directory));
     }
 
     /// Returns an upper bound, in ms, on the age of the oldest record that is waiting for a
@@ -162,14 +150,7 @@ public final class LogDirectories {
         return Objects.requireNonNull(writeBacks.get(directory));
     }
 
-    /// Locks the directories and loads every log in them. Returns when all logs are ready. Nothing
-    /// is deleted before [#startMaintenance].
-    ///
-    /// @param random the source of jitter and unique names; may be used by several threads
-    /// @param topicConfigs returns the config with which the logs of a topic are loaded; may be
-    ///   called later, on any thread
-    /// @throws LogDirectoryException if no directory is usable, or one belongs to another node; no
-    ///   directory stays locked
+    /// Loads the logs as [LogStartup] does, and makes them writable.
     public static LogDirectories open(
             Clock clock,
             Tasks tasks,
@@ -178,129 +159,17 @@ public final class LogDirectories {
             LogDirectorySettings settings,
             Function<String, LogConfig> topicConfigs) {
         LogDirectories directories =
-                load(
-                        clock,
-                        tasks,
-                        handles,
-                        random,
-                        settings,
-                        topicConfigs,
-                        Map.of(),
-                        Set.of(),
-                        new Timer(clock));
+                new LogStartup(
+                                clock,
+                                tasks,
+                                handles,
+                                random,
+                                settings,
+                                topicConfigs,
+                                new Timer(clock))
+                        .load(Map.of(), Set.of());
         directories.markInUse();
         return directories;
-    }
-
-    /// Like [#open], but the logs are read-only until [#markInUse]. Until then the clean-shutdown
-    /// markers stay in place, however the process exits.
-    ///
-    /// @param knownUnusable the directories already known to be unusable, with the reason; they
-    ///   start offline, like those that fail to open
-    /// @param locked the directories that the caller has already locked and will unlock
-    /// @param flushes records flush latency
-    public static LogDirectories load(
-            Clock clock,
-            Tasks tasks,
-            HandleCache handles,
-            RandomGenerator random,
-            LogDirectorySettings settings,
-            Function<String, LogConfig> topicConfigs,
-            Map<Path, String> knownUnusable,
-            Set<Path> locked,
-            Timer flushes) {
-        var timers = new LogTimers(tasks);
-        var environment =
-                new LogEnvironment(
-                        clock,
-                        handles,
-                        timers,
-                        random,
-                        settings.producers(),
-                        flushes,
-                        topic -> topicConfigs.apply(topic).tiering().enabled());
-        var held = new ArrayList<LogDirectory>();
-        boolean opened = false;
-        try {
-            Map<Path, String> unusable =
-                    openDirectories(
-                            environment, tasks, timers, settings, knownUnusable, locked, held);
-            held.forEach(each -> handles.closeWith(each.path(), each.io()::run));
-            var loading = new LogLoading(environment, settings, topicConfigs);
-            loading.load(tasks, held);
-            var directories =
-                    new LogDirectories(
-                            environment, tasks, timers, settings, held, unusable, loading);
-            // Recovery may have truncated logs. Rewrite the checkpoints now, so that new records at
-            // the truncated offsets do not count as flushed or replicated.
-            directories.checkpoints.writeRecoveryPoints();
-            directories.checkpoints.writeHighWatermarks();
-            // A flush writes a log's rebuilt epochs. Without the checkpoint, the next startup would
-            // take the first of them for the log start, and give up the remote records.
-            Stream.concat(directories.all().stream(), directories.futures().stream())
-                    .sorted(Comparator.comparing(PartitionLog::directory))
-                    .forEach(each -> each.maintenance().scheduleBackgroundFlush());
-            opened = true;
-            return directories;
-        } finally {
-            if (!opened) {
-                timers.close();
-                held.forEach(directory -> directory.io().close());
-                held.forEach(LogDirectory::release);
-            }
-        }
-    }
-
-    /// Opens and locks the usable directories.
-    ///
-    /// @param held receives the opened directories
-    /// @return the unusable directories, with the reason
-    private static Map<Path, String> openDirectories(
-            LogEnvironment environment,
-            Tasks tasks,
-            LogTimers timers,
-            LogDirectorySettings settings,
-            Map<Path, String> knownUnusable,
-            Set<Path> locked,
-            List<LogDirectory> held) {
-        Map<Path, String> unusable = new LinkedHashMap<>();
-        LogDirectoryException last = null;
-        for (Path path : settings.directories()) {
-            String reason = knownUnusable.get(path);
-            try {
-                if (reason == null) {
-                    var io =
-                            new DirectoryIo(
-                                    environment,
-                                    tasks,
-                                    timers,
-                                    settings.threads(),
-                                    settings.directories(),
-                                    path);
-                    held.add(
-                            LogDirectory.open(
-                                    environment.disk(), io, settings, locked.contains(io.path())));
-                    continue;
-                }
-                last = new LogDirectoryException(path, reason, null);
-            } catch (LogDirectoryException e) {
-                if (!e.isDiskFailure()) {
-                    throw e;
-                }
-                last = e;
-            }
-            unusable.put(path.toAbsolutePath(), String.valueOf(last.getMessage()));
-        }
-        if (last != null && held.isEmpty()) {
-            throw last;
-        }
-        unusable.forEach((path, reason) ->
-                log.error(
-                        "Log directory {} is offline, continuing with the other"
-                                + " directories: {}",
-                        path,
-                        reason));
-        return unusable;
     }
 
     /// Deletes the clean-shutdown markers, so that logs may be written, created and deleted. A
@@ -588,8 +457,6 @@ public final class LogDirectories {
         }
     }
 
-    // --- Deleting --------------------------------------------------------------------------------
-
     /// Removes a log immediately, and deletes its files after `file.delete.delay.ms`.
     ///
     /// @return false if the partition has no log
@@ -619,8 +486,7 @@ public final class LogDirectories {
                 return false;
             }
             moves.cancel(partition, true);
-            Path renamed = renames.closeAndRename(stray, Purpose.STRAY);
-            strays.put(partition, renamed);
+            Path renamed = strays.add(stray);
             cleanerOffsets.removed(partition);
             log.warn(
                     "Found stray log {}, which belongs to no topic of this cluster; renamed it"
@@ -631,19 +497,8 @@ public final class LogDirectories {
         }
     }
 
-    /// Deletes, in the background, the files that the partition's latest [#markStray] has kept.
-    /// Does not block.
-    public void deleteStray(TopicPartition partition) {
-        if (strays.remove(partition) instanceof Path path) {
-            renames.deleteLater(0, path);
-        }
-    }
-
-    /// Like [#deleteStray], for only the segments that end before an offset.
-    public void trimStray(TopicPartition partition, long offset) {
-        if (strays.remove(partition) instanceof Path path) {
-            renames.trimLater(path, offset);
-        }
+    public StrayLogs strays() {
+        return strays;
     }
 
     /// Describes all log directories, for DescribeLogDirs.
@@ -700,7 +555,7 @@ public final class LogDirectories {
     }
 
     /// Returns the logs and future logs in a directory.
-    private List<PartitionLog> allIn(LogDirectory directory) {
+    List<PartitionLog> allIn(LogDirectory directory) {
         return Stream.concat(logs.values().stream(), futures.all().stream())
                 .filter(directory::contains)
                 .toList();
@@ -713,14 +568,7 @@ public final class LogDirectories {
     }
 
     private static List<Uuid> ids(List<LogDirectory> of) {
-        var ids = new ArrayList<Uuid>();
-        for (LogDirectory directory : of) {
-            Uuid id = directory.id();
-            if (id != null) {
-                ids.add(id);
-            }
-        }
-        return ids;
+        return of.stream().map(LogDirectory::id).filter(Objects::nonNull).toList();
     }
 
     /// Returns the ID of a directory, or null if it is offline or has no ID.
@@ -770,98 +618,25 @@ public final class LogDirectories {
 
     /// Shuts down cleanly: flushes everything, then writes the clean-shutdown marker in each
     /// directory whose logs all closed cleanly. A directory that was never in use keeps its
-    /// existing marker.
+    /// existing marker. Does nothing once shutdown has started.
     ///
     /// @param brokerEpoch the epoch for the marker, or -1 if the broker never registered, which
     ///   keeps each directory's previous epoch
     public void close(long brokerEpoch) {
-        shutDown(directory -> closeCleanly(directory, brokerEpoch));
-    }
-
-    private void closeCleanly(LogDirectory directory, long brokerEpoch) {
-        if (brokerEpoch >= 0 && directory.health().failure() == null) {
-            directory.markInUse();
-        }
-        if (directory.isMarkedClean() || directory.health().failure() != null) {
-            abandonLogs(directory);
-            return;
-        }
-        var stop =
-                new CleanShutdown(
-                        environment.disk(),
-                        directory.fileSystem(),
-                        tasks,
-                        settings.threads().recovery().getAsInt());
-        boolean closedCleanly = stop.close(directory.path(), allIn(directory));
-        try {
-            checkpoints.writeRecoveryPoints(directory);
-            checkpoints.writeHighWatermarks(directory);
-            if (closedCleanly && directory.health().failure() == null) {
-                directory.markClean(brokerEpoch, stop.summaries());
-            }
-        } catch (IOException | LogFailureException e) {
-            log.error(
-                    "Failed to shut down log directory {} cleanly; the next startup will"
-                            + " recover it: {}",
-                    directory.path(),
-                    e.toString());
+        if (!closed.getAndSet(true)) {
+            shutdown.close(brokerEpoch);
         }
     }
 
     /// Releases everything without writing, so that the next startup runs recovery.
     public void abandon() {
-        shutDown(this::abandonLogs);
-    }
-
-    private void abandonLogs(LogDirectory directory) {
-        allIn(directory).forEach(each -> each.maintenance().abandon());
+        if (!closed.getAndSet(true)) {
+            shutdown.abandon();
+        }
     }
 
     /// Whether shutdown has started.
     boolean isClosed() {
-        return closed;
-    }
-
-    /// Stops the background work, then closes and unlocks each directory. A directory that stays
-    /// stalled is skipped, and the next startup recovers it. Later calls do nothing.
-    private void shutDown(Consumer<LogDirectory> closeLogs) {
-        synchronized (this) {
-            if (closed) {
-                return;
-            }
-            closed = true;
-        }
-        List<DiskActivity> all =
-                directories.stream().map(each -> each.health().activity()).toList();
-        try (var steps = new ShutdownSteps(tasks)) {
-            steps.run("the log cleaner", all, cleaner::close);
-            steps.run("the replica moves", all, moves::close);
-            steps.run("the changes to logs that are being moved", all, changes.moveWorker()::close);
-            steps.run("the log timer", all, timers::close);
-            for (LogDirectory directory : stalledLast()) {
-                steps.run(
-                        "the logs in " + directory.path() + ", which the next startup will recover",
-                        List.of(directory.health().activity()),
-                        () -> shutDown(directory, closeLogs));
-            }
-        }
-    }
-
-    private List<LogDirectory> stalledLast() {
-        var order = new ArrayList<>(directories);
-        List<LogDirectory> stalled =
-                order.stream().filter(each -> each.health().isStalled()).toList();
-        order.removeAll(stalled);
-        order.addAll(stalled);
-        return order;
-    }
-
-    private void shutDown(LogDirectory directory, Consumer<LogDirectory> closeLogs) {
-        try {
-            directory.io().close();
-            closeLogs.accept(directory);
-        } finally {
-            directory.release();
-        }
+        return closed.get();
     }
 }

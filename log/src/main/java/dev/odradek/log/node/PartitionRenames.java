@@ -6,7 +6,6 @@ import dev.odradek.log.LogFailureException;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.segment.PartitionDirectoryName;
 import dev.odradek.log.segment.PartitionDirectoryName.Purpose;
-import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.wire.TopicPartition;
 import java.io.IOException;
 import java.nio.file.AtomicMoveNotSupportedException;
@@ -103,45 +102,8 @@ final class PartitionRenames {
         schedule(delayMs, path, () -> deleteTree(path));
     }
 
-    /// Deletes the segments of a closed log that precede the one with `offset`, on such a worker.
-    void trimLater(Path path, long offset) {
-        schedule(0, path, () -> trim(path, offset));
-    }
-
-    private void trim(Path path, long offset) {
-        try {
-            List<SegmentFiles.Name> files =
-                    disk.list(path).stream()
-                            .sorted()
-                            .map(SegmentFiles::parse)
-                            .filter(Objects::nonNull)
-                            .toList();
-            long firstKept =
-                    files.stream()
-                            .filter(file ->
-                                    file.kind() == SegmentFiles.Kind.LOG
-                                            && file.suffix() == SegmentFiles.Suffix.NONE
-                                            && file.offset() <= offset)
-                            .mapToLong(SegmentFiles.Name::offset)
-                            .max()
-                            .orElse(0);
-            for (SegmentFiles.Name file : files) {
-                if (file.offset() < firstKept) {
-                    disk.delete(
-                            path.resolve(
-                                    SegmentFiles.name(file.offset(), file.kind(), file.suffix())));
-                }
-            }
-        } catch (IOException e) {
-            log.warn(
-                    "Failed to delete the segments of {} before offset {}, so they stay until you delete them: {}",
-                    path,
-                    offset,
-                    e.toString());
-        }
-    }
-
-    private void schedule(long delayMs, Path path, Runnable task) {
+    /// Runs `task` on a worker of the log directory that contains the partition directory `path`.
+    void schedule(long delayMs, Path path, Runnable task) {
         for (LogDirectory each : directories) {
             if (each.path().equals(path.getParent())) {
                 each.io().schedule(delayMs, task);

@@ -9,6 +9,7 @@ import dev.odradek.base.task.Tasks;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
 import dev.odradek.log.DirectoryIo;
+import dev.odradek.log.LogEnvironment;
 import dev.odradek.log.LogFailureException;
 import dev.odradek.log.PartitionLog;
 import java.io.IOException;
@@ -74,23 +75,20 @@ final class WriteBack implements DirectoryIo.Flusher {
     private volatile boolean flushing;
     private final RateLimitedLog warnOnce = RateLimitedLog.once(log);
 
-    /// @param flushes records the latency of group flushes
     /// @param checkpoint writes the recovery points, for the next startup
     WriteBack(
-            Clock clock,
-            Disk disk,
+            LogEnvironment environment,
             Tasks tasks,
             LogDirectory directory,
             FlushWindow window,
-            Timer flushes,
             Runnable checkpoint) {
-        this.clock = clock;
-        this.disk = disk;
+        this.clock = environment.clock();
+        this.disk = environment.disk();
         this.tasks = tasks;
         this.directory = directory;
         this.window = new AdaptiveWindow(directory.path(), window, clock.monotonicMs());
         this.slowsAppends = window.slowsAppends();
-        this.flushes = flushes;
+        this.flushes = environment.flushes();
         this.checkpoint = checkpoint;
         this.nextCheckpointMs = clock.monotonicMs() + CHECKPOINT_MS_MIN;
         this.flushedBeforeMs = clock.monotonicMs();

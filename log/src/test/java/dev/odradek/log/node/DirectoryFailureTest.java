@@ -312,16 +312,15 @@ final class DirectoryFailureTest {
     @Test
     void doesNotAccessDirectoriesKnownToBeUnusable() {
         LogDirectories directories =
-                LogDirectories.load(
-                        clock,
-                        tasks,
-                        new HandleCache(disk.mount(), 100),
-                        new SplittableRandom(3),
-                        LogDirectorySettings.defaults(List.of(A, B), "cluster", 1),
-                        _ -> CONFIG,
-                        Map.of(A, "it is not a directory"),
-                        Set.of(),
-                        new Timer(clock));
+                new LogStartup(
+                                clock,
+                                tasks,
+                                new HandleCache(disk.mount(), 100),
+                                new SplittableRandom(3),
+                                LogDirectorySettings.defaults(List.of(A, B), "cluster", 1),
+                                _ -> CONFIG,
+                                new Timer(clock))
+                        .load(Map.of(A, "it is not a directory"), Set.of());
 
         assertThat(disk.mount().exists(A.resolve(".lock"))).isFalse();
         assertThat(directories.describe())

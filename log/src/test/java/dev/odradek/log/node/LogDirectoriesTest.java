@@ -50,20 +50,19 @@ final class LogDirectoriesTest {
     }
 
     private LogDirectories load(List<Path> paths) {
-        return LogDirectories.load(
-                Clock.system(),
-                new ThreadTasks(
+        return new LogStartup(
                         Clock.system(),
-                        (_, failure) -> {
-                            throw new AssertionError(failure);
-                        }),
-                new HandleCache(disk, 100),
-                new Random(1),
-                LogDirectorySettings.defaults(paths, "cluster-a", 5),
-                _ -> LogConfig.defaults(),
-                Map.of(),
-                Set.of(),
-                new Timer(Clock.system()));
+                        new ThreadTasks(
+                                Clock.system(),
+                                (_, failure) -> {
+                                    throw new AssertionError(failure);
+                                }),
+                        new HandleCache(disk, 100),
+                        new Random(1),
+                        LogDirectorySettings.defaults(paths, "cluster-a", 5),
+                        _ -> LogConfig.defaults(),
+                        new Timer(Clock.system()))
+                .load(Map.of(), Set.of());
     }
 
     private Path formatted(String name, String clusterId, int nodeId, Uuid id) throws IOException {

@@ -17,6 +17,7 @@ import dev.odradek.log.compact.CleanerLimits;
 import dev.odradek.log.node.FlushWindow;
 import dev.odradek.log.node.LogDirectories;
 import dev.odradek.log.node.LogDirectorySettings;
+import dev.odradek.log.node.LogStartup;
 import dev.odradek.log.producer.ProducerSettings;
 import dev.odradek.metadata.BalancerSettings;
 import java.nio.file.Path;
@@ -46,17 +47,16 @@ final class LogSetup {
                         counts.limit(each -> each.config().get(NodeSettings.NUM_IO_THREADS)),
                         counts.limit(ThreadCounts::blockingHandlerWork));
         LogDirectories logs =
-                LogDirectories.load(
-                        environment.clock(),
-                        environment.tasks(),
-                        environment.handles(),
-                        environment.random(),
-                        settings(config, clusterId, threads, producers),
-                        // Topic-level configs are applied with the first image.
-                        _ -> TopicLogs.beforeMetadata(config),
-                        unusable,
-                        Set.of(config.metadataLogDir().toAbsolutePath()),
-                        environment.flushes());
+                new LogStartup(
+                                environment.clock(),
+                                environment.tasks(),
+                                environment.handles(),
+                                environment.random(),
+                                settings(config, clusterId, threads, producers),
+                                // Topic-level configs are applied with the first image.
+                                _ -> TopicLogs.beforeMetadata(config),
+                                environment.flushes())
+                        .load(unusable, Set.of(config.metadataLogDir().toAbsolutePath()));
         limitMoves(logs, config);
         live.onChange(changed -> limitMoves(logs, changed));
         return logs;

@@ -130,14 +130,14 @@ public final class ReplacedLogs {
             log.info(
                     "Deleting the stray log of {}, because other replicas have replaced it",
                     stray.partition());
-            logs.deleteStray(stray.partition());
+            logs.strays().delete(stray.partition());
         } else {
             log.warn(
                     "Keeping offsets {} to {} in the stray log of {}: the leader does not confirm them, so this may be their only copy. Delete its -stray directory if they are not needed",
                     sharedEnd,
                     stray.endOffset() - 1,
                     stray.partition());
-            logs.trimStray(stray.partition(), sharedEnd);
+            logs.strays().trim(stray.partition(), sharedEnd);
         }
     }
 }
