@@ -33,6 +33,10 @@ public final class PlantedWaits {
         return pool;
     }
 
+    public static WorkerPool sharedBackgroundPool(Tasks tasks, String name, int threads) {
+        return sharedBackgroundPool(tasks, name, () -> threads);
+    }
+
     public static boolean waitWithoutLimit(
             WorkerPool pool, Runnable task, long intervalMs, BooleanSupplier keepsWaiting) {
         return pool.runAndWait(task, intervalMs, () -> true);
