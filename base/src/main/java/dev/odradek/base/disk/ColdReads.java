@@ -33,7 +33,6 @@ import org.slf4j.LoggerFactory;
 ///
 /// Thread-safe. Submitted tasks run on the pool.
 public final class ColdReads implements AutoCloseable {
-
     /// The number of read queues ([Lane]) in addition to one per log directory: one for the
     /// metadata log, and one for partitions that were removed during a fetch.
     private static final int OTHER_LANES = 2;

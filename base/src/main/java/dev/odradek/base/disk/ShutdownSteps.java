@@ -13,7 +13,6 @@ import org.slf4j.LoggerFactory;
 ///
 /// Not thread-safe.
 public final class ShutdownSteps implements AutoCloseable {
-
     private static final Logger log = LoggerFactory.getLogger(ShutdownSteps.class);
     private static final long CHECK_MS = 500;
 

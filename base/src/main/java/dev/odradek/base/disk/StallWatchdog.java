@@ -21,7 +21,6 @@ import org.slf4j.LoggerFactory;
 /// counts a completed probe as progress.
 @OwnedBy("its queue")
 public final class StallWatchdog {
-
     static final long SAMPLE_MS = 500;
 
     private static final Logger log = LoggerFactory.getLogger(StallWatchdog.class);

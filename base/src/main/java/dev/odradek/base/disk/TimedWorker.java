@@ -12,7 +12,6 @@ import java.util.function.BooleanSupplier;
 ///
 /// Thread-safe.
 public final class TimedWorker {
-
     /// Faster tasks do not add up, so that a healthy disk creates any number of logs at once.
     private static final long SLOW_MS = 50;
 

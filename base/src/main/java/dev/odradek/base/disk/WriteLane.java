@@ -26,7 +26,6 @@ import org.slf4j.LoggerFactory;
 /// one has completed. Thread-safe and lock-free, because all event loops use the queue
 /// concurrently.
 public final class WriteLane {
-
     private static final RateLimitedLog failures =
             RateLimitedLog.forFailures(LoggerFactory.getLogger(WriteLane.class));
 

@@ -136,9 +136,8 @@ final class WriteBack implements DirectoryIo.Flusher {
     @GuardedBy("this")
     private void scheduleRound() {
         if (started) {
-            directory
-                    .io()
-                    .schedule(Math.max(1, window.lengthMs() / 2), this::runRoundAndReschedule);
+            long delayMs = Math.max(1, window.lengthMs() / 2);
+            directory.io().schedule(delayMs, this::runRoundAndReschedule);
         }
     }
 

@@ -49,7 +49,6 @@ import org.jspecify.annotations.Nullable;
 /// loop, once.
 @OwnedBy("the event loop of its connection; missingBytes is shared")
 final class FetchInProgress implements PartitionListener {
-
     private final FetchContext context;
     private final FetchParams params;
     private final PartitionReader reader;

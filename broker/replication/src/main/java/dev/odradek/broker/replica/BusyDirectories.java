@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 /// already in flight.
 @OwnedBy("the fetcher's event loop")
 final class BusyDirectories {
-
     private final TaskQueue loop;
     private final Fetcher fetcher;
     private final Map<DirectoryIo, Directory> busy = new LinkedHashMap<>();

@@ -74,7 +74,7 @@ final class StallReports {
                 directories.stream().map(StalledDirectory::path).collect(Collectors.toSet());
         return partitions.all().stream()
                 .filter(Partition::isLeader)
-                .filter(each -> paths.contains(String.valueOf(each.log().directory().getParent())))
+                .filter(each -> paths.contains(each.log().io().path().toString()))
                 .map(each -> new PartitionId(each.topicId(), each.topicPartition().partition()))
                 .toList();
     }
