@@ -94,14 +94,18 @@ record PeerUsage(ConsoleNode node, Executor workers) {
         return new LogPoll(
                 BrokerClient.of(node.context(), ChannelNames.CONSOLE_USAGE, LogPoll.TIMEOUT_MS),
                 broker.id(),
-                task -> {
-                    var _ =
-                            CompletableFuture.runAsync(task, workers)
-                                    .handle((_, e) -> e != null && result.completeExceptionally(e));
-                },
+                task -> workers.execute(() -> runOrFail(task, result)),
                 e ->
                         result.completeExceptionally(
                                 ConsoleException.of(e.error(), reason(e.error()))));
+    }
+
+    private static void runOrFail(Runnable task, CompletableFuture<?> result) {
+        try {
+            task.run();
+        } catch (RuntimeException | LinkageError | VirtualMachineError e) {
+            result.completeExceptionally(e);
+        }
     }
 
     private String reason(ErrorCode error) {
