@@ -7,12 +7,11 @@ import dev.odradek.broker.partition.Partition;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.ListOffsetsMessages;
 import dev.odradek.wire.ReplicaIds;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.ListOffsetsRequest;
-import dev.odradek.wire.message.ListOffsetsRequest.ListOffsetsPartition;
-import dev.odradek.wire.message.ListOffsetsRequest.ListOffsetsTopic;
 import dev.odradek.wire.message.ListOffsetsResponse;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -31,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 public final class Offsets {
     public static final Range UNKNOWN = new Range(null, null);
 
-    private static final int ANY_EPOCH = -1;
     private static final long END_OFFSETS_TIMEOUT_MS = 3_000;
 
     /// A search in remote storage must end before the leader is reported as unresponsive.
@@ -128,22 +126,10 @@ public final class Offsets {
     /// Returns the request for one leader's partitions.
     public static ListOffsetsRequest request(
             TopicImage topic, List<Integer> partitions, long timestampMs) {
-        var requestTopic = new ListOffsetsTopic().name(topic.name());
-        for (int partition : partitions) {
-            requestTopic
-                    .partitions()
-                    .add(
-                            new ListOffsetsPartition()
-                                    .partitionIndex(partition)
-                                    .currentLeaderEpoch(ANY_EPOCH)
-                                    .timestamp(timestampMs));
-        }
-        var request =
-                new ListOffsetsRequest()
-                        .replicaId(ReplicaIds.CONSUMER)
-                        .timeoutMs(SEARCH_TIMEOUT_MS);
-        request.topics().add(requestTopic);
-        return request;
+        List<TopicPartition> named =
+                partitions.stream().map(index -> new TopicPartition(topic.name(), index)).toList();
+        return ListOffsetsMessages.request(ReplicaIds.CONSUMER, named, timestampMs)
+                .timeoutMs(SEARCH_TIMEOUT_MS);
     }
 
     /// Groups partition indexes by leader.
