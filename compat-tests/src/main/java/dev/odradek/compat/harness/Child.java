@@ -128,22 +128,13 @@ public final class Child implements AutoCloseable {
     /// @throws AssertionError with the output of the process, if it exits first or the wait times
     ///   out
     public void awaitOutput(String description, Predicate<String> condition, Duration timeout) {
-        long deadline = System.nanoTime() + timeout.toNanos();
-        while (!condition.test(out())) {
-            boolean timedOut = System.nanoTime() > deadline;
-            if (timedOut || !process.isAlive()) {
-                if (condition.test(out())) {
-                    return;
-                }
-                throw new AssertionError(
-                        (timedOut
-                                        ? "Timed out waiting for: "
-                                        : "Process exited while waiting for: ")
-                                + description
-                                + "\n"
-                                + printed());
-            }
-            pause();
+        Await.within(timeout)
+                .everyMs(POLL_MS)
+                .showing(this::printed)
+                .until(description, () -> !isAlive() || condition.test(out()));
+        if (!isAlive() && !condition.test(out())) {
+            throw new AssertionError(
+                    "Process exited while waiting for: " + description + "\n" + printed());
         }
     }
 
@@ -192,15 +183,6 @@ public final class Child implements AutoCloseable {
     /// Returns the tail of standard output and error, for failure messages.
     public String printed() {
         return "--- stdout\n" + tail(out()) + "\n--- stderr\n" + tail(err());
-    }
-
-    private void pause() {
-        try {
-            process.waitFor(POLL_MS, TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new AssertionError("Interrupted while waiting for process " + pid(), e);
-        }
     }
 
     private static String tail(String text) {

@@ -2,12 +2,12 @@ package dev.odradek.compat.abuse;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Vitals;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -187,7 +187,7 @@ class AbuseIT {
             long end = System.nanoTime() + duration.toNanos();
             while (System.nanoTime() < end) {
                 heapMax = Math.max(heapMax, vitals.heapUsedBytes());
-                LockSupport.parkNanos(HEAP_EVERY.toNanos());
+                Await.pauseMs(HEAP_EVERY.toMillis());
             }
         }
 

@@ -3,6 +3,7 @@ package dev.odradek.compat.abuse;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.clients.programs.Produce;
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Certificates;
 import dev.odradek.compat.harness.Home;
 import dev.odradek.compat.harness.Node;
@@ -16,8 +17,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -100,12 +99,19 @@ class HostileHandshakesIT {
             List<HostileConnections> unfinished =
                     List.of(silent, halfHello, unanswered, unknown, halfLogin);
             long connectedMs = since(beginning);
-            await(REJECT_TIMEOUT, () -> noTls.stillOpen() + noMechanism.stillOpen() == 0);
-            int wrongLeft = noTls.stillOpen() + noMechanism.stillOpen();
+            int wrongLeft =
+                    Await.within(REJECT_TIMEOUT)
+                            .settled(
+                                    "the rejections",
+                                    () -> noTls.stillOpen() + noMechanism.stillOpen(),
+                                    count -> count == 0);
             int open = open(unfinished);
             long newcomerMs = newcomer(node);
             if (KIND == Node.Kind.ODRADEK) {
-                await(HANDSHAKE_TIMEOUT, () -> open(unfinished) == 0 && slow.isDisconnected());
+                Await.within(HANDSHAKE_TIMEOUT)
+                        .until(
+                                "the unfinished handshakes are closed",
+                                () -> open(unfinished) == 0 && slow.isDisconnected());
             }
             long closedMs = since(beginning);
             int left = open(unfinished);
@@ -164,13 +170,5 @@ class HostileHandshakesIT {
 
     private static long since(long nanoTime) {
         return Duration.ofNanos(System.nanoTime() - nanoTime).toMillis();
-    }
-
-    /// Waits until the condition holds or the timeout expires.
-    private static void await(Duration atMost, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + atMost.toNanos();
-        while (!condition.getAsBoolean() && System.nanoTime() < deadline) {
-            LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
-        }
     }
 }

@@ -11,7 +11,6 @@ import dev.odradek.compat.harness.Folders;
 import dev.odradek.compat.harness.Node.Kind;
 import dev.odradek.compat.traffic.Bulk;
 import dev.odradek.compat.traffic.Topics;
-import dev.odradek.compat.traffic.Writers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -156,7 +155,7 @@ class BalancerSpeedIT {
 
                 cluster.member(KILLED).kill();
                 Await.until("the dead broker is fenced", () -> !admin.placement().isInSync());
-                Writers.pauseMs(DEAD_MS);
+                Await.pauseMs(DEAD_MS);
                 measure(producers, () -> reassign(steps.get(3).replicas()));
                 return finish(producers);
             }
@@ -203,9 +202,9 @@ class BalancerSpeedIT {
                             PRODUCERS,
                             RECORDS_PER_SECOND,
                             RECORD_BYTES);
-            Writers.pauseMs(WARM_UP.toMillis());
+            Await.pauseMs(WARM_UP.toMillis());
             int from = producers.sent();
-            Writers.pauseMs(WARM_UP.toMillis() / 2);
+            Await.pauseMs(WARM_UP.toMillis() / 2);
             intervals.add(
                     new Interval(from, producers.sent(), replicas, new LongSummaryStatistics()));
             return producers;
@@ -219,7 +218,7 @@ class BalancerSpeedIT {
             int to = from;
             while (producers.sent() - to < BalancedCluster.QUIET.toSeconds() * RECORDS_PER_SECOND) {
                 if (admin.reassignments().isEmpty()) {
-                    Writers.pauseMs(100);
+                    Await.pauseMs(100);
                 } else {
                     Await.until("the reassignments end", () -> admin.reassignments().isEmpty());
                     to = producers.sent();

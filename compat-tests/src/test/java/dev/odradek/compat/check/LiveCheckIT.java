@@ -2,6 +2,7 @@ package dev.odradek.compat.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Certificates;
 import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Cluster;
@@ -126,12 +127,11 @@ class LiveCheckIT {
 
     /// Repeats the check while the cluster settles, as an operator would.
     private static CheckResult checkUntil(Node node, Predicate<CheckResult> isSettled) {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        CheckResult check;
-        do {
-            check = CheckResult.of(node, "--bootstrap-server", node.bootstrap());
-        } while (!isSettled.test(check) && System.nanoTime() < deadline);
-        return check;
+        return Await.within(TIMEOUT)
+                .settled(
+                        "the findings",
+                        () -> CheckResult.of(node, "--bootstrap-server", node.bootstrap()),
+                        isSettled);
     }
 
     @Tag("long")

@@ -2,6 +2,7 @@ package dev.odradek.compat.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Child;
 import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.ClusterTranscript;
@@ -78,12 +79,8 @@ class ClusterToolsIT {
     /// Waits until the former voter observes a new leader. Only then can it be added again.
     private static void awaitSuccessor(Cluster cluster, Member former) {
         var topics = new Topics(cluster.bootstrap());
-        long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
-        while (!topics.isObserver(former.id())) {
-            assertThat(System.nanoTime())
-                    .as("the removed voter becomes an observer in time")
-                    .isLessThan(untilNanos);
-        }
+        Await.within(TIMEOUT)
+                .until("the removed voter is an observer", () -> topics.isObserver(former.id()));
     }
 
     private static String directoryId(Member member) throws IOException {

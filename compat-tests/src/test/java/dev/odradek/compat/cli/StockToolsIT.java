@@ -4,13 +4,13 @@ import static org.apache.kafka.clients.consumer.CloseOptions.GroupMembershipOper
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Transcript;
 import dev.odradek.compat.hostile.ProduceFrames;
 import dev.odradek.compat.hostile.Wire;
 import dev.odradek.compat.traffic.Topics;
-import dev.odradek.compat.traffic.Writers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.CloseOptions;
@@ -161,13 +162,15 @@ class StockToolsIT {
             KafkaConsumer<String, String> waiting,
             int count,
             KafkaConsumer<String, String>... all) {
-        long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
-        while (waiting.assignment().size() != count) {
-            assertThat(System.nanoTime()).as("assigned in time").isLessThan(untilNanos);
-            for (var consumer : all) {
-                consumer.poll(Duration.ofMillis(50));
-            }
-        }
+        Await.within(TIMEOUT)
+                .repeatUntil(
+                        count + " assigned partitions",
+                        () -> waiting.assignment().size() == count,
+                        () -> {
+                            for (var consumer : all) {
+                                consumer.poll(Duration.ofMillis(50));
+                            }
+                        });
     }
 
     private static Map<TopicPartition, OffsetAndMetadata> offsets(KafkaConsumer<?, ?> consumer) {
@@ -195,15 +198,15 @@ class StockToolsIT {
                             .with("client.id", "worker");
             try (var worker = clients.textShareConsumer()) {
                 worker.subscribe(List.of("jobs"));
-                int worked = 0;
-                long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
-                while (worked < 2) {
-                    assertThat(System.nanoTime())
-                            .as("records are consumed in time")
-                            .isLessThan(untilNanos);
-                    worked += worker.poll(Duration.ofMillis(200)).count();
-                    worker.commitSync();
-                }
+                var worked = new AtomicInteger();
+                Await.within(TIMEOUT)
+                        .repeatUntil(
+                                "two records",
+                                () -> worked.get() >= 2,
+                                () -> {
+                                    worked.addAndGet(worker.poll(Duration.ofMillis(200)).count());
+                                    worker.commitSync();
+                                });
                 replay(node, Transcript.folder("share-transcripts").resolve("members.txt"));
             }
         }
@@ -230,13 +233,11 @@ class StockToolsIT {
             Path transcripts = Transcript.folder("streams-transcripts");
             try (var application = counter(node)) {
                 application.start();
-                long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
-                while (application.state() != KafkaStreams.State.RUNNING) {
-                    assertThat(System.nanoTime())
-                            .as("the application starts in time")
-                            .isLessThan(untilNanos);
-                    Writers.pauseMs(50);
-                }
+                Await.within(TIMEOUT)
+                        .until(
+                                "the application runs",
+                                application::state,
+                                KafkaStreams.State.RUNNING::equals);
                 replay(node, transcripts.resolve("running.txt"));
                 replay(node, transcripts.resolve("all-kinds.txt"));
                 application.close(TIMEOUT);

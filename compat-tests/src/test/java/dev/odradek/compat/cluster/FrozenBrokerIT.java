@@ -10,7 +10,6 @@ import dev.odradek.compat.harness.Node.Kind;
 import dev.odradek.compat.harness.Shape;
 import dev.odradek.compat.traffic.Topics;
 import dev.odradek.compat.traffic.Traffic;
-import dev.odradek.compat.traffic.Writers;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -153,7 +152,7 @@ class FrozenBrokerIT {
         Await.until(
                 "the leaders are in place",
                 () -> topics.leaders(TOPIC).size() == (frozen.leadsNothing() ? 2 : 3));
-        Writers.pauseMs(WARM_UP_MS);
+        Await.pauseMs(WARM_UP_MS);
     }
 
     private static long freeze(Cluster cluster, Member victim) throws IOException {

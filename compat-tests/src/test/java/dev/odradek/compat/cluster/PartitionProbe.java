@@ -1,7 +1,7 @@
 package dev.odradek.compat.cluster;
 
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Member;
-import dev.odradek.compat.traffic.Writers;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.Socket;
@@ -33,15 +33,16 @@ final class PartitionProbe implements AutoCloseable {
     }
 
     /// Waits until a broker has left every ISR, which also gives its partitions a new leader.
-    void awaitOutOfSync(int brokerId) throws IOException {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (partitions().stream().anyMatch(each -> each.inSyncReplicaIds.contains(brokerId))) {
-            if (System.nanoTime() - deadline > 0) {
-                throw new AssertionError(
-                        "Broker " + brokerId + " is still in sync: " + partitions());
-            }
-            Writers.pauseMs(POLL_MS);
-        }
+    void awaitOutOfSync(int brokerId) {
+        Await.within(TIMEOUT)
+                .everyMs(POLL_MS)
+                .until(
+                        "broker " + brokerId + " leaves every ISR",
+                        this::partitions,
+                        all ->
+                                all.stream()
+                                        .noneMatch(
+                                                each -> each.inSyncReplicaIds.contains(brokerId)));
     }
 
     List<PartitionMetadata> partitions() throws IOException {

@@ -1,7 +1,6 @@
 package dev.odradek.compat.cluster;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.ClusterTranscript;
 import dev.odradek.compat.harness.Node;
@@ -66,11 +65,8 @@ class RolesApartIT {
     }
 
     private static void awaitVoters(Cluster cluster, Topics topics) {
-        long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
-        while (topics.voters().size() < CONTROLLERS) {
-            assertThat(System.nanoTime())
-                    .as("not all controllers are voters%n%s", cluster.printed())
-                    .isLessThan(untilNanos);
-        }
+        Await.within(TIMEOUT)
+                .showing(cluster::printed)
+                .until("all controllers are voters", () -> topics.voters().size() >= CONTROLLERS);
     }
 }

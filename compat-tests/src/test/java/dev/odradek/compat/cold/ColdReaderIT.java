@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.abuse.Latencies;
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Child;
 import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Node;
@@ -17,7 +18,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -176,9 +176,9 @@ class ColdReaderIT {
         try (var producers =
                 new PacedProducers(
                         node.bootstrap(), "live", PRODUCERS, RECORDS_PER_SECOND, RECORD_BYTES)) {
-            LockSupport.parkNanos(WARM_UP.toNanos());
+            Await.pauseMs(WARM_UP.toMillis());
             int alone = producers.sent();
-            LockSupport.parkNanos(ALONE.toNanos());
+            Await.pauseMs(ALONE.toMillis());
             int beside = producers.sent();
             double cpuBefore = cpuSeconds(vitals);
             long readBefore = readBytes(vitals);

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -250,17 +251,20 @@ class DeadLetterTopicsIT {
     }
 
     private static void consume(KafkaShareConsumer<String, String> member, int deliveries) {
-        long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
-        int received = 0;
-        while (received < deliveries) {
-            assertThat(System.nanoTime()).as("only %d deliveries", received).isLessThan(untilNanos);
-            for (var record : member.poll(POLL)) {
-                member.acknowledge(record, AcknowledgeType.valueOf(record.value()));
-                received++;
-            }
-            assertThat(member.commitSync().values())
-                    .allSatisfy(error -> assertThat(error).isEmpty());
-        }
+        var received = new AtomicInteger();
+        Await.within(TIMEOUT)
+                .showing(received::get)
+                .repeatUntil(
+                        deliveries + " deliveries",
+                        () -> received.get() >= deliveries,
+                        () -> {
+                            for (var record : member.poll(POLL)) {
+                                member.acknowledge(record, AcknowledgeType.valueOf(record.value()));
+                                received.incrementAndGet();
+                            }
+                            assertThat(member.commitSync().values())
+                                    .allSatisfy(error -> assertThat(error).isEmpty());
+                        });
     }
 
     /// Waits for at least `count` records in a partition of the dead-letter topic.
@@ -268,11 +272,14 @@ class DeadLetterTopicsIT {
         var letters = new ArrayList<String>();
         try (var consumer = clients(cluster).with("auto.offset.reset", "earliest").textConsumer()) {
             consumer.assign(List.of(new TopicPartition(DEAD_LETTERS, partition)));
-            long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
-            while (letters.size() < count) {
-                assertThat(System.nanoTime()).as("only %s", letters).isLessThan(untilNanos);
-                consumer.poll(POLL).forEach(record -> letters.add(describe(record)));
-            }
+            Await.within(TIMEOUT)
+                    .showing(letters::toString)
+                    .repeatUntil(
+                            count + " dead letters",
+                            () -> letters.size() >= count,
+                            () ->
+                                    consumer.poll(POLL)
+                                            .forEach(record -> letters.add(describe(record))));
         }
         return letters;
     }

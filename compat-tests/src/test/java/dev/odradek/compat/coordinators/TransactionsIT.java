@@ -1,7 +1,6 @@
 package dev.odradek.compat.coordinators;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.Figures;
 import dev.odradek.compat.harness.Member;
@@ -10,7 +9,6 @@ import dev.odradek.compat.harness.NumberedTopic;
 import dev.odradek.compat.harness.Shape;
 import dev.odradek.compat.traffic.Copiers;
 import dev.odradek.compat.traffic.Topics;
-import dev.odradek.compat.traffic.Writers;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -115,17 +113,18 @@ class TransactionsIT {
                 String copy = "copy-" + ++copies;
                 topics.create(copy, PARTITIONS, Map.of());
                 var what = new Copiers.Plan(ORIGINAL, copy, PARTITIONS, RECORDS_PER_TRANSACTION);
-                long deadline = System.nanoTime() + COPY_TIMEOUT.toNanos();
                 try (var copying = Copiers.start(cluster, what)) {
-                    while (!copying.areDone()) {
-                        assertThat(System.nanoTime())
-                                .withFailMessage(() -> copying + "\n" + cluster.printed())
-                                .isLessThan(deadline);
-                        Writers.pauseMs(random.nextInt(MAX_EXTRA_PAUSE_MS));
-                        if (!events.isEmpty()) {
-                            events.remove().run(copying, copy);
-                        }
-                    }
+                    Await.within(COPY_TIMEOUT)
+                            .showing(() -> copying + "\n" + cluster.printed())
+                            .repeatUntil(
+                                    "the copy is complete",
+                                    copying::areDone,
+                                    () -> {
+                                        Await.pauseMs(random.nextInt(MAX_EXTRA_PAUSE_MS));
+                                        if (!events.isEmpty()) {
+                                            events.remove().run(copying, copy);
+                                        }
+                                    });
                     copiers += copying.starts();
                 }
                 original.copiedTo(copy).checkCommitted();
@@ -144,13 +143,11 @@ class TransactionsIT {
     private void killNode(Cluster cluster, Topics topics, String copy) {
         Member killed = cluster.member(1 + random.nextInt(cluster.members().size()));
         killed.kill();
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (topics.leaders(copy).contains(killed.id())) {
-            assertThat(System.nanoTime())
-                    .withFailMessage(() -> killed + " is still a leader\n" + cluster.printed())
-                    .isLessThan(deadline);
-            Writers.pauseMs(50);
-        }
+        Await.within(TIMEOUT)
+                .showing(cluster::printed)
+                .until(
+                        killed + " leads no partition",
+                        () -> !topics.leaders(copy).contains(killed.id()));
         killed.start();
         awaitInSync(topics);
     }

@@ -2,6 +2,7 @@ package dev.odradek.compat.crash;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Child;
 import dev.odradek.compat.harness.Figures;
 import dev.odradek.compat.harness.Node;
@@ -126,7 +127,7 @@ class KillIT {
     /// Waits for enough acknowledgments since the previous kill, and then for a random time.
     private void awaitAcknowledged(List<Writer> writers, Node node) {
         long before = Writers.awaitMore(writers, ACKNOWLEDGED_BETWEEN_MIN, node);
-        Writers.pauseMs(random.nextInt(MAX_EXTRA_PAUSE_MS));
+        Await.pauseMs(random.nextInt(MAX_EXTRA_PAUSE_MS));
         between = Math.min(between, Writers.acknowledged(writers) - before);
     }
 
@@ -137,7 +138,7 @@ class KillIT {
         while (random.nextDouble() < RECOVERY_KILLED) {
             long usualMs = startsMs.isEmpty() ? 1_000 : startsMs.getLast().longValue();
             Child child = node.launch(KIND);
-            Writers.pauseMs(random.nextLong(usualMs));
+            Await.pauseMs(random.nextLong(usualMs));
             if (!child.out().contains("Kafka Server started")) {
                 recoveriesKilled++;
             }

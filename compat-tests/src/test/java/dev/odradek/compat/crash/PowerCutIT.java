@@ -3,6 +3,7 @@ package dev.odradek.compat.crash;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.disk.Ext4Image;
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Figures;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.traffic.History;
@@ -173,7 +174,7 @@ class PowerCutIT {
             for (int id = 0; id < WRITERS; id++) {
                 writers.add(writer(id, node, topic, load));
             }
-            Writers.pauseMs(LOAD_MS + random.nextInt(MAX_EXTRA_PAUSE_MS));
+            Await.pauseMs(LOAD_MS + random.nextInt(MAX_EXTRA_PAUSE_MS));
             long cutNanos = System.nanoTime();
             disk.cut();
             writers.forEach(Writer::abandonAsync);
@@ -219,7 +220,7 @@ class PowerCutIT {
 
     private void awaitAcknowledged(List<Writer> writers, Node node) {
         Writers.awaitMore(writers, FLUSHED_BETWEEN_MIN, node);
-        Writers.pauseMs(random.nextInt(MAX_EXTRA_PAUSE_MS));
+        Await.pauseMs(random.nextInt(MAX_EXTRA_PAUSE_MS));
     }
 
     private static void cutAndRestart(Ext4Image disk, Node node, Node.Kind kind) {

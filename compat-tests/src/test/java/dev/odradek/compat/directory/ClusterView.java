@@ -1,5 +1,6 @@
 package dev.odradek.compat.directory;
 
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Clients;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -197,24 +198,25 @@ public final class ClusterView {
             consumer.assign(partitions);
             consumer.seekToBeginning(partitions);
             Map<TopicPartition, Long> ends = consumer.endOffsets(partitions, READ_TIMEOUT);
-            long deadline = System.nanoTime() + READ_TIMEOUT.toNanos();
-            while (partitions.stream()
-                    .anyMatch(at -> consumer.position(at) < ends.getOrDefault(at, 0L))) {
-                if (System.nanoTime() > deadline) {
-                    throw new AssertionError(
-                            "Timed out reading with "
-                                    + isolation
-                                    + ": read "
-                                    + digests
-                                    + " of "
-                                    + ends);
-                }
-                for (ConsumerRecord<byte[], byte[]> read : consumer.poll(Duration.ofMillis(200))) {
-                    Objects.requireNonNull(
-                                    digests.get(new TopicPartition(read.topic(), read.partition())))
-                            .add(read);
-                }
-            }
+            Await.within(READ_TIMEOUT)
+                    .showing(digests::toString)
+                    .repeatUntil(
+                            isolation + " records up to " + ends,
+                            () ->
+                                    partitions.stream()
+                                            .allMatch(at ->
+                                                    consumer.position(at)
+                                                            >= ends.getOrDefault(at, 0L)),
+                            () -> {
+                                for (var read : consumer.poll(Duration.ofMillis(200))) {
+                                    Objects.requireNonNull(
+                                                    digests.get(
+                                                            new TopicPartition(
+                                                                    read.topic(),
+                                                                    read.partition())))
+                                            .add(read);
+                                }
+                            });
         }
         digests.forEach((partition, digest) ->
                 lines.put("records " + isolation + " " + partition, digest.toString()));

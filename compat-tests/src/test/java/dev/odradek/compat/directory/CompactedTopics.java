@@ -2,6 +2,7 @@ package dev.odradek.compat.directory;
 
 import static dev.odradek.compat.directory.ClusterView.get;
 
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.traffic.Topics;
@@ -23,7 +24,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -40,6 +40,16 @@ import org.apache.kafka.common.config.ConfigResource;
 /// The cleaner runs only during [#compact].
 public final class CompactedTopics {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    /// Longer than `segment.ms`.
+    private static final long SEGMENT_EXPIRY_MS = 200;
+
+    /// Longer than `delete.retention.ms`.
+    private static final long TOMBSTONE_EXPIRY_MS = 300;
+
+    /// The time for a cleaning that has already started. No API reports its end.
+    private static final long LAST_CLEANING_MS = 1_000;
+
     private static final String NEVER = "1.0";
     private static final String ALWAYS = "0.001";
     private static final String TICK = "tick";
@@ -164,26 +174,13 @@ public final class CompactedTopics {
             ratio(admin, ALWAYS);
             for (int round = 0; round < 3; round++) {
                 Map<String, Long> ends = tick();
-                long deadline = System.nanoTime() + TIMEOUT.toNanos();
-                while (!isCleanUpTo(ends)) {
-                    if (System.nanoTime() > deadline) {
-                        throw new AssertionError(
-                                "Not cleaned up to "
-                                        + ends
-                                        + " within "
-                                        + TIMEOUT
-                                        + ": "
-                                        + checkpoint());
-                    }
-                    LockSupport.parkNanos(200_000_000);
-                    // The active segment is never cleaned, so write again to roll it.
-                    tick();
-                }
-                LockSupport.parkNanos(300_000_000);
+                Await.within(TIMEOUT)
+                        .showing(this::checkpoint)
+                        .repeatUntil("cleaning up to " + ends, () -> isCleanUpTo(ends), this::roll);
+                Await.pauseMs(TOMBSTONE_EXPIRY_MS);
             }
             ratio(admin, NEVER);
-            // A cleaning that has already started may continue briefly.
-            LockSupport.parkNanos(1_000_000_000);
+            Await.pauseMs(LAST_CLEANING_MS);
         }
     }
 
@@ -203,6 +200,12 @@ public final class CompactedTopics {
             }
         }
         return offsets;
+    }
+
+    /// The active segment is never cleaned, so this lets it expire and writes again.
+    private void roll() {
+        Await.pauseMs(SEGMENT_EXPIRY_MS);
+        tick();
     }
 
     private boolean isCleanUpTo(Map<String, Long> offsets) {
@@ -260,14 +263,15 @@ public final class CompactedTopics {
             consumer.assign(partitions);
             consumer.seekToBeginning(partitions);
             Map<TopicPartition, Long> ends = consumer.endOffsets(partitions, TIMEOUT);
-            long deadline = System.nanoTime() + TIMEOUT.toNanos();
-            while (partitions.stream()
-                    .anyMatch(at -> consumer.position(at) < ends.getOrDefault(at, 0L))) {
-                if (System.nanoTime() > deadline) {
-                    throw new AssertionError("Timed out reading up to " + ends);
-                }
-                consumer.poll(Duration.ofMillis(200)).forEach(action);
-            }
+            Await.within(TIMEOUT)
+                    .repeatUntil(
+                            "records up to " + ends,
+                            () ->
+                                    partitions.stream()
+                                            .allMatch(at ->
+                                                    consumer.position(at)
+                                                            >= ends.getOrDefault(at, 0L)),
+                            () -> consumer.poll(Duration.ofMillis(200)).forEach(action));
         }
     }
 

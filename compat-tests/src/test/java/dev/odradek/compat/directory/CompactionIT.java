@@ -3,6 +3,7 @@ package dev.odradek.compat.directory;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Child;
 import dev.odradek.compat.harness.Figures;
 import dev.odradek.compat.harness.Folders;
@@ -19,7 +20,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
@@ -115,13 +115,13 @@ class CompactionIT {
     private static void awaitCleaned(Node node, long end) {
         Path checkpoint = node.dataDirectory().resolve("cleaner-offset-checkpoint");
         String done = TOPIC + " 0 " + end;
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (!lines(checkpoint).contains(done)) {
-            assertThat(System.nanoTime())
-                    .as("cleaned in time: %s\n%s", lines(checkpoint), node.process().printed())
-                    .isLessThan(deadline);
-            LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
-        }
+        Await.within(TIMEOUT)
+                .showing(node.process()::printed)
+                .everyMs(20)
+                .until(
+                        "the checkpoint " + done,
+                        () -> lines(checkpoint),
+                        lines -> lines.contains(done));
     }
 
     private static int segmentBytes() {

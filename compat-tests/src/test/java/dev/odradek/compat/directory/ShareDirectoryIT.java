@@ -2,6 +2,7 @@ package dev.odradek.compat.directory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.traffic.Topics;
@@ -115,11 +116,13 @@ class ShareDirectoryIT {
         ///
         /// @return the delivery count by offset
         Map<Long, Short> take(int records) {
-            long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
-            while (taken.isEmpty()) {
-                assertThat(System.nanoTime()).as("delivered in time").isLessThan(untilNanos);
-                consumer.poll(POLL).forEach(record -> taken.put(record.offset(), record));
-            }
+            Await.within(TIMEOUT)
+                    .repeatUntil(
+                            "a delivery",
+                            () -> !taken.isEmpty(),
+                            () ->
+                                    consumer.poll(POLL)
+                                            .forEach(record -> taken.put(record.offset(), record)));
             assertThat(taken).hasSize(records);
             var deliveries = new TreeMap<Long, Short>();
             taken.forEach((offset, record) -> deliveries.put(offset, record.deliveryCount().get()));

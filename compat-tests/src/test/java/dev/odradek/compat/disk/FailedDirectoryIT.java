@@ -3,6 +3,7 @@ package dev.odradek.compat.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Folders;
 import dev.odradek.compat.harness.Home;
@@ -18,7 +19,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.InvalidMetadataException;
@@ -113,15 +113,18 @@ class FailedDirectoryIT {
     }
 
     private static void awaitLogDirsOutput(Node node, String wanted) {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        String output = "";
-        while (!output.contains(wanted)) {
-            assertThat(System.nanoTime()).as("%s", output).isLessThan(deadline);
-            LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
-            output =
-                    StockTool.run("log-dirs", "--bootstrap-server", node.bootstrap(), "--describe")
-                            .succeeded();
-        }
+
+        Await.within(TIMEOUT)
+                .until(
+                        wanted,
+                        () ->
+                                StockTool.run(
+                                                "log-dirs",
+                                                "--bootstrap-server",
+                                                node.bootstrap(),
+                                                "--describe")
+                                        .succeeded(),
+                        output -> output.contains(wanted));
     }
 
     private static String describeTopic(Node node) {

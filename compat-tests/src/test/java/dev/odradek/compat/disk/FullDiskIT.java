@@ -3,6 +3,7 @@ package dev.odradek.compat.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Figures;
 import dev.odradek.compat.harness.Folders;
@@ -25,7 +26,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -66,7 +67,7 @@ class FullDiskIT {
                             new Writer.Load(1_000, 8_000),
                             7,
                             Map.of("delivery.timeout.ms", "600000"))) {
-                await(node, () -> writer.acknowledged() > FIRST_RECORDS);
+                await(node).until("the first records", () -> writer.acknowledged() > FIRST_RECORDS);
 
                 Path filler = disk.path().resolve("filler");
                 fill(filler);
@@ -78,7 +79,10 @@ class FullDiskIT {
                 assertThat(node.process().isAlive()).isTrue();
 
                 delete(filler);
-                await(node, () -> writer.acknowledged() > stoppedAt + FIRST_RECORDS);
+                await(node)
+                        .until(
+                                "the writer resumes",
+                                () -> writer.acknowledged() > stoppedAt + FIRST_RECORDS);
                 writer.finish();
                 List<Strand> strands = writer.strands();
                 var history = History.afterwards(strands);
@@ -110,17 +114,21 @@ class FullDiskIT {
             Path filler = disk.path().resolve("filler");
             fill(filler);
             try (var member = member(node)) {
-                await(
-                        node,
-                        () -> {
-                            member.poll(Duration.ofMillis(100));
-                            return node.process()
-                                    .printed()
-                                    .contains("log of partition __consumer_offsets");
-                        });
+                await(node)
+                        .until(
+                                "the offsets topic fails",
+                                () -> {
+                                    member.poll(Duration.ofMillis(100));
+                                    return node.process()
+                                            .printed()
+                                            .contains("log of partition __consumer_offsets");
+                                });
 
                 delete(filler);
-                await(node, () -> !member.poll(Duration.ofMillis(100)).isEmpty());
+                await(node)
+                        .until(
+                                "the member reads",
+                                () -> !member.poll(Duration.ofMillis(100)).isEmpty());
                 member.commitSync();
             }
             node.stop();
@@ -174,28 +182,26 @@ class FullDiskIT {
 
     /// Waits until acknowledgments stall, and returns the number of acknowledged records.
     private static long awaitStall(Writer writer, Path filler) {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        long before = -1;
-        while (before != writer.acknowledged()) {
-            before = writer.acknowledged();
-            // Also use up any space that the file system has released in the meantime.
-            fill(filler);
-            assertThat(System.nanoTime()).as("the disk is full").isLessThan(deadline);
-            LockSupport.parkNanos(QUIET.toNanos());
-        }
-        return before;
+        var before = new AtomicLong(-1);
+        Await.within(TIMEOUT)
+                .everyMs(QUIET.toMillis())
+                .until(
+                        "the writer stalls",
+                        () -> {
+                            long acknowledged = writer.acknowledged();
+                            if (before.getAndSet(acknowledged) == acknowledged) {
+                                return true;
+                            }
+                            // Also use up any space that the file system has released in the
+                            // meantime.
+                            fill(filler);
+                            return false;
+                        });
+        return before.get();
     }
 
-    private interface Condition {
-        boolean holds();
-    }
-
-    private static void await(Node node, Condition condition) {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (!condition.holds()) {
-            assertThat(System.nanoTime()).as(node.process().printed()).isLessThan(deadline);
-            LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
-        }
+    private static Await.Wait await(Node node) {
+        return Await.within(TIMEOUT).showing(node.process()::printed).everyMs(20);
     }
 
     private static void sendOnce(Node node) throws Exception {
@@ -212,17 +218,18 @@ class FullDiskIT {
     /// Reads from the beginning until at least `FIRST_RECORDS` records have arrived or the timeout
     /// expires, and returns the count.
     private static long read(Node node) {
-        long count = 0;
+        var count = new AtomicLong();
         try (var consumer =
                 Clients.of(node.bootstrap()).with("auto.offset.reset", "earliest").consumer()) {
             var all = List.of(new TopicPartition(TOPIC, 0), new TopicPartition(TOPIC, 1));
             consumer.assign(all);
             consumer.seekToBeginning(all);
-            long deadline = System.nanoTime() + TIMEOUT.toNanos();
-            while (count < FIRST_RECORDS && System.nanoTime() < deadline) {
-                count += consumer.poll(Duration.ofMillis(500)).count();
-            }
+            return Await.within(TIMEOUT)
+                    .everyMs(0)
+                    .settled(
+                            "the first records",
+                            () -> count.addAndGet(consumer.poll(Duration.ofMillis(500)).count()),
+                            read -> read >= FIRST_RECORDS);
         }
-        return count;
     }
 }

@@ -23,7 +23,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -223,7 +222,7 @@ class MovedLogIT {
     private void killWithin(Node node, Admin admin, Path to, long delayMs) {
         var replica = new TopicPartitionReplica(MOVED.topic(), MOVED.partition(), NODE);
         resultOf(admin.alterReplicaLogDirs(Map.of(replica, to.toString())).all());
-        LockSupport.parkNanos(Duration.ofMillis(delayMs).toNanos());
+        Await.pauseMs(delayMs);
         node.kill().start(Node.Kind.underTest());
         Await.until("the partition", () -> placeOrNull(MOVED) != null);
         move(admin, MOVED, to);

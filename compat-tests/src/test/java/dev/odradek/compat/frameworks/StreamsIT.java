@@ -1,8 +1,8 @@
 package dev.odradek.compat.frameworks;
 
 import static java.util.Objects.requireNonNull;
-import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Child;
 import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Home;
@@ -11,7 +11,6 @@ import dev.odradek.compat.harness.NumberedTopic;
 import dev.odradek.compat.traffic.CopiedOnce;
 import dev.odradek.compat.traffic.StreamsCopy;
 import dev.odradek.compat.traffic.Topics;
-import dev.odradek.compat.traffic.Writers;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -76,25 +75,19 @@ class StreamsIT {
         }
     }
 
-    private static void awaitStandbys(Node node, Child... processes)
-            throws ExecutionException, InterruptedException {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    private static void awaitStandbys(Node node, Child... processes) {
         try (var admin = Clients.of(node.bootstrap()).admin()) {
-            Collection<StreamsGroupMemberDescription> members = List.of();
-            while (members.size() != processes.length
-                    || !members.stream().allMatch(member -> hasBoth(member.assignment()))) {
-                Collection<StreamsGroupMemberDescription> seen = members;
-                assertThat(System.nanoTime())
-                        .withFailMessage(() ->
-                                "Not every member has an active and a standby task: "
-                                        + seen
-                                        + "\n"
-                                        + processes[0].printed()
-                                        + processes[1].printed())
-                        .isLessThan(deadline);
-                Writers.pauseMs(50);
-                members = members(admin);
-            }
+
+            Await.within(TIMEOUT)
+                    .showing(() -> processes[0].printed() + processes[1].printed())
+                    .until(
+                            "every member has an active and a standby task",
+                            () -> members(admin),
+                            members ->
+                                    members.size() == processes.length
+                                            && members.stream()
+                                                    .allMatch(member ->
+                                                            hasBoth(member.assignment())));
         }
     }
 

@@ -2,11 +2,11 @@ package dev.odradek.compat.frameworks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.StockTool;
 import dev.odradek.compat.traffic.Topics;
-import dev.odradek.compat.traffic.Writers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,17 +73,16 @@ class StreamsPluginsIT {
         try (var admin = Clients.of(node.bootstrap()).admin();
                 var application = counter(node)) {
             application.start();
-            long deadline = System.nanoTime() + TIMEOUT.toNanos();
-            String topology = "";
-            while (!topology.contains("Source: input")
-                    || application.metadataForLocalThreads().stream()
-                            .allMatch(thread -> thread.activeTasks().isEmpty())) {
-                assertThat(System.nanoTime())
-                        .as("%s, with the topology: %s", application.state(), topology)
-                        .isLessThan(deadline);
-                Writers.pauseMs(100);
-                topology = describe(node, "--topology").output();
-            }
+
+            String topology =
+                    Await.within(TIMEOUT)
+                            .showing(application::state)
+                            .until(
+                                    "a topology and an active task",
+                                    () -> describe(node, "--topology").output(),
+                                    output ->
+                                            output.contains("Source: input")
+                                                    && hasActiveTask(application));
             assertThat(topology).contains("words", "counts");
             return Objects.requireNonNull(
                     admin.describeStreamsGroups(List.of(GROUP)).all().get().get(GROUP));
@@ -128,5 +127,10 @@ class StreamsPluginsIT {
         settings.put("group.instance.id", "instance");
         settings.put("state.dir", node.directory().resolve("state").toString());
         return new KafkaStreams(builder.build(), settings);
+    }
+
+    private static boolean hasActiveTask(KafkaStreams application) {
+        return application.metadataForLocalThreads().stream()
+                .anyMatch(thread -> !thread.activeTasks().isEmpty());
     }
 }

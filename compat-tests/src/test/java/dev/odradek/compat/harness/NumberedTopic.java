@@ -5,8 +5,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Properties;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 /// A topic that holds records 0 to `records` (exclusive) as [Produce] writes them, or a copy of
@@ -57,33 +59,35 @@ public record NumberedTopic(String bootstrap, String name, int partitions, int r
             Duration timeout) {
         consumer.assign(List.of(partition));
         consumer.seekToBeginning(List.of(partition));
-        long next = partition.partition();
-        long deadline = System.nanoTime() + timeout.toNanos();
-        while (next < records || consumer.position(partition) < endOfLog.getAsLong()) {
-            if (System.nanoTime() > deadline) {
-                throw new AssertionError(
-                        "%s: no committed record %d within %s, at offset %d of %d"
+        var next = new AtomicLong(partition.partition());
+        Await.within(timeout)
+                .showing(() ->
+                        "No record %d, at offset %d of %d"
                                 .formatted(
-                                        partition,
-                                        next,
-                                        timeout,
+                                        next.get(),
                                         consumer.position(partition),
-                                        endOfLog.getAsLong()));
-            }
-            for (var found : consumer.poll(POLL)) {
-                String expected = new String(Produce.value(next), StandardCharsets.US_ASCII);
-                if (next >= records || !found.value().equals(expected)) {
-                    throw new AssertionError(
-                            "%s, offset %d: expected record %d of %d, found <%s>"
-                                    .formatted(
-                                            partition,
-                                            found.offset(),
-                                            next,
-                                            records,
-                                            found.value()));
-                }
-                next += partitions;
-            }
+                                        endOfLog.getAsLong()))
+                .repeatUntil(
+                        "the committed records of " + partition,
+                        () ->
+                                next.get() >= records
+                                        && consumer.position(partition) >= endOfLog.getAsLong(),
+                        () ->
+                                consumer.poll(POLL)
+                                        .forEach(found ->
+                                                checkRecord(
+                                                        partition,
+                                                        found,
+                                                        next.getAndAdd(partitions))));
+    }
+
+    private void checkRecord(
+            TopicPartition partition, ConsumerRecord<String, String> found, long number) {
+        String expected = new String(Produce.value(number), StandardCharsets.US_ASCII);
+        if (number >= records || !found.value().equals(expected)) {
+            throw new AssertionError(
+                    "%s, offset %d: expected record %d of %d, found <%s>"
+                            .formatted(partition, found.offset(), number, records, found.value()));
         }
     }
 

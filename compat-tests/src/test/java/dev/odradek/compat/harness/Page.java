@@ -120,13 +120,11 @@ public final class Page {
 
     private static void check(Matcher expectation, Machine machine) {
         Predicate<String> expected = expectedOutput(expectation);
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        String printed;
-        do {
-            printed = machine.type(expectation.group("command")).output();
-        } while (expectation.group("repeat") != null
-                && !expected.test(printed)
-                && System.nanoTime() < deadline);
+        Duration timeout = expectation.group("repeat") == null ? Duration.ZERO : TIMEOUT;
+        String command = expectation.group("command");
+        String printed =
+                Await.within(timeout)
+                        .settled(command, () -> machine.type(command).output(), expected);
         assertThat(printed).as(expectation.group()).matches(expected);
     }
 

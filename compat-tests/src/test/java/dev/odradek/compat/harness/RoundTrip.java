@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.consumer.Consumer;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /// Produces a record with the stock client and reads the topic back in a new consumer group.
@@ -56,14 +56,18 @@ public final class RoundTrip {
     /// Reads by offset and not by count, which would hide a duplicate of the last value.
     static List<String> readThrough(Consumer<byte[], byte[]> consumer, long lastOffset) {
         List<String> values = new ArrayList<>();
-        long deadline = System.nanoTime() + READ_TIMEOUT.toNanos();
-        long offset = -1;
-        while (offset < lastOffset && System.nanoTime() < deadline) {
-            for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofMillis(200))) {
-                values.add(new String(record.value(), StandardCharsets.UTF_8));
-                offset = record.offset();
-            }
-        }
+        var offset = new AtomicLong(-1);
+        Await.within(READ_TIMEOUT)
+                .showing(values::toString)
+                .repeatUntil(
+                        "offset " + lastOffset,
+                        () -> offset.get() >= lastOffset,
+                        () -> {
+                            for (var record : consumer.poll(Duration.ofMillis(200))) {
+                                values.add(new String(record.value(), StandardCharsets.UTF_8));
+                                offset.set(record.offset());
+                            }
+                        });
         return values;
     }
 }

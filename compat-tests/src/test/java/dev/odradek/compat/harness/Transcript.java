@@ -87,19 +87,21 @@ public record Transcript(
 
     /// Runs a command. A read-only command is repeated until it prints the expected output or times
     /// out, because brokers apply a change shortly after the controller has acknowledged it.
-    private List<String> runUntilExpected(String line, String input, List<String> expected)
-            throws IOException {
+    private List<String> runUntilExpected(String line, String input, List<String> expected) {
         String command = line.substring(line.indexOf(' ') + 1);
         boolean readOnly =
                 Stream.of(" --describe", " --list", " --verify", " describe", "get-offsets")
                         .anyMatch(line::contains);
-        long deadline = System.nanoTime() + SETTLE_TIMEOUT.toNanos();
-        List<String> output;
-        do {
-            List<String> printed = run(command, input);
-            output = line.startsWith("$~") ? printed.stream().sorted().toList() : printed;
-        } while (readOnly && (REWRITE || !output.equals(expected)) && System.nanoTime() < deadline);
-        return output;
+        return Await.within(readOnly ? SETTLE_TIMEOUT : Duration.ZERO)
+                .settled(
+                        command,
+                        () -> {
+                            List<String> printed = run(command, input);
+                            return line.startsWith("$~")
+                                    ? printed.stream().sorted().toList()
+                                    : printed;
+                        },
+                        output -> !REWRITE && output.equals(expected));
     }
 
     private List<String> run(String command, String input) throws IOException {

@@ -3,6 +3,7 @@ package dev.odradek.compat.monitoring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.tools.attach.VirtualMachine;
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Recording;
@@ -178,11 +179,11 @@ class StateMetricsIT {
         try (var consumer = Clients.of(node.bootstrap()).textConsumer()) {
             consumer.assign(List.of(partition));
             consumer.seekToBeginning(List.of(partition));
-            long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
-            while (consumer.position(partition) < RECORDS) {
-                assertThat(System.nanoTime()).as("read in time").isLessThan(deadline);
-                consumer.poll(Duration.ofMillis(100));
-            }
+            Await.within(Duration.ofSeconds(30))
+                    .repeatUntil(
+                            "all records",
+                            () -> consumer.position(partition) >= RECORDS,
+                            () -> consumer.poll(Duration.ofMillis(100)));
         }
     }
 
@@ -212,13 +213,17 @@ class StateMetricsIT {
                                     AcknowledgeType.RELEASE,
                                     AcknowledgeType.ACCEPT,
                                     AcknowledgeType.REJECT));
-            long deadline = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-            while (!acknowledgements.isEmpty()) {
-                assertThat(System.nanoTime()).as("read in time").isLessThan(deadline);
-                member.poll(Duration.ofMillis(100))
-                        .forEach(each -> member.acknowledge(each, acknowledgements.remove()));
-                member.commitSync();
-            }
+            Await.within(Duration.ofSeconds(60))
+                    .repeatUntil(
+                            "all deliveries",
+                            acknowledgements::isEmpty,
+                            () -> {
+                                member.poll(Duration.ofMillis(100))
+                                        .forEach(each ->
+                                                member.acknowledge(
+                                                        each, acknowledgements.remove()));
+                                member.commitSync();
+                            });
             return beans(node, SHARE_PATTERNS);
         }
     }

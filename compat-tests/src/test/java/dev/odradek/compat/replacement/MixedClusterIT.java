@@ -2,6 +2,7 @@ package dev.odradek.compat.replacement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.Figures;
 import dev.odradek.compat.harness.Member;
@@ -11,7 +12,6 @@ import dev.odradek.compat.harness.Shape;
 import dev.odradek.compat.traffic.Kills;
 import dev.odradek.compat.traffic.Topics;
 import dev.odradek.compat.traffic.Traffic;
-import dev.odradek.compat.traffic.Writers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -113,13 +113,12 @@ class MixedClusterIT {
 
     /// Waits for a snapshot that the node wrote itself, rather than fetched or was formatted with.
     private static void awaitOwnSnapshot(MetadataLog log) {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (log.snapshots().stream().noneMatch(one -> MetadataLog.offset(one) > log.start())) {
-            assertThat(System.nanoTime())
-                    .as("no snapshot in %s", log.directory())
-                    .isLessThan(deadline);
-            Writers.pauseMs(50);
-        }
+        Await.within(TIMEOUT)
+                .until(
+                        "a snapshot in " + log.directory(),
+                        () ->
+                                log.snapshots().stream()
+                                        .anyMatch(one -> MetadataLog.offset(one) > log.start()));
     }
 
     private static void runWithKills(String name, Shape shape, Kind... kinds) {
@@ -179,16 +178,20 @@ class MixedClusterIT {
                                         + broker.id()
                                         + ",\"brokerEpoch\":[0-9]+,\"fenced\":1")
                         .asPredicate();
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        List<String> since;
-        do {
-            assertThat(System.nanoTime()).as("%s is still in the ISR", broker).isLessThan(deadline);
-            List<String> all = log.records();
-            since = all.subList(before, all.size());
-            assertThat(since)
-                    .as("the controller fenced the broker before a leader shrank its ISR")
-                    .noneMatch(fenced);
-        } while (since.stream().noneMatch(isrWithout));
+
+        Await.within(TIMEOUT)
+                .everyMs(0)
+                .until(
+                        broker + " leaves the ISR",
+                        () -> {
+                            List<String> all = log.records();
+                            List<String> since = all.subList(before, all.size());
+                            assertThat(since)
+                                    .as(
+                                            "the controller fenced the broker before a leader shrank its ISR")
+                                    .noneMatch(fenced);
+                            return since.stream().anyMatch(isrWithout);
+                        });
     }
 
     private static Kind served(Kind kind) {

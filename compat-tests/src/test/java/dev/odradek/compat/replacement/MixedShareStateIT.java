@@ -2,6 +2,7 @@ package dev.odradek.compat.replacement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.Member;
@@ -111,16 +112,19 @@ class MixedShareStateIT {
                         .with("group.id", GROUP)
                         .textShareConsumer()) {
             consumer.subscribe(List.of(TOPIC));
-            long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
-            while (received.size() < values.length) {
-                assertThat(System.nanoTime())
-                        .as("received only %s", received)
-                        .isLessThan(untilNanos);
-                consumer.poll(POLL).forEach(record -> received.add(record.value()));
-                consumer.commitSync()
-                        .forEach((partition, error) ->
-                                assertThat(error).as(partition.toString()).isEmpty());
-            }
+            Await.within(TIMEOUT)
+                    .showing(received::toString)
+                    .repeatUntil(
+                            "all records",
+                            () -> received.size() >= values.length,
+                            () -> {
+                                consumer.poll(POLL).forEach(record -> received.add(record.value()));
+                                consumer.commitSync()
+                                        .forEach((partition, error) ->
+                                                assertThat(error)
+                                                        .as(partition.toString())
+                                                        .isEmpty());
+                            });
         }
         return received;
     }

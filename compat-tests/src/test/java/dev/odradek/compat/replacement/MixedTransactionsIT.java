@@ -2,6 +2,7 @@ package dev.odradek.compat.replacement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.Node;
@@ -90,11 +91,14 @@ class MixedTransactionsIT {
                         .textConsumer()) {
             consumer.assign(List.of(ORDERS));
             consumer.seekToBeginning(List.of(ORDERS));
-            long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
-            while (values.size() < count) {
-                assertThat(System.nanoTime()).as("received only %s", values).isLessThan(untilNanos);
-                consumer.poll(POLL).forEach(record -> values.add(record.value()));
-            }
+            Await.within(TIMEOUT)
+                    .showing(values::toString)
+                    .repeatUntil(
+                            count + " records",
+                            () -> values.size() >= count,
+                            () ->
+                                    consumer.poll(POLL)
+                                            .forEach(record -> values.add(record.value())));
         }
         return values;
     }

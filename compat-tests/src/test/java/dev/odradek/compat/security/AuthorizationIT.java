@@ -2,6 +2,7 @@ package dev.odradek.compat.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Recording;
@@ -275,13 +276,12 @@ class AuthorizationIT {
     }
 
     /// Brokers and controllers apply a change a moment after it is acknowledged.
-    private static void awaitAcls(List<Admin> nodes, List<AclBinding> entries, boolean present)
-            throws ExecutionException, InterruptedException {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    private static void awaitAcls(List<Admin> nodes, List<AclBinding> entries, boolean present) {
         for (Admin node : nodes) {
-            while (!aclsMatch(node, entries, present)) {
-                assertThat(System.nanoTime()).as("%s: %s", entries, present).isLessThan(deadline);
-            }
+            Await.within(TIMEOUT)
+                    .until(
+                            entries + " present: " + present,
+                            () -> aclsMatch(node, entries, present));
         }
     }
 

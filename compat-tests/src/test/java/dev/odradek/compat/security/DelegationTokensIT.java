@@ -3,6 +3,7 @@ package dev.odradek.compat.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.Member;
@@ -13,6 +14,7 @@ import dev.odradek.compat.harness.Shape;
 import dev.odradek.compat.harness.TokenNames;
 import dev.odradek.compat.harness.Transcript;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -89,15 +91,16 @@ class DelegationTokensIT {
     }
 
     /// Waits until a node knows a token that was created on another node.
-    private static void awaitKnown(Member at, DelegationToken token) throws Exception {
-        long untilNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
+    private static void awaitKnown(Member at, DelegationToken token) {
         try (Admin admin = admin(at)) {
-            while (!admin.describeDelegationToken()
-                    .delegationTokens()
-                    .get(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                    .contains(token)) {
-                assertThat(System.nanoTime()).as("%s knows the token", at).isLessThan(untilNanos);
-            }
+            Await.within(Duration.ofSeconds(TIMEOUT_SECONDS))
+                    .until(
+                            at + " knows the token",
+                            () ->
+                                    admin.describeDelegationToken()
+                                            .delegationTokens()
+                                            .get(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                                            .contains(token));
         }
     }
 

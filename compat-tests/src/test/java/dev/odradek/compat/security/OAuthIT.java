@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.compat.clients.programs.Produce;
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.Home;
 import dev.odradek.compat.harness.Node;
@@ -87,14 +88,9 @@ class OAuthIT {
 
         provider.changeKeys();
 
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        String outcome;
-        do {
-            assertThat(System.nanoTime())
-                    .as("the new keys are unknown%n%s", node.process().printed())
-                    .isLessThan(deadline);
-            outcome = outcome();
-        } while (!outcome.equals("acknowledged"));
+        Await.within(TIMEOUT)
+                .showing(node.process()::printed)
+                .until("the new keys are accepted", () -> outcome(), "acknowledged"::equals);
     }
 
     /// An Odradek node and an Apache Kafka node with the same properties sign their own assertions

@@ -3,6 +3,7 @@ package dev.odradek.compat.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Certificates;
 import dev.odradek.compat.harness.Child;
 import dev.odradek.compat.harness.Clients;
@@ -96,13 +97,18 @@ class TlsIT {
         try (var consumer = alice.consumer()) {
             consumer.assign(List.of(partition));
             consumer.seekToBeginning(List.of(partition));
-            long deadline = System.nanoTime() + TIMEOUT.toNanos();
-            while (read < RECORDS && System.nanoTime() < deadline) {
-                for (var record : consumer.poll(Duration.ofMillis(200))) {
+            while (read < RECORDS) {
+                // Only a stall fails the test: this JVM decrypts slowly on a busy machine.
+                var records =
+                        Await.within(TIMEOUT)
+                                .everyMs(0)
+                                .until(
+                                        "record " + read,
+                                        () -> consumer.poll(Duration.ofMillis(200)),
+                                        polled -> !polled.isEmpty());
+                for (var record : records) {
                     assertThat(record.value()).isEqualTo(record(read));
                     read++;
-                    // Only a stall fails the test: this JVM decrypts slowly on a busy machine.
-                    deadline = System.nanoTime() + TIMEOUT.toNanos();
                 }
             }
         }
@@ -235,14 +241,12 @@ class TlsIT {
 
             own.issue("node");
 
-            long deadline = System.nanoTime() + TIMEOUT.toNanos();
-            while (!certificateOf(renewed).equals(own.certificate("node"))) {
-                assertThat(System.nanoTime())
-                        .as(
-                                "the old certificate is still presented%n%s",
-                                renewed.process().printed())
-                        .isLessThan(deadline);
-            }
+            Await.within(TIMEOUT)
+                    .showing(renewed.process()::printed)
+                    .until(
+                            "the renewed certificate",
+                            () -> certificateOf(renewed),
+                            own.certificate("node")::equals);
         }
     }
 

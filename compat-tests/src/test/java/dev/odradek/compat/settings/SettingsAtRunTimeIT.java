@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.StockTool;
@@ -16,8 +17,6 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -42,6 +41,8 @@ class SettingsAtRunTimeIT {
     private static final Node.Kind KIND = Node.Kind.underTest();
     // Apache Kafka checks for directories to delete once a minute by default.
     private static final Duration TIMEOUT = Duration.ofSeconds(150);
+    // A change is acknowledged when the controller has committed it; the broker applies it later.
+    private static final Await.Wait WAIT = Await.within(TIMEOUT).everyMs(20);
     private static final String ALL_BROKERS = "";
     private static final int SEGMENT_BYTES = 1024 * 1024;
 
@@ -128,18 +129,6 @@ class SettingsAtRunTimeIT {
         }
     }
 
-    /// Waits for a condition. A config change is acknowledged when the controller has committed it,
-    /// and the broker applies it slightly later.
-    private static void await(String what, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() > deadline) {
-                throw new AssertionError("Timed out after " + TIMEOUT + " waiting for " + what);
-            }
-            LockSupport.parkNanos(20_000_000);
-        }
-    }
-
     /// Lists only names, because files may be deleted concurrently.
     private static List<String> files(String topic, String suffix) {
         String[] names =
@@ -155,7 +144,7 @@ class SettingsAtRunTimeIT {
         create("compressed");
         set(ConfigResource.Type.TOPIC, "compressed", "compression.type", "zstd");
 
-        await(
+        WAIT.until(
                 "a batch compressed by zstd",
                 () -> {
                     send("compressed", System.currentTimeMillis(), 1_000);
@@ -172,13 +161,13 @@ class SettingsAtRunTimeIT {
         create("small");
         set(ConfigResource.Type.TOPIC, "small", "max.message.bytes", "1000");
 
-        await(
+        WAIT.until(
                 "the record to be rejected",
                 () -> isRejected("small", 0, 2_000, RecordTooLargeException.class));
         send("small", System.currentTimeMillis(), 500);
 
         unset(ConfigResource.Type.TOPIC, "small", "max.message.bytes");
-        await(
+        WAIT.until(
                 "the record to be accepted",
                 () -> !isRejected("small", 0, 2_000, RecordTooLargeException.class));
     }
@@ -201,13 +190,13 @@ class SettingsAtRunTimeIT {
         assertThat(send("stamped", given, 10).timestamp()).isEqualTo(given);
         set(ConfigResource.Type.BROKER, ALL_BROKERS, "log.message.timestamp.type", "LogAppendTime");
         try {
-            await(
+            WAIT.until(
                     "LogAppendTime timestamps",
                     () -> send("stamped", given, 10).timestamp() != given);
         } finally {
             unset(ConfigResource.Type.BROKER, ALL_BROKERS, "log.message.timestamp.type");
         }
-        await("CreateTime timestamps", () -> send("stamped", given, 10).timestamp() == given);
+        WAIT.until("CreateTime timestamps", () -> send("stamped", given, 10).timestamp() == given);
     }
 
     @Test
@@ -216,7 +205,7 @@ class SettingsAtRunTimeIT {
         String setting = "log.message.timestamp.after.max.ms";
         set(ConfigResource.Type.BROKER, "1", setting, "1000");
         try {
-            await(
+            WAIT.until(
                     "the record to be rejected",
                     () -> isRejected("future", 600_000, 10, InvalidTimestampException.class));
             assertThatThrownBy(() -> trySend("future", System.currentTimeMillis() + 600_000, 10))
@@ -224,7 +213,7 @@ class SettingsAtRunTimeIT {
         } finally {
             unset(ConfigResource.Type.BROKER, "1", setting);
         }
-        await(
+        WAIT.until(
                 "the record to be accepted",
                 () -> !isRejected("future", 600_000, 10, InvalidTimestampException.class));
     }
@@ -236,7 +225,7 @@ class SettingsAtRunTimeIT {
         String setting = "producer.id.expiration.ms";
         set(ConfigResource.Type.BROKER, ALL_BROKERS, setting, "500");
         try {
-            await("the producer to expire", () -> producersOf("idempotent") == 0);
+            WAIT.until("the producer to expire", () -> producersOf("idempotent") == 0);
         } finally {
             unset(ConfigResource.Type.BROKER, ALL_BROKERS, setting);
         }
@@ -260,7 +249,7 @@ class SettingsAtRunTimeIT {
         set(ConfigResource.Type.TOPIC, "shrunk", "segment.bytes", Integer.toString(SEGMENT_BYTES));
         set(ConfigResource.Type.TOPIC, "shrunk", "preallocate", "true");
         set(ConfigResource.Type.TOPIC, "shrunk", "file.delete.delay.ms", "300");
-        await(
+        WAIT.until(
                 "four segments",
                 () -> {
                     send("shrunk", start, 500_000);
@@ -268,8 +257,8 @@ class SettingsAtRunTimeIT {
                 });
 
         set(ConfigResource.Type.TOPIC, "shrunk", "retention.bytes", "1");
-        await("one segment", () -> files("shrunk", ".log").size() == 1);
-        await("the .deleted files to be removed", () -> files("shrunk", ".deleted").isEmpty());
+        WAIT.until("one segment", () -> files("shrunk", ".log").size() == 1);
+        WAIT.until("the .deleted files to be removed", () -> files("shrunk", ".deleted").isEmpty());
     }
 
     @Test
@@ -278,9 +267,9 @@ class SettingsAtRunTimeIT {
         String setting = "log.segment.delete.delay.ms";
         set(ConfigResource.Type.BROKER, ALL_BROKERS, setting, "1000");
         try {
-            await("the broker's setting", () -> describes(setting, "1000"));
+            WAIT.until("the broker's setting", () -> describes(setting, "1000"));
             get(admin.deleteTopics(List.of("dropped")).all());
-            await(
+            WAIT.until(
                     "the topic's directory to be deleted",
                     () ->
                             Stream.of(Objects.requireNonNull(node.dataDirectory().toFile().list()))

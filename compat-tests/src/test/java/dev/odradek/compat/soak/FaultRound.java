@@ -1,8 +1,8 @@
 package dev.odradek.compat.soak;
 
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.DiskFaults;
 import dev.odradek.compat.harness.Member;
-import dev.odradek.compat.traffic.Writers;
 import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -75,10 +75,10 @@ public record FaultRound(
         stalled.stall();
         meanwhile.run();
         cluster.member(slowNode).pause();
-        Writers.pauseMs(pauseMs);
+        Await.pauseMs(pauseMs);
         cluster.member(slowNode).resume();
         if (ending == Ending.RESUME) {
-            Writers.pauseMs(stallMs - pauseMs);
+            Await.pauseMs(stallMs - pauseMs);
         } else {
             cluster.await(
                     "failure of " + stalled,

@@ -2,6 +2,7 @@ package dev.odradek.compat.soak;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Certificates;
 import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Cluster;
@@ -12,7 +13,6 @@ import dev.odradek.compat.harness.Member;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Shape;
 import dev.odradek.compat.harness.Vitals;
-import dev.odradek.compat.traffic.Writers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -239,14 +239,10 @@ public final class SoakCluster implements AutoCloseable {
     /// Waits for a condition. A retriable admin client error counts as the condition not holding
     /// yet.
     void await(String what, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (!holds(condition)) {
-            if (System.nanoTime() > deadline) {
-                throw new AssertionError(
-                        "No " + what + " within " + TIMEOUT + "\n" + cluster.printed());
-            }
-            Writers.pauseMs(POLL_MS);
-        }
+        Await.within(TIMEOUT)
+                .showing(cluster::printed)
+                .everyMs(POLL_MS)
+                .until(what, () -> holds(condition));
     }
 
     private static boolean holds(BooleanSupplier condition) {

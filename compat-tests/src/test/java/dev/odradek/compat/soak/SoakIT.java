@@ -2,9 +2,9 @@ package dev.odradek.compat.soak;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.DiskFaults;
 import dev.odradek.compat.harness.Requirement;
-import dev.odradek.compat.traffic.Writers;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Random;
@@ -82,7 +82,7 @@ class SoakIT {
             cluster.awaitHealed();
             cluster.check();
             consumers.check();
-            Writers.pauseMs(ROUND.minus(since(roundStart)).toMillis());
+            Await.pauseMs(ROUND.minus(since(roundStart)).toMillis());
             if (number % ROUNDS_PER_SAMPLE == 0) {
                 System.out.printf(
                         Locale.ROOT,

@@ -2,6 +2,7 @@ package dev.odradek.compat.start;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Child;
 import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Home;
@@ -15,7 +16,6 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.ToDoubleFunction;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -105,7 +105,7 @@ class ColdStartIT {
             long nanos = System.nanoTime() - beginning;
             var vitals = Vitals.of(server.pid());
             double cpuSeconds = number(vitals, CPU_COMMAND);
-            LockSupport.parkNanos(IDLE_PERIOD.toNanos());
+            Await.pauseMs(IDLE_PERIOD.toMillis());
             var figures =
                     new Figures(
                             nanos / 1e9,

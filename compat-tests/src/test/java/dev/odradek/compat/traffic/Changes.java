@@ -2,6 +2,7 @@ package dev.odradek.compat.traffic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Clients;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -113,7 +114,7 @@ public final class Changes implements AutoCloseable {
                 String next = Integer.toString(RETENTION_MS + created.size());
                 retryUntilDone(() -> admin.incrementalAlterConfigs(setting(other, next)).all());
                 done(other, next);
-                Writers.pauseMs(everyMs);
+                Await.pauseMs(everyMs);
             }
         } catch (ExecutionException | RuntimeException | AssertionError e) {
             failure.set(e);

@@ -1,7 +1,6 @@
 package dev.odradek.compat.traffic;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Child;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Node.Kind;
@@ -55,12 +54,9 @@ public final class CopiedOnce {
 
     /// Waits until more is written to the copy, committed or not.
     private static void awaitMore(Topics topics, String copy, long before, Child application) {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (topics.end(copy, 0) <= before) {
-            assertThat(System.nanoTime())
-                    .withFailMessage(() -> "no copies are written\n" + application.printed())
-                    .isLessThan(deadline);
-            Writers.pauseMs(5);
-        }
+        Await.within(TIMEOUT)
+                .everyMs(5)
+                .showing(application::printed)
+                .until("more copies", () -> topics.end(copy, 0) > before);
     }
 }

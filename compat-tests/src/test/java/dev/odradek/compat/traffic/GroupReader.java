@@ -2,6 +2,7 @@ package dev.odradek.compat.traffic;
 
 import static org.apache.kafka.clients.consumer.CloseOptions.GroupMembershipOperation.REMAIN_IN_GROUP;
 
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Clients;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -92,19 +93,21 @@ final class GroupReader implements AutoCloseable {
     /// Waits until the group has committed the topic's end offsets, and then closes it. The
     /// producers must have stopped.
     void finish() {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         Map<TopicPartition, Long> ends = ends();
-        while (!progress.hasReached(ends)) {
-            Throwable failed = failure.get();
-            if (failed != null) {
-                throw new AssertionError("a member of the group failed", failed);
-            }
-            if (System.nanoTime() > deadline) {
-                throw new AssertionError(
-                        "the group did not reach the end offsets: " + progress + " of " + ends);
-            }
-            Writers.pauseMs(20);
-        }
+        Await.within(TIMEOUT)
+                .showing(progress::toString)
+                .until(
+                        "the group reaches " + ends,
+                        () -> {
+                            if (progress.hasReached(ends)) {
+                                return true;
+                            }
+                            Throwable failed = failure.get();
+                            if (failed != null) {
+                                throw new AssertionError("a member of the group failed", failed);
+                            }
+                            return false;
+                        });
         close();
     }
 

@@ -1,5 +1,6 @@
 package dev.odradek.compat.traffic;
 
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Member;
 
 /// A fault that a test injects into a cluster node.
@@ -23,7 +24,7 @@ public enum NodeFault {
             }
             case STOPPED -> {
                 member.pause();
-                Writers.pauseMs(STOPPED_MS);
+                Await.pauseMs(STOPPED_MS);
                 traffic.awaitFlow();
                 member.resume();
             }

@@ -3,6 +3,7 @@ package dev.odradek.compat.traffic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.clients.programs.Work;
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Child;
 import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Cluster;
@@ -28,6 +29,7 @@ import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /// A share group that consumes a topic written by idempotent producers, while a test kills nodes
 /// and members. Each member is a process, so that it can die without leaving the group.
@@ -158,19 +160,20 @@ public final class ShareTraffic implements AutoCloseable {
     /// call.
     public void awaitFlow() {
         Map<Integer, Long> ends = new HashMap<>();
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         for (int partition = 0; partition < PARTITIONS; partition++) {
             ends.put(partition, topics.end(topic, partition));
         }
-        while (!ends.entrySet().stream()
-                .allMatch(end -> deliveries.reached(end.getKey(), end.getValue()))) {
-            if (System.nanoTime() > deadline) {
-                throw new AssertionError(
-                        "the group received no new records within " + TIMEOUT + ": " + this);
-            }
-            Writers.pauseMs(20);
-            collectOutput();
-        }
+        Await.within(TIMEOUT)
+                .everyMs(20)
+                .showing(this::toString)
+                .until(
+                        "the group receives new records",
+                        () -> {
+                            collectOutput();
+                            return ends.entrySet().stream()
+                                    .allMatch(end ->
+                                            deliveries.reached(end.getKey(), end.getValue()));
+                        });
     }
 
     /// Waits until all replicas are in sync.
@@ -236,20 +239,24 @@ public final class ShareTraffic implements AutoCloseable {
     /// write it before they know that all those records are complete.
     private void awaitNoLag() {
         var specs = Map.of(GROUP, new ListShareGroupOffsetsSpec().topicPartitions(partitions()));
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         try (Admin admin = admin()) {
-            Map<TopicPartition, SharePartitionOffsetInfo> offsets;
-            do {
-                if (System.nanoTime() > deadline) {
-                    throw new AssertionError("the group did not reach the end offsets: " + this);
-                }
-                Writers.pauseMs(100);
-                collectOutput();
-                offsets =
-                        resultOf(admin.listShareGroupOffsets(specs).partitionsToOffsetInfo(GROUP));
-            } while (!offsets.values().stream()
-                    .allMatch(one -> one != null && one.lag().equals(Optional.of(0L))));
+
+            Await.within(TIMEOUT)
+                    .showing(this::toString)
+                    .until(
+                            "the group reaches the end offsets",
+                            () -> {
+                                collectOutput();
+                                return resultOf(
+                                        admin.listShareGroupOffsets(specs)
+                                                .partitionsToOffsetInfo(GROUP));
+                            },
+                            offsets -> offsets.values().stream().allMatch(ShareTraffic::hasNoLag));
         }
+    }
+
+    private static boolean hasNoLag(@Nullable SharePartitionOffsetInfo offset) {
+        return offset != null && offset.lag().equals(Optional.of(0L));
     }
 
     private Admin admin() {

@@ -1,12 +1,12 @@
 package dev.odradek.compat.traffic;
 
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Clients;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
@@ -50,21 +50,18 @@ public record Topics(String bootstrap) {
         var newTopic =
                 new NewTopic(topic, Optional.of(partitions), Optional.empty()).configs(configs);
         execute(admin -> admin.createTopics(List.of(newTopic)).all());
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        for (int partition = 0; partition < partitions; partition++) {
-            while (!hasLeader(topic, partition)) {
-                if (System.nanoTime() > deadline) {
-                    throw new AssertionError(
-                            topic + " has a partition without a leader after " + TIMEOUT);
-                }
-            }
-        }
+        Await.within(TIMEOUT).until("the leaders of " + topic, () -> hasLeaders(topic, partitions));
     }
 
-    /// Returns false while the broker has not yet learned of the new topic.
-    private boolean hasLeader(String topic, int partition) {
+    /// Returns false while a broker has not yet learned of the new topic.
+    private boolean hasLeaders(String topic, int partitions) {
+        Map<TopicPartition, OffsetSpec> latest = new HashMap<>();
+        for (int partition = 0; partition < partitions; partition++) {
+            latest.put(new TopicPartition(topic, partition), OffsetSpec.latest());
+        }
         try {
-            return end(topic, partition) >= 0;
+            return execute(admin -> admin.listOffsets(latest).all()).values().stream()
+                    .allMatch(end -> end.offset() >= 0);
         } catch (AssertionError e) {
             if (e.getCause() instanceof ExecutionException failed
                     && failed.getCause() instanceof RetriableException) {
@@ -107,20 +104,14 @@ public record Topics(String bootstrap) {
 
     /// Waits until all replicas of the topics are in sync.
     public void awaitInSync(Set<String> topics, Duration within) {
-        long deadline = System.nanoTime() + within.toNanos();
-        while (true) {
-            List<TopicPartitionInfo> partitions =
-                    execute(admin -> admin.describeTopics(topics).allTopicNames()).values().stream()
-                            .flatMap(topic -> topic.partitions().stream())
-                            .toList();
-            if (partitions.stream().allMatch(one -> one.isr().size() == one.replicas().size())) {
-                return;
-            }
-            if (System.nanoTime() > deadline) {
-                throw new AssertionError("not in sync within " + within + ": " + partitions);
-            }
-            Writers.pauseMs(100);
-        }
+        Await.within(within)
+                .until(
+                        "all replicas are in sync",
+                        () -> partitions(topics),
+                        all ->
+                                all.stream()
+                                        .allMatch(
+                                                one -> one.isr().size() == one.replicas().size()));
     }
 
     /// Elects the preferred leader of each partition of the topic.
@@ -172,8 +163,13 @@ public record Topics(String bootstrap) {
     }
 
     private List<TopicPartitionInfo> partitions(String topic) {
-        var described = execute(admin -> admin.describeTopics(List.of(topic)).allTopicNames());
-        return Objects.requireNonNull(described.get(topic), topic).partitions();
+        return partitions(Set.of(topic));
+    }
+
+    private List<TopicPartitionInfo> partitions(Set<String> topics) {
+        return execute(admin -> admin.describeTopics(topics).allTopicNames()).values().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .toList();
     }
 
     /// Returns the ID of the active controller.

@@ -2,6 +2,7 @@ package dev.odradek.compat.traffic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.Figures;
 import java.time.Duration;
@@ -133,16 +134,16 @@ public final class Traffic implements AutoCloseable {
     public void awaitFlow() {
         Map<Strand, Integer> next = new HashMap<>();
         strands().forEach(strand -> next.put(strand, strand.sent()));
-        long deadline = System.nanoTime() + RECOVERY_TIMEOUT.toNanos();
-        while (!next.entrySet().stream()
-                .allMatch(one -> one.getKey().isAcknowledged(one.getValue()))) {
-            writers.forEach(Writer::check);
-            if (System.nanoTime() > deadline) {
-                throw new AssertionError(
-                        "not acknowledged within " + RECOVERY_TIMEOUT + "\n" + cluster.printed());
-            }
-            Writers.pauseMs(5);
-        }
+        Await.within(RECOVERY_TIMEOUT)
+                .showing(cluster::printed)
+                .everyMs(5)
+                .until(
+                        "new acknowledgments in every partition",
+                        () -> {
+                            writers.forEach(Writer::check);
+                            return next.entrySet().stream()
+                                    .allMatch(one -> one.getKey().isAcknowledged(one.getValue()));
+                        });
     }
 
     /// Waits until all replicas are in sync.
@@ -163,7 +164,7 @@ public final class Traffic implements AutoCloseable {
 
     /// Lets the clients work for a while.
     public void pause(long ms) {
-        Writers.pauseMs(ms);
+        Await.pauseMs(ms);
     }
 
     /// Fails if the reader or a group has observed a violation.

@@ -3,6 +3,7 @@ package dev.odradek.compat.traffic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.clients.programs.Produce;
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.NumberedTopic;
 import java.time.Duration;
@@ -66,14 +67,13 @@ public final class Transactor implements AutoCloseable {
     /// Waits until a transaction that begins after this call is committed.
     public void awaitCommit() {
         int target = committed + 2 * RECORDS_PER_TRANSACTION;
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (committed < target) {
-            checkAlive();
-            if (System.nanoTime() > deadline) {
-                throw new AssertionError("no transaction was committed within " + TIMEOUT);
-            }
-            Writers.pauseMs(5);
-        }
+        Await.within(TIMEOUT)
+                .until(
+                        "a committed transaction",
+                        () -> {
+                            checkAlive();
+                            return committed >= target;
+                        });
     }
 
     /// Runs the action while a transaction is open, and no markers of an earlier one are in flight.
@@ -124,7 +124,7 @@ public final class Transactor implements AutoCloseable {
                     next += RECORDS_PER_TRANSACTION;
                     committed = next;
                 }
-                Writers.pauseMs(PAUSE_MS);
+                Await.pauseMs(PAUSE_MS);
             }
         } catch (RuntimeException e) {
             failure.set(e);

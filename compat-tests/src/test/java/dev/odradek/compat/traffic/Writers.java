@@ -1,11 +1,9 @@
 package dev.odradek.compat.traffic;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Node;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /// Operations on all writers of a test.
@@ -32,20 +30,15 @@ public final class Writers {
     /// @param printed supplies the output to show on failure
     static long awaitMore(List<Writer> writers, int more, Supplier<String> printed) {
         long before = acknowledged(writers);
-        long deadline = System.nanoTime() + PROGRESS_TIMEOUT.toNanos();
-        while (acknowledged(writers) < before + more) {
-            writers.forEach(Writer::check);
-            assertThat(System.nanoTime())
-                    .withFailMessage(
-                            () -> "timed out waiting for acknowledgments\n" + printed.get())
-                    .isLessThan(deadline);
-            pauseMs(5);
-        }
+        Await.within(PROGRESS_TIMEOUT)
+                .everyMs(5)
+                .showing(printed)
+                .until(
+                        more + " acknowledgments",
+                        () -> {
+                            writers.forEach(Writer::check);
+                            return acknowledged(writers) >= before + more;
+                        });
         return before;
-    }
-
-    /// Lets the load run for a while. Not meant for awaiting a condition.
-    public static void pauseMs(long ms) {
-        LockSupport.parkNanos(Duration.ofMillis(ms).toNanos());
     }
 }
