@@ -4,7 +4,9 @@ import dev.odradek.benchmarks.load.RecordShape;
 import dev.odradek.benchmarks.load.RecordShape.Values;
 import dev.odradek.benchmarks.result.Goal;
 import dev.odradek.benchmarks.work.Backlog;
+import dev.odradek.benchmarks.work.BalancerMoves;
 import dev.odradek.benchmarks.work.CommittedReads;
+import dev.odradek.benchmarks.work.ConsoleSearch;
 import dev.odradek.benchmarks.work.ConsumerGroups;
 import dev.odradek.benchmarks.work.ControllerChange;
 import dev.odradek.benchmarks.work.FixedRate;
@@ -81,6 +83,9 @@ final class BenchmarkPlan {
                     "hot-fetch",
                     "backlog");
 
+    /// Shared by all peers, because Kafka repeats the balancer's reassignments.
+    private static final Stage BALANCER_MOVES = new BalancerMoves("balancer-moves");
+
     private BenchmarkPlan() {}
 
     static List<Stage> stages() {
@@ -89,6 +94,8 @@ final class BenchmarkPlan {
                 new IdlePartitions("idle-partitions", List.of(1000, 10_000)),
                 new Scrapes("scrape", List.of(10_000, 40_000), 1000),
                 new MonitoringOverhead("watched"),
+                new ConsoleSearch("console-search", 1000, Duration.ofSeconds(20)),
+                BALANCER_MOVES,
                 new Backlog("backlog", BULK, 4, 6 * GB, oneRecord("cold-reader", 1)),
                 new Tiering("tiering", BULK, 4, 3 * GB, oneRecord("tiering", 1)),
                 new Tiering(

@@ -3,8 +3,12 @@ package dev.odradek.compat.abuse;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Await;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Vitals;
+import dev.odradek.compat.traffic.Latencies;
+import dev.odradek.compat.traffic.TimedLoad;
+import dev.odradek.compat.traffic.TimedReader;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
@@ -30,6 +34,8 @@ class AbuseIT {
             Map.of("socket.listen.backlog.size", "4096");
 
     private static final int RECORDS_PER_SECOND = 200;
+    private static final TimedLoad.Plan LOAD =
+            new TimedLoad.Plan("paced", 1, 1, RECORDS_PER_SECOND, 100);
     private static final int ROUND_RECORDS = 2_000;
     // The p99 is 8 ms on an idle machine, and infinite if the broker stops serving requests.
     private static final double P99_MS = Integer.getInteger("odradek.abuse.p99.ms", 1_000);
@@ -50,31 +56,33 @@ class AbuseIT {
         try (Node node = Node.create("abuse", SETTINGS)) {
             node.format(KIND).start(KIND);
             HostileConnections.require(SILENT, node.process().pid());
-            try (var client = new PacedClient(node.bootstrap(), "paced", RECORDS_PER_SECOND)) {
-                Latencies baseline = warmUp(client);
-                abuse(node, client, baseline);
+            var clients = Clients.of(node.bootstrap());
+            try (var load = new TimedLoad(clients, LOAD);
+                    var reader = new TimedReader(clients, load)) {
+                Latencies baseline = warmUp(load);
+                abuse(node, load, reader, baseline);
             }
             node.stop();
         }
     }
 
     /// Returns the latencies of the last round before the abuse.
-    private static Latencies warmUp(PacedClient client) {
+    private static Latencies warmUp(TimedLoad load) {
         Latencies baseline;
         int round = 0;
         do {
-            int from = client.sent();
-            client.awaitSent(from + ROUND_RECORDS);
+            int from = load.sent();
+            load.awaitSent(from + ROUND_RECORDS);
             // The last few records may still be in flight.
-            baseline = client.toAcknowledge(from, from + ROUND_RECORDS - RECORDS_PER_SECOND);
+            baseline = load.latencies(from, from + ROUND_RECORDS - RECORDS_PER_SECOND);
         } while (++round < MAX_BASELINE_ROUNDS && baseline.quantileMs(0.99) > BASELINE_P99_MS);
         return baseline;
     }
 
-    private static void abuse(Node node, PacedClient client, Latencies baseline) {
+    private static void abuse(Node node, TimedLoad load, TimedReader reader, Latencies baseline) {
         byte[] tags = TagFrame.of(TAG_FRAME_BYTES);
         var monitor = new BrokerMonitor(node);
-        int first = client.sent();
+        int first = load.sent();
 
         long beginning = System.nanoTime();
         try (var announcing =
@@ -89,17 +97,17 @@ class AbuseIT {
             monitor.during(ABUSE.minusNanos(System.nanoTime() - beginning));
             TagFrame.Outcome frame = sending.join();
             Growth growth = monitor.growth();
-            int end = client.sent();
+            int end = load.sent();
             int silentLeft = silent.stillOpen();
             int announcingLeft = announcing.stillOpen();
             long liveBytes = monitor.liveGrowth();
             long received = announcing.sentBytes() + frame.sentBytes() + slow.sentBytes();
             long logLines = monitor.logLines();
-            client.stop();
+            reader.finish();
 
-            Latencies firstRound = client.toAcknowledge(first, first + ROUND_RECORDS);
-            Latencies acknowledged = client.toAcknowledge(first, end);
-            Latencies consumed = client.toConsume(first, end);
+            Latencies firstRound = load.latencies(first, first + ROUND_RECORDS);
+            Latencies acknowledged = load.latencies(first, end);
+            Latencies consumed = reader.latencies(first, end);
             System.out.printf(
                     Locale.ROOT,
                     "abuse of %s for %d s: acknowledged %s (first round: %s; before: %s);"

@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.compat.clients.programs.Produce;
 import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Certificates;
+import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Home;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.SaslLogin;
+import dev.odradek.compat.traffic.Latencies;
+import dev.odradek.compat.traffic.TimedLoad;
+import dev.odradek.compat.traffic.TimedReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,6 +36,8 @@ class HostileHandshakesIT {
     private static final int UNFINISHED = 5_000;
     private static final int WRONG = 200;
     private static final int RECORDS_PER_SECOND = 200;
+    private static final TimedLoad.Plan LOAD =
+            new TimedLoad.Plan("paced", 1, 1, RECORDS_PER_SECOND, 100);
     private static final int WARM_UP = 400;
     private static final int BASELINE = 400;
     // Odradek allows 30 s and checks once per second. Apache Kafka applies only its idle connection
@@ -49,11 +55,11 @@ class HostileHandshakesIT {
             user.addAll(ALICE.addScram());
             node.format(KIND, user).start(KIND);
             HostileConnections.require(UNFINISHED + 2 * WRONG, node.process().pid());
-            try (var client =
-                    new PacedClient(
-                            node.bootstrap(ENCRYPTED), "paced", RECORDS_PER_SECOND, login())) {
-                client.awaitSent(WARM_UP + BASELINE);
-                abuse(node, client);
+            var clients = Clients.of(node.bootstrap(ENCRYPTED)).with(login());
+            try (var load = new TimedLoad(clients, LOAD);
+                    var reader = new TimedReader(clients, load)) {
+                load.awaitSent(WARM_UP + BASELINE);
+                abuse(node, load, reader);
             }
         }
     }
@@ -78,7 +84,7 @@ class HostileHandshakesIT {
         return login;
     }
 
-    private void abuse(Node node, PacedClient client) {
+    private void abuse(Node node, TimedLoad load, TimedReader reader) {
         int encrypted = node.port(ENCRYPTED);
         int plain = node.port(PLAIN);
         byte[] hello = Openings.clientHello();
@@ -86,7 +92,7 @@ class HostileHandshakesIT {
         byte[] token = Openings.login(ALICE.mechanism(), "n,,n=alice,r=nonce");
         byte[] other = Openings.login("CRAM-MD5", "");
         byte[] http = "GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
-        int first = client.sent();
+        int first = load.sent();
         long beginning = System.nanoTime();
         try (var silent = HostileConnections.silent(encrypted, UNFINISHED / 5);
                 var halfHello = HostileConnections.sending(encrypted, UNFINISHED / 5, half);
@@ -115,11 +121,11 @@ class HostileHandshakesIT {
             }
             long closedMs = since(beginning);
             int left = open(unfinished);
-            int end = client.sent();
-            client.stop();
+            int end = load.sent();
+            reader.finish();
 
-            Latencies before = client.toAcknowledge(WARM_UP, WARM_UP + BASELINE);
-            Latencies meanwhile = client.toAcknowledge(first, end);
+            Latencies before = load.latencies(WARM_UP, WARM_UP + BASELINE);
+            Latencies meanwhile = load.latencies(first, end);
             System.out.printf(
                     Locale.ROOT,
                     "%d unfinished handshakes and authentications on %s, connected in %d ms:"
@@ -140,7 +146,7 @@ class HostileHandshakesIT {
                     .as("open connections without TLS or with an unsupported mechanism")
                     .isZero();
             assertThat(meanwhile.quantileMs(1)).as("every record is acknowledged").isFinite();
-            assertThat(client.toConsume(0, end).quantileMs(1)).isFinite();
+            assertThat(reader.latencies(0, end).quantileMs(1)).isFinite();
             if (KIND == Node.Kind.ODRADEK) {
                 assertThat(left).as("open unfinished handshakes, after the timeout").isZero();
                 assertThat(slow.isDisconnected())

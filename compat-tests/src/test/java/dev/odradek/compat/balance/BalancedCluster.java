@@ -2,12 +2,13 @@ package dev.odradek.compat.balance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.compat.balance.ClusterAdmin.Placement;
 import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.Member;
 import dev.odradek.compat.traffic.Bulk;
 import dev.odradek.compat.traffic.BulkCheck;
+import dev.odradek.compat.traffic.ClusterAdmin;
+import dev.odradek.compat.traffic.ClusterAdmin.Placement;
 import dev.odradek.compat.traffic.Topics;
 import dev.odradek.compat.traffic.Traffic;
 import java.time.Duration;
@@ -20,9 +21,6 @@ import java.util.concurrent.atomic.AtomicLong;
 final class BalancedCluster implements AutoCloseable {
     static final long BYTES_PER_SECOND = 4 << 20;
     static final Bulk BACKLOG = new Bulk("backlog", 12, 4_800, 10_000, 0);
-
-    /// Longer than the pause between two plans of an idle balancer.
-    static final Duration QUIET = Duration.ofSeconds(7);
 
     private static final int REPLICATION_FACTOR = 3;
 
@@ -40,26 +38,16 @@ final class BalancedCluster implements AutoCloseable {
 
     /// Formats the cluster, and starts all nodes but the last. The caller closes `cluster`.
     static BalancedCluster start(Cluster cluster) {
-        startWithoutSpare(cluster);
-        return new BalancedCluster(cluster);
-    }
 
-    static void startWithoutSpare(Cluster cluster) {
         List<Member> initial = cluster.format().members().subList(0, cluster.members().size() - 1);
         initial.forEach(Member::launch);
         initial.forEach(member -> member.node().awaitStarted());
-    }
-
-    /// Turns the balancer on, however full the disk of this machine is.
-    static void enable(ClusterAdmin admin, String mode, long bytesPerSecond) {
-        admin.setBalancer("disk.percent", 100);
-        admin.setBalancer("bytes.per.second", bytesPerSecond);
-        admin.setBalancer("mode", mode);
+        return new BalancedCluster(cluster);
     }
 
     /// Starts the spare broker, which must fill no faster than the rate allows.
     void grow() {
-        enable(admin, "balance", BYTES_PER_SECOND);
+        admin.enableBalancer("balance", BYTES_PER_SECOND);
         Member spare = cluster.members().getLast();
         var lastEmptyNanos = new AtomicLong(System.nanoTime());
         spare.start();
@@ -82,7 +70,7 @@ final class BalancedCluster implements AutoCloseable {
         assertThat(copiedBytes / seconds)
                 .as("bytes per second")
                 .isLessThan(BYTES_PER_SECOND * 1.25);
-        check(admin.awaitRest(QUIET), "after growing");
+        check(admin.awaitRest(ClusterAdmin.QUIET), "after growing");
         // The later steps need to know which replicas may move.
         admin.setBalancer("mode", "heal");
     }

@@ -9,6 +9,7 @@ import dev.odradek.compat.harness.Node.Kind;
 import dev.odradek.compat.harness.Shape;
 import dev.odradek.compat.traffic.Bulk;
 import dev.odradek.compat.traffic.BulkCheck;
+import dev.odradek.compat.traffic.ClusterAdmin;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /// Runs the balancer in clusters of Odradek processes.
 class BalancerIT {
-    static final Shape THREE_AND_SPARE =
+    private static final Shape THREE_AND_SPARE =
             new Shape(List.of(COMBINED, COMBINED, COMBINED, BROKER), Shape.Voters.DYNAMIC);
 
     /// Cruise Control issue 2078: a throttle in the properties file hung the rebalance.
@@ -37,7 +38,7 @@ class BalancerIT {
             admin.create(records.topic(), records.partitions(), List.of(List.of(2)));
             records.write(cluster.bootstrap(), 1);
 
-            BalancedCluster.enable(admin, "heal", BalancedCluster.BYTES_PER_SECOND);
+            admin.enableBalancer("heal", BalancedCluster.BYTES_PER_SECOND);
             admin.setBalancer("drain", 2);
 
             admin.awaitPlacement(

@@ -7,11 +7,12 @@ import static dev.odradek.compat.harness.Shape.Role.COMBINED;
 import static dev.odradek.compat.harness.Shape.Role.CONTROLLER;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.compat.balance.ClusterAdmin.Placement;
 import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.Member;
 import dev.odradek.compat.harness.Shape;
+import dev.odradek.compat.traffic.ClusterAdmin;
+import dev.odradek.compat.traffic.ClusterAdmin.Placement;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -94,7 +95,7 @@ class MixedBalancerIT {
         assertThat(running).matches(MixedBalancerIT::hasPacedBacklog);
         Placement atFailover = admin.placement();
         admin.setBalancer("bytes.per.second", BalancedCluster.BYTES_PER_SECOND);
-        Placement underKafka = admin.awaitRest(BalancedCluster.QUIET);
+        Placement underKafka = admin.awaitRest(ClusterAdmin.QUIET);
         underKafka
                 .replicas()
                 .forEach((partition, replicas) -> {

@@ -3,13 +3,14 @@ package dev.odradek.compat.cold;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.compat.abuse.Latencies;
 import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Child;
 import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.PageCache;
 import dev.odradek.compat.harness.Vitals;
+import dev.odradek.compat.traffic.Latencies;
+import dev.odradek.compat.traffic.TimedLoad;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -173,9 +174,9 @@ class ColdReaderIT {
         if (!DISK.isEmpty()) {
             SlowDisk.limit(DISK, DISK_MIB * MIB, server.pid());
         }
-        try (var producers =
-                new PacedProducers(
-                        node.bootstrap(), "live", PRODUCERS, RECORDS_PER_SECOND, RECORD_BYTES)) {
+        var plan =
+                new TimedLoad.Plan("live", PRODUCERS, PRODUCERS, RECORDS_PER_SECOND, RECORD_BYTES);
+        try (var producers = new TimedLoad(Clients.of(node.bootstrap()), plan)) {
             Await.pauseMs(WARM_UP.toMillis());
             int alone = producers.sent();
             Await.pauseMs(ALONE.toMillis());
@@ -194,7 +195,7 @@ class ColdReaderIT {
             double cpuSeconds = cpuSeconds(vitals) - cpuBefore;
             double deviceMib = (readBytes(vitals) - readBefore) / (double) MIB;
             assertThat(deviceMib).as("MiB read from the device").isGreaterThan(BACKLOG_MIB * 0.9);
-            producers.stop();
+            producers.finish();
             var round =
                     new Round(
                             producers.latencies(alone, beside),

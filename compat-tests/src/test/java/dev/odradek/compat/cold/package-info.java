@@ -1,6 +1,6 @@
 /// The effect on producer latency of a consumer whose backlog is not in the page cache.
 ///
-/// Threads: [PacedProducers] has its own, and a [ColdReader] is a process; everything else runs on
+/// Threads: the producers have their own, and a [ColdReader] is a process; everything else runs on
 /// the test thread.
 @NullMarked
 package dev.odradek.compat.cold;

@@ -96,7 +96,7 @@ class TrafficVerifiersTest {
     private static Strand acknowledged(Keeping keeping) {
         // The first records of this writer have different keys, and none is a tombstone.
         var strand = new Strand(1, ORDERS, keeping);
-        Tampering.INTACT.forEach(offset -> strand.acknowledge(strand.next(), offset, 0));
+        Tampering.INTACT.forEach(offset -> strand.acknowledge(strand.next(0), offset, 0));
         return strand;
     }
 

@@ -1,4 +1,4 @@
-package dev.odradek.compat.balance;
+package dev.odradek.compat.traffic;
 
 import static java.util.stream.Collectors.toMap;
 
@@ -34,26 +34,30 @@ import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /// The admin calls with which an operator steers and watches the balancer, on one stock client.
-final class ClusterAdmin implements AutoCloseable {
-    static final ConfigResource ALL_BROKERS = new ConfigResource(ConfigResource.Type.BROKER, "");
+public final class ClusterAdmin implements AutoCloseable {
+    public static final ConfigResource ALL_BROKERS =
+            new ConfigResource(ConfigResource.Type.BROKER, "");
+
+    /// Longer than the pause between two plans of an idle balancer.
+    public static final Duration QUIET = Duration.ofSeconds(7);
 
     private final Admin admin;
 
     /// The replicas of all partitions.
     ///
     /// @param isInSync whether every replica is in its ISR
-    record Placement(Map<TopicPartition, List<Integer>> replicas, boolean isInSync) {
-        long replicasOn(int brokerId) {
+    public record Placement(Map<TopicPartition, List<Integer>> replicas, boolean isInSync) {
+        public long replicasOn(int brokerId) {
             return replicas.values().stream().filter(each -> each.contains(brokerId)).count();
         }
     }
 
-    ClusterAdmin(String bootstrap) {
+    public ClusterAdmin(String bootstrap) {
         admin = Clients.of(bootstrap).admin();
     }
 
     /// Creates a topic whose partitions take turns over the given replica lists.
-    void create(String topic, int partitions, List<List<Integer>> replicas) {
+    public void create(String topic, int partitions, List<List<Integer>> replicas) {
         Map<Integer, List<Integer>> assignment = new HashMap<>();
         for (int partition = 0; partition < partitions; partition++) {
             assignment.put(partition, replicas.get(partition % replicas.size()));
@@ -61,12 +65,19 @@ final class ClusterAdmin implements AutoCloseable {
         get(admin.createTopics(List.of(new NewTopic(topic, assignment))).all());
     }
 
+    /// Turns the balancer on, however full the disk of this machine is.
+    public void enableBalancer(String mode, long bytesPerSecond) {
+        setBalancer("disk.percent", 100);
+        setBalancer("bytes.per.second", bytesPerSecond);
+        setBalancer("mode", mode);
+    }
+
     /// Sets `odradek.balancer.<name>` for the cluster.
-    void setBalancer(String name, Object value) {
+    public void setBalancer(String name, Object value) {
         set(ALL_BROKERS, Map.of("odradek.balancer." + name, value.toString()));
     }
 
-    void set(ConfigResource resource, Map<String, String> values) {
+    public void set(ConfigResource resource, Map<String, String> values) {
         List<AlterConfigOp> operations =
                 values.entrySet().stream()
                         .map(each -> new ConfigEntry(each.getKey(), each.getValue()))
@@ -75,18 +86,18 @@ final class ClusterAdmin implements AutoCloseable {
         get(admin.incrementalAlterConfigs(Map.of(resource, operations)).all());
     }
 
-    void reassign(Map<TopicPartition, List<Integer>> targets) {
+    public void reassign(Map<TopicPartition, List<Integer>> targets) {
         Map<TopicPartition, Optional<NewPartitionReassignment>> reassignments = new HashMap<>();
         targets.forEach((partition, replicas) ->
                 reassignments.put(partition, Optional.of(new NewPartitionReassignment(replicas))));
         get(admin.alterPartitionReassignments(reassignments).all());
     }
 
-    Map<TopicPartition, PartitionReassignment> reassignments() {
+    public Map<TopicPartition, PartitionReassignment> reassignments() {
         return get(admin.listPartitionReassignments().reassignments());
     }
 
-    Placement placement() {
+    public Placement placement() {
         Map<TopicPartition, List<Integer>> replicas = new HashMap<>();
         boolean isInSync = true;
         for (TopicDescription topic :
@@ -102,7 +113,7 @@ final class ClusterAdmin implements AutoCloseable {
     }
 
     /// Waits until the condition holds, all replicas are in sync, and no reassignment is running.
-    Placement awaitPlacement(String description, Predicate<Placement> condition) {
+    public Placement awaitPlacement(String description, Predicate<Placement> condition) {
         return Await.until(
                 description,
                 this::placement,
@@ -110,7 +121,7 @@ final class ClusterAdmin implements AutoCloseable {
     }
 
     /// Waits until the placement has not changed for the given time, and is in sync.
-    Placement awaitRest(Duration quiet) {
+    public Placement awaitRest(Duration quiet) {
         var last =
                 new Object() {
                     Placement placement = placement();
@@ -128,7 +139,7 @@ final class ClusterAdmin implements AutoCloseable {
     }
 
     /// Returns the size of each of the topic's replicas on a broker.
-    Map<TopicPartition, Long> sizes(int brokerId, String topic) {
+    public Map<TopicPartition, Long> sizes(int brokerId, String topic) {
         return get(admin.describeLogDirs(List.of(brokerId)).allDescriptions()).values().stream()
                 .flatMap(directories -> directories.values().stream())
                 .flatMap(directory -> directory.replicaInfos().entrySet().stream())
@@ -137,7 +148,7 @@ final class ClusterAdmin implements AutoCloseable {
     }
 
     /// Returns the throttle settings that are stored for any topic, live broker or the cluster.
-    List<ConfigEntry> storedThrottles() {
+    public List<ConfigEntry> storedThrottles() {
         List<ConfigResource> resources = new ArrayList<>(List.of(ALL_BROKERS));
         topics().forEach(topic ->
                 resources.add(new ConfigResource(ConfigResource.Type.TOPIC, topic)));
@@ -152,18 +163,18 @@ final class ClusterAdmin implements AutoCloseable {
                 .toList();
     }
 
-    QuorumInfo quorum() {
+    public QuorumInfo quorum() {
         return get(admin.describeMetadataQuorum().quorumInfo());
     }
 
-    void removeVoter(QuorumInfo.ReplicaState voter) {
+    public void removeVoter(QuorumInfo.ReplicaState voter) {
         changeVoter(
                 voter,
                 false,
                 () -> admin.removeRaftVoter(voter.replicaId(), voter.replicaDirectoryId()).all());
     }
 
-    void addVoter(QuorumInfo.ReplicaState voter, int port) {
+    public void addVoter(QuorumInfo.ReplicaState voter, int port) {
         var endpoints = Set.of(new RaftVoterEndpoint("CONTROLLER", "127.0.0.1", port));
         changeVoter(
                 voter,

@@ -16,6 +16,7 @@ public final class Strand {
     private final Keeping keeping;
     private long[] offsets = new long[1 << 10];
     private long[] nanos = new long[1 << 10];
+    private long[] dueNanos = new long[1 << 10];
     private int sent;
     private int acknowledged;
 
@@ -38,13 +39,17 @@ public final class Strand {
     }
 
     /// Allocates the next record number.
-    synchronized int next() {
+    ///
+    /// @param due the nano time at which the record should be sent
+    synchronized int next(long due) {
         if (sent == offsets.length) {
             offsets = Arrays.copyOf(offsets, 2 * sent);
             nanos = Arrays.copyOf(nanos, 2 * sent);
+            dueNanos = Arrays.copyOf(dueNanos, 2 * sent);
         }
         offsets[sent] = NEVER;
         nanos[sent] = NEVER;
+        dueNanos[sent] = due;
         return sent++;
     }
 
@@ -82,6 +87,10 @@ public final class Strand {
     /// Returns the nano time at which record `number` was acknowledged, or [#NEVER].
     synchronized long acknowledgedNanos(int number) {
         return nanos[number];
+    }
+
+    synchronized long dueNanos(int number) {
+        return dueNanos[number];
     }
 
     @Override

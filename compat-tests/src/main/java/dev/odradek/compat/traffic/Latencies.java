@@ -1,4 +1,4 @@
-package dev.odradek.compat.abuse;
+package dev.odradek.compat.traffic;
 
 import java.util.Arrays;
 import java.util.Locale;

@@ -172,7 +172,7 @@ public final class Writer implements AutoCloseable {
                 continue;
             }
             sent++;
-            int number = strand.next();
+            int number = strand.next(next);
             var unused =
                     producer.send(
                             Numbered.record(strand, number, load.valueBytesMax()),
