@@ -29,34 +29,6 @@ public record Host(Member member, Machine machine, Map<String, String> names)
             TimeoutStopSec=6min
             """;
 
-    /// A stand-in for systemd, which a test cannot run. It verifies the unit with
-    /// `systemd-analyze`, runs the last `ExecStart` of the unit and its drop-ins, and requires that
-    /// the exit status after SIGTERM is the unit's `SuccessExitStatus`.
-    private static final String SYSTEMCTL =
-            """
-            systemctl() {
-              local unit=/etc/systemd/system/kafka.service status=0
-              case $1 in
-                daemon-reload)
-                  status=$(systemd-analyze verify "$unit" 2>&1) && [ -z "$status" ] && return
-                  echo "$status"
-                  return 1
-                  ;;
-                start)
-                  $(cat "$unit" "$unit".d/*.conf 2>/dev/null | sed -n 's/^ExecStart=//p' | tail -n 1) \\
-                    >"$LOG_DIR/kafkaServer.out" 2>&1 &
-                  service=$!
-                  ;;
-                restart)
-                  kill "$service"
-                  wait "$service" || status=$?
-                  grep -qx "SuccessExitStatus=$status" "$unit" || { echo "ended with $status"; return 1; }
-                  systemctl start kafka
-                  ;;
-              esac
-            }
-            """;
-
     /// Installs Kafka and Odradek on the machine of a formatted node, and starts neither.
     ///
     /// @param brokers the addresses of all brokers
@@ -78,8 +50,7 @@ public record Host(Member member, Machine machine, Map<String, String> names)
                         "LOG_DIR", logs.toString());
         var host = new Host(member, Machine.start(home, environment), names);
         host.install("kafka/bin/kafka-server-start.sh", kafkaServerStart(member));
-        host.install("units/kafka.service", UNIT);
-        host.follow(List.of(SYSTEMCTL));
+        Systemd.install(host.machine, home.resolve("units"), "kafka", host.here(UNIT));
         return host;
     }
 
@@ -103,7 +74,7 @@ public record Host(Member member, Machine machine, Map<String, String> names)
         Path path = member.node().directory().resolve(file);
         Files.createDirectories(path.getParent());
         Files.writeString(path, here(text));
-        assertThat(path.toFile().setExecutable(file.endsWith(".sh"))).isTrue();
+        assertThat(path.toFile().setExecutable(true)).isTrue();
     }
 
     private String here(String text) {

@@ -19,7 +19,7 @@ class AuthorizationPageIT {
         Page page = Page.read("operating/authorization.md");
         assertThat(page.headings()).containsExactly(GRANT, REVOKE, DENIED);
         try (var cluster = new SecurityCluster()) {
-            MonitoringHost host = cluster.secure("authorization-page");
+            PackagedMachine host = cluster.secure("authorization-page");
 
             host.follow(page.blocks(GRANT));
             host.follow(page.blocks(REVOKE));

@@ -41,7 +41,9 @@ class BalancingPageIT {
         Page runbook = Page.read("operating/runbook-nodes.md");
         String heading = "Add a broker";
         PackagedMachine broker = cluster.machine(4);
-        broker.configure(cluster.properties(1, runbook.blocks(heading, "properties").getFirst()));
+        broker.write(
+                "server.properties",
+                cluster.properties(1, runbook.blocks(heading, "properties").getFirst()));
         broker.follow(runbook.blocks("Adding and removing nodes"));
         broker.follow(runbook.blocks(heading));
         return broker;

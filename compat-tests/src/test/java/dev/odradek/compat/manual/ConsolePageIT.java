@@ -18,9 +18,9 @@ class ConsolePageIT {
     @Test
     void opensLocallyWithoutLogin() throws IOException {
         Page page = Page.read("operating/console.md");
-        try (var host = MonitoringHost.standalone("console-page-local")) {
+        try (var host = PackagedMachine.standalone("console-page-local")) {
             host.configure(page.blocks("Open the console locally", "properties").getFirst());
-            host.start();
+            host.restart();
             host.awaitHttp();
             host.run("kafka-topics.sh --bootstrap-server kafka-1:9092 --create --topic orders");
 
@@ -41,10 +41,10 @@ class ConsolePageIT {
         assertThat(page.headings()).containsExactly(TOKENS, VIEWER);
         try (var cluster = new SecurityCluster()) {
             String tokens = page.blocks(TOKENS, "properties").getFirst();
-            MonitoringHost host = cluster.secure("console-page", tokens);
+            PackagedMachine host = cluster.secure("console-page", tokens);
             host.configure(page.blocks("Open the console locally", "properties").getFirst());
             host.configure(page.blocks("Open it to other machines", "properties").getFirst());
-            host.start();
+            host.restart();
             host.awaitHttp();
 
             host.follow(page.blocks(TOKENS));

@@ -24,8 +24,8 @@ class DeadLetterTopicsPageIT {
     void rejectedRecordReachesDeadLetterTopic() throws IOException {
         Page page = Page.read("operating/dead-letter-topics.md");
         assertThat(page.headings()).containsExactly(SET_UP, READ);
-        try (var host = MonitoringHost.standalone("dead-letter-topics-page")) {
-            host.start();
+        try (var host = PackagedMachine.standalone("dead-letter-topics-page")) {
+            host.restart();
 
             host.follow(page.blocks(SET_UP));
             host.run(REJECT_ONE);

@@ -28,9 +28,9 @@ class DurabilityPageIT {
                                 .format()
                                 .start();
                 var host =
-                        new MonitoringHost(
+                        new PackagedMachine(
                                 Home.work().resolve("durability-page/client"),
-                                Map.of("kafka-1:9092", cluster.bootstrap()),
+                                text -> text.replace("kafka-1:9092", cluster.bootstrap()),
                                 Map.of())) {
             host.follow(page.blocks(ONE));
             host.run(page.blocks(ALL).getFirst());

@@ -17,8 +17,8 @@ class LogsPageIT {
     void changesLevelAndUsesCustomConfiguration() throws IOException {
         Page page = Page.read("operating/logs.md");
         assertThat(page.headings()).containsExactly(LEVEL, CUSTOM);
-        try (var host = MonitoringHost.standalone("logs-page")) {
-            host.start();
+        try (var host = PackagedMachine.standalone("logs-page")) {
+            host.restart();
 
             host.run(page.blocks(LEVEL).getFirst());
             host.await("cat /var/log/odradek/kafka-request.log", "DESCRIBE_CONFIGS");

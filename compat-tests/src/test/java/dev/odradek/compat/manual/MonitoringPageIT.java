@@ -25,9 +25,9 @@ class MonitoringPageIT {
     void servesEveryMetricThatThePageNames() throws IOException {
         Page page = Page.read("operating/monitoring.md");
         assertThat(page.headings()).containsExactly(SCRAPE, HEALTH, LAG, SLOW);
-        try (var host = MonitoringHost.standalone("monitoring-page")) {
+        try (var host = PackagedMachine.standalone("monitoring-page")) {
             host.configure(page.blocks("Enable the HTTP port", "properties").getFirst());
-            host.start();
+            host.restart();
             host.awaitHttp();
             host.run(
                     """

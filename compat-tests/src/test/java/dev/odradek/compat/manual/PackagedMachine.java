@@ -1,46 +1,45 @@
 package dev.odradek.compat.manual;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.odradek.compat.harness.Home;
 import dev.odradek.compat.harness.Machine;
+import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Page;
+import dev.odradek.compat.harness.Ports;
+import dev.odradek.compat.harness.Requirement;
+import dev.odradek.compat.harness.Systemd;
 import java.io.File;
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /// A machine that appears to have the Debian package installed. The scripts are those of this
 /// checkout, and the absolute paths of a page are moved below the machine's own directory.
 final class PackagedMachine implements AutoCloseable {
     private static final Pattern PAGE_PATH =
-            Pattern.compile("(?<![\\w/])/(etc/odradek|var/lib/odradek|data|backup)\\b");
+            Pattern.compile(
+                    "(?<![\\w/?])/((etc|etc/default|var/lib|var/log)/odradek|data|backup)\\b");
 
-    /// Replaces the commands that need systemd or the user `odradek`. As with systemd, a start does
-    /// not wait for the node, and a stop does.
-    private static final String SYSTEM_COMMANDS =
+    private static final String HTTP_HOST = "odradek.http.host";
+
+    /// `PackageIT` tests the real unit and its user.
+    private static final String UNIT =
             """
-            runuser() { shift 3; "$@"; }
-            systemctl() {
-              local status=0
-              case $* in
-                'start odradek' | 'enable --now odradek')
-                  : >"$LOG_DIR/journal"
-                  kafka-server-start.sh /etc/odradek/server.properties >>"$LOG_DIR/journal" 2>&1 &
-                  service=$!
-                  ;;
-                'stop odradek' | 'disable --now odradek')
-                  kill "$service"
-                  wait "$service" || status=$?
-                  [ "$status" = 143 ] || { cat "$LOG_DIR/journal"; return 1; }
-                  ;;
-                'restart odradek') systemctl stop odradek && systemctl start odradek ;;
-                *) return 1 ;;
-              esac
-            }
+            [Service]
+            EnvironmentFile=/etc/default/odradek
+            ExecStart=kafka-server-start.sh /etc/odradek/server.properties
+            SuccessExitStatus=143
             """;
 
     private final Path root;
@@ -48,20 +47,62 @@ final class PackagedMachine implements AutoCloseable {
     private final Machine machine;
 
     /// @param addresses replaces the host names and ports of a page
-    PackagedMachine(Path root, UnaryOperator<String> addresses) throws IOException {
+    /// @param variables additional environment variables
+    PackagedMachine(Path root, UnaryOperator<String> addresses, Map<String, String> variables)
+            throws IOException {
+        Requirement.program("curl", "curl");
         this.root = root;
         this.addresses = addresses;
-        Files.createDirectories(root.resolve("etc/odradek"));
-        Files.createDirectories(root.resolve("backup"));
-        String path = Home.checkout().resolve("bin") + File.pathSeparator + System.getenv("PATH");
-        machine =
-                Machine.start(
-                        root,
-                        Map.of(
-                                "JAVA_HOME", System.getProperty("java.home"),
-                                "LOG_DIR", Files.createDirectories(root.resolve("log")).toString(),
-                                "PATH", path));
-        run(SYSTEM_COMMANDS);
+        for (String directory :
+                List.of("etc/odradek", "etc/default", "var/log/odradek", "data", "backup")) {
+            Files.createDirectories(root.resolve(directory));
+        }
+        var environment = new HashMap<>(variables);
+        environment.put("LOG_DIR", file("var/log/odradek").toString());
+        environment.put("no_proxy", "*");
+        environment.put(
+                "PATH",
+                Home.checkout().resolve("bin") + File.pathSeparator + System.getenv("PATH"));
+        environment.merge(
+                "KAFKA_OPTS",
+                " " + System.getProperty("odradek.compat.node.options", ""),
+                String::concat);
+        Files.writeString(file("etc/default/odradek"), "");
+        machine = Machine.start(root, environment);
+        machine.succeeds("runuser() { shift 3; \"$@\"; }");
+        Systemd.install(machine, file("units"), "odradek", localize(UNIT));
+    }
+
+    /// The machine `kafka-1` with a formatted single-node cluster that is not started.
+    static PackagedMachine standalone(String name) throws IOException {
+        try (Node node = Node.create(name, Map.of()).format(Node.Kind.ODRADEK)) {
+            int httpPort = Ports.free();
+            var addresses =
+                    Map.of(
+                            "kafka-1:9092", node.bootstrap(),
+                            "kafka-1:9404", "127.0.0.1:" + httpPort,
+                            "9404", String.valueOf(httpPort));
+            // The node's log directory is `data`, so the machine's `/data` must be elsewhere.
+            var machine =
+                    new PackagedMachine(
+                            node.directory().resolve("kafka-1"), replacing(addresses), Map.of());
+            Files.copy(node.propertiesFile(), machine.file("etc/odradek/server.properties"));
+            return machine;
+        }
+    }
+
+    /// Returns a function that replaces each key with its value, in a single pass.
+    static UnaryOperator<String> replacing(Map<String, String> names) {
+        var anyName =
+                Pattern.compile(
+                        names.keySet().stream()
+                                .map(Pattern::quote)
+                                .collect(Collectors.joining("|")));
+        return text ->
+                anyName.matcher(text)
+                        .replaceAll(name ->
+                                Matcher.quoteReplacement(
+                                        Objects.requireNonNull(names.get(name.group()))));
     }
 
     /// Returns a file in the shell's working directory.
@@ -69,8 +110,28 @@ final class PackagedMachine implements AutoCloseable {
         return root.resolve(name);
     }
 
-    void configure(String properties) throws IOException {
-        Files.writeString(file("etc/odradek/server.properties"), localize(properties));
+    /// Writes a file in `/etc/odradek`.
+    void write(String name, String text) throws IOException {
+        Files.writeString(file("etc/odradek").resolve(name), localize(text));
+    }
+
+    /// Sets the properties of a block in the node's file, and keeps the others.
+    void configure(String block) throws IOException {
+        var added = new Properties();
+        added.load(new StringReader(localize(block)));
+        if (added.containsKey(HTTP_HOST)) {
+            // The page means all interfaces, but tests listen only on the loopback interface.
+            assertThat(added.setProperty(HTTP_HOST, "127.0.0.1")).as(HTTP_HOST).isEqualTo("");
+        }
+        Path file = file("etc/odradek/server.properties");
+        var all = new Properties();
+        if (Files.exists(file)) {
+            all.load(new StringReader(Files.readString(file)));
+        }
+        all.putAll(added);
+        try (var writer = Files.newBufferedWriter(file)) {
+            all.store(writer, null);
+        }
     }
 
     /// Runs command blocks of a page, see [Page#follow].
@@ -83,6 +144,23 @@ final class PackagedMachine implements AutoCloseable {
         Page.follow(localize(commands), machine);
     }
 
+    /// The output of a command that must succeed.
+    String output(String command) {
+        return machine.type(localize(command)).succeeded();
+    }
+
+    /// Repeats a command until its output contains the text.
+    void await(String command, String text) {
+        run(command + "   # repeat until it prints \"" + text + "\"");
+    }
+
+    /// Starts or restarts the node, and waits for it.
+    void restart() {
+        run("systemctl restart odradek");
+        awaitStarted();
+    }
+
+    /// Starts the node without waiting.
     void start() {
         run("systemctl start odradek");
     }
@@ -99,19 +177,29 @@ final class PackagedMachine implements AutoCloseable {
     /// Waits until the output of the latest start matches a pattern of `grep`.
     void awaitLog(String pattern) {
         run(
-                "until grep -q '%s' \"$LOG_DIR/journal\"; do kill -0 $service; sleep 0.1; done"
-                        .formatted(pattern));
+                "until grep -q '%s' %s; do kill -0 $service; sleep 0.1; done"
+                        .formatted(pattern, Systemd.JOURNAL));
     }
 
     void awaitStarted() {
         awaitLog("Kafka Server started");
     }
 
+    /// Waits for the HTTP port, which opens after the listeners.
+    void awaitHttp() {
+        await("curl -fsS -w 'status %{http_code}' http://kafka-1:9404/health/ready", "status 200");
+    }
+
     private String localize(String text) {
-        return PAGE_PATH
-                .matcher(addresses.apply(text))
-                .replaceAll(path -> Matcher.quoteReplacement(root + path.group()))
-                .replace("-o odradek -g odradek", "-o $(id -u) -g $(id -g)");
+        String moved =
+                PAGE_PATH
+                        .matcher(text)
+                        .replaceAll(path -> Matcher.quoteReplacement(root + path.group()));
+        return addresses
+                .apply(moved)
+                .replace("chown odradek", "chown $(id -u)")
+                .replace("-o odradek", "-o $(id -u)")
+                .replace("-g odradek", "-g $(id -g)");
     }
 
     @Override

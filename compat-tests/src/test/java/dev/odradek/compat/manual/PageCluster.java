@@ -61,7 +61,8 @@ final class PageCluster implements AutoCloseable {
     PackagedMachine machine(int id) throws IOException {
         PackagedMachine machine = machines.get(id);
         if (machine == null) {
-            machine = new PackagedMachine(directory.resolve("kafka-" + id), this::localize);
+            machine =
+                    new PackagedMachine(directory.resolve("kafka-" + id), this::localize, Map.of());
             machines.put(id, machine);
         }
         return machine;
@@ -80,7 +81,7 @@ final class PageCluster implements AutoCloseable {
         machine(1).follow(page.blocks(GENERATE));
         String ids = Files.readString(machine(1).file("cluster.env"));
         for (int id = 1; id <= 3; id++) {
-            machine(id).configure(properties(id, settings));
+            machine(id).write("server.properties", properties(id, settings));
             Files.writeString(machine(id).file("cluster.env"), ids);
             for (String block : page.blocks(FORMAT)) {
                 machine(id).run(block.replace(" format ", " format " + formatOptions + " "));

@@ -19,7 +19,7 @@ class QuotasPageIT {
         Page page = Page.read("operating/quotas.md");
         assertThat(page.headings()).containsExactly(SET, CHECK, REMOVE);
         try (var cluster = new SecurityCluster()) {
-            MonitoringHost host = cluster.secure("quotas-page");
+            PackagedMachine host = cluster.secure("quotas-page");
             String check = page.blocks(CHECK).getFirst();
 
             host.follow(page.blocks(SET));

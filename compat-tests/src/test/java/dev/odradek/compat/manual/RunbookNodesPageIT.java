@@ -44,7 +44,9 @@ class RunbookNodesPageIT {
 
     private static void addAndRemoveBroker(Page page, PageCluster cluster) throws Exception {
         PackagedMachine broker = cluster.machine(4);
-        broker.configure(cluster.properties(1, page.blocks(ADD_BROKER, "properties").getFirst()));
+        broker.write(
+                "server.properties",
+                cluster.properties(1, page.blocks(ADD_BROKER, "properties").getFirst()));
         broker.follow(page.blocks(INTRODUCTION));
         broker.follow(page.blocks(ADD_BROKER));
         broker.follow(page.blocks(REASSIGN));
@@ -65,7 +67,7 @@ class RunbookNodesPageIT {
     private static void addAndRemoveController(Page page, PageCluster cluster) throws Exception {
         PackagedMachine controller = cluster.machine(5);
         String changes = page.blocks(ADD_CONTROLLER, "properties").getFirst();
-        controller.configure(cluster.properties(1, changes));
+        controller.write("server.properties", cluster.properties(1, changes));
         controller.follow(page.blocks(INTRODUCTION));
         controller.follow(page.blocks(ADD_CONTROLLER));
         assertThat(cluster.voters()).containsExactly(1, 2, 3, 5);

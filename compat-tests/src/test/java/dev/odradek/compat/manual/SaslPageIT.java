@@ -19,7 +19,7 @@ class SaslPageIT {
         Page page = Page.read("operating/sasl.md");
         assertThat(page.headings()).containsExactly(CHANGE, DELETE, FAILURES);
         try (var cluster = new SecurityCluster()) {
-            MonitoringHost host = cluster.secure("sasl-page");
+            PackagedMachine host = cluster.secure("sasl-page");
 
             page.headings().forEach(heading -> host.follow(page.blocks(heading)));
 

@@ -30,21 +30,21 @@ final class SecurityCluster implements AutoCloseable {
     static final String CHECK = "Check access";
     private static final int NODES = 3;
 
-    private final List<MonitoringHost> hosts = new ArrayList<>();
+    private final List<PackagedMachine> hosts = new ArrayList<>();
 
     /// Follows the whole page.
     ///
     /// @param name the name of the cluster's directory
     /// @param additions `properties` blocks of another page that all nodes need
     /// @return the first machine, on which the client commands ran
-    MonitoringHost secure(String name, String... additions) throws IOException {
+    PackagedMachine secure(String name, String... additions) throws IOException {
         Requirement.program("openssl", "openssl");
         Page page = Page.read("operating/security.md");
         createMachines(Home.work().resolve(name));
-        MonitoringHost first = host(1);
+        PackagedMachine first = host(1);
         first.follow(page.blocks(CERTIFICATES));
         for (int id = 1; id <= NODES; id++) {
-            MonitoringHost host = host(id);
+            PackagedMachine host = host(id);
             String own = "kafka-" + id;
             host.run(page.blocks(CONFIGURE).getFirst().replace("kafka-1", own));
             host.configure(page.blocks(CONFIGURE, "properties").getFirst().replace("kafka-1", own));
@@ -53,7 +53,7 @@ final class SecurityCluster implements AutoCloseable {
             }
             host.follow(page.blocks(FORMAT));
         }
-        hosts.forEach(MonitoringHost::awaitStarted);
+        hosts.forEach(PackagedMachine::awaitStarted);
         first.write("admin.properties", page.blocks(ADMINISTRATOR, "properties client").getFirst());
         first.follow(page.blocks(ADMINISTRATOR));
         first.follow(page.blocks(CLIENTS));
@@ -61,7 +61,7 @@ final class SecurityCluster implements AutoCloseable {
         return first;
     }
 
-    MonitoringHost host(int id) {
+    PackagedMachine host(int id) {
         return hosts.get(id - 1);
     }
 
@@ -98,10 +98,15 @@ final class SecurityCluster implements AutoCloseable {
                         "CURL_HOME",
                         root.toString());
         for (int id = 1; id <= NODES; id++) {
-            var host = new MonitoringHost(root.resolve("kafka-" + id), shared, variables);
+            var host =
+                    new PackagedMachine(
+                            root.resolve("kafka-" + id),
+                            PackagedMachine.replacing(shared),
+                            variables);
             hosts.add(host);
-            host.write(
-                    "cluster.env", "cluster_id=%s\nvoters=%s\n".formatted(Node.CLUSTER_ID, voters));
+            Files.writeString(
+                    host.file("cluster.env"),
+                    "cluster_id=%s\nvoters=%s\n".formatted(Node.CLUSTER_ID, voters));
             host.configure(
                     """
                     process.roles=broker,controller
@@ -121,6 +126,6 @@ final class SecurityCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        hosts.forEach(MonitoringHost::close);
+        hosts.forEach(PackagedMachine::close);
     }
 }

@@ -21,7 +21,7 @@ class SecurityPageIT {
                         SecurityCluster.CLIENTS,
                         SecurityCluster.CHECK);
         try (var cluster = new SecurityCluster()) {
-            MonitoringHost host = cluster.secure("security-page");
+            PackagedMachine host = cluster.secure("security-page");
 
             // Only the authorized record was written, and all brokers replicate it.
             assertThat(host.output("kafka-get-offsets.sh $admin --topic orders"))
@@ -30,7 +30,8 @@ class SecurityPageIT {
                     .containsPattern("Isr: \\d,\\d,\\d");
 
             // The consumer may have reached any of the brokers.
-            host.await("cat ../kafka-?/logs/kafka-authorizer.log", "User:shop is Denied");
+            host.await(
+                    "cat ../kafka-?/var/log/odradek/kafka-authorizer.log", "User:shop is Denied");
 
             // The controller listener rejects a client that has no certificate.
             host.run(

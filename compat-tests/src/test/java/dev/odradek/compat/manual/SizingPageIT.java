@@ -14,7 +14,7 @@ class SizingPageIT {
     void derivesBudgetsFromDirectMemory() throws IOException {
         Page page = Page.read("operating/sizing.md");
         assertThat(page.headings()).containsExactly(MEMORY);
-        try (var host = MonitoringHost.standalone("sizing-page")) {
+        try (var host = PackagedMachine.standalone("sizing-page")) {
             host.configure("odradek.http.port=9404");
 
             host.follow(page.blocks(MEMORY));
@@ -29,7 +29,7 @@ class SizingPageIT {
         }
     }
 
-    private static double metric(MonitoringHost host, String series) {
+    private static double metric(PackagedMachine host, String series) {
         return Double.parseDouble(
                 host.output(
                         "curl -fsS http://kafka-1:9404/metrics | sed -n 's/^%s //p'"

@@ -27,10 +27,10 @@ class TieredStoragePageIT {
     void copiesSegmentAndDeletesItWhenDisabled() throws IOException {
         Page page = Page.read("operating/tiered-storage.md");
         assertThat(page.headings()).containsExactly(TIER, WATCH, STOP);
-        try (var host = MonitoringHost.standalone("tiered-storage-page")) {
+        try (var host = PackagedMachine.standalone("tiered-storage-page")) {
             host.configure(page.blocks("Choose a store", "properties").getLast());
             host.run("mkdir /data/remote");
-            host.start();
+            host.restart();
             host.follow(page.blocks(TIER));
             host.run(ROLL_SEGMENT);
             host.await(OBJECTS, ".rsm-manifest");

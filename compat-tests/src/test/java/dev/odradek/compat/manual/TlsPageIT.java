@@ -17,7 +17,7 @@ class TlsPageIT {
         Page page = Page.read("operating/tls.md");
         assertThat(page.headings()).containsExactly(RENEW);
         try (var cluster = new SecurityCluster()) {
-            MonitoringHost host = cluster.secure("tls-page");
+            PackagedMachine host = cluster.secure("tls-page");
 
             host.follow(page.blocks(RENEW));
 
