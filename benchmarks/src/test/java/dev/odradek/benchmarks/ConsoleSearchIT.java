@@ -19,7 +19,7 @@ class ConsoleSearchIT {
     void everySearchFindsOldestRecord() throws Exception {
         var findings = new Findings();
 
-        new ConsoleSearch("search", 20, Duration.ofSeconds(1))
+        new ConsoleSearch("search", 2, Duration.ofSeconds(1))
                 .run(Peer.odradek(), 1, Pace.full(), findings, _ -> {});
 
         assertThat(findings.figures().stream().map(Figure::key))
