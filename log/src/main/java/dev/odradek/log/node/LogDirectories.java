@@ -8,7 +8,6 @@ import dev.odradek.base.task.Tasks;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
 import dev.odradek.log.DirectoryIo;
-import dev.odradek.log.DiskSpace;
 import dev.odradek.log.DiskVolume;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.LogEnvironment;
@@ -281,7 +280,7 @@ public final class LogDirectories {
         var lacking = new HashSet<Path>();
         for (LogDirectory directory : directories) {
             if (directory.health().failure() == null
-                    && directory.health().lacksSpace(() -> space(directory))) {
+                    && directory.health().lacksSpace(directory.io().space()::get)) {
                 lacking.add(directory.path());
             }
         }
@@ -515,7 +514,6 @@ public final class LogDirectories {
         var views = new ArrayList<LogDirectoryView>();
         for (LogDirectory directory : directories) {
             String failure = directory.health().failure();
-            DiskSpace space = space(directory);
             views.add(
                     new LogDirectoryView(
                             directory.path(),
@@ -523,8 +521,7 @@ public final class LogDirectories {
                             failure,
                             placement.isCordoned(directory.path()),
                             directory.health().activity().stalledMs(),
-                            space.totalBytes(),
-                            space.usableBytes(),
+                            volume(directory.path()),
                             failure == null
                                     ? shown.stream().filter(directory::contains).toList()
                                     : List.of(),
@@ -533,7 +530,14 @@ public final class LogDirectories {
         unusable.forEach((path, reason) ->
                 views.add(
                         new LogDirectoryView(
-                                path, null, reason, false, 0, -1, -1, List.of(), List.of())));
+                                path,
+                                null,
+                                reason,
+                                false,
+                                0,
+                                DiskVolume.UNKNOWN,
+                                List.of(),
+                                List.of())));
         return views;
     }
 
@@ -542,12 +546,6 @@ public final class LogDirectories {
     public DiskVolume volume(Path path) {
         LogDirectory directory = placement.online(path);
         return directory == null ? DiskVolume.UNKNOWN : directory.io().space().volume();
-    }
-
-    private DiskSpace space(LogDirectory directory) {
-        return directory.health().failure() == null
-                ? directory.io().space().get()
-                : DiskSpace.UNKNOWN;
     }
 
     private List<PartitionLog> logsIn(LogDirectory directory) {

@@ -1,5 +1,6 @@
 package dev.odradek.log.node;
 
+import dev.odradek.log.DiskVolume;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.wire.codec.Uuid;
 import java.nio.file.Path;
@@ -12,16 +13,14 @@ import org.jspecify.annotations.Nullable;
 /// @param failure the reason why the directory is offline, or null if it is online
 /// @param isCordoned whether it is excluded from the placement of new logs
 /// @param stalledMs how long it has been stalled, or 0 if it is responsive
-/// @param totalBytes the size of the file system, or -1 if unknown
-/// @param usableBytes the free space of the file system, or -1 if unknown
+/// @param volume the file system; unknown if the directory is offline
 public record LogDirectoryView(
         Path path,
         @Nullable Uuid id,
         @Nullable String failure,
         boolean isCordoned,
         long stalledMs,
-        long totalBytes,
-        long usableBytes,
+        DiskVolume volume,
         List<PartitionLog> logs,
         List<FutureLog> futures) {
     /// A future log in the directory.

@@ -267,7 +267,7 @@ public final class OverviewApi {
         Disks known = disks;
         if (known == null || startNanos - known.untilNanos() > 0) {
             List<JsonObject> list =
-                    node.replication().logs().describe().stream().map(this::disk).toList();
+                    node.replication().logs().describe().stream().map(OverviewApi::disk).toList();
             long endNanos = node.clock().nanoTime();
             long cacheNanos =
                     Math.max(DISKS_CACHE_NANOS, DISKS_CACHE_FACTOR * (endNanos - startNanos));
@@ -277,8 +277,8 @@ public final class OverviewApi {
         return known.list();
     }
 
-    private JsonObject disk(LogDirectoryView directory) {
-        DiskVolume volume = node.replication().logs().volume(directory.path());
+    private static JsonObject disk(LogDirectoryView directory) {
+        DiskVolume volume = directory.volume();
         return new JsonObject()
                 .with("path", directory.path().toString())
                 .with("usedByLogs", directory.failure() == null ? logBytes(directory) : null)

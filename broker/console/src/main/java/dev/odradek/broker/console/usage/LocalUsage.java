@@ -40,8 +40,8 @@ record LocalUsage(ConsoleNode node, Executor workers) {
                                 new NodeState.Directory(
                                         each.path().toString(),
                                         each.failure() != null,
-                                        each.totalBytes(),
-                                        each.usableBytes()))
+                                        each.volume().totalBytes(),
+                                        each.volume().usableBytes()))
                         .toList();
         return NodeState.of(directories, report, previous, node.clock().monotonicMs());
     }

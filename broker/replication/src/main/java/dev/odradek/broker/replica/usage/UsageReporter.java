@@ -14,6 +14,7 @@ import dev.odradek.broker.replica.usage.TrafficHistory.Sample;
 import dev.odradek.broker.replica.usage.UsageReport.Remote;
 import dev.odradek.broker.replica.usage.UsageTag.Scope;
 import dev.odradek.log.node.LogDirectories;
+import dev.odradek.log.node.LogDirectoryView;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.RawTaggedField;
 import java.time.Duration;
@@ -80,6 +81,7 @@ public final class UsageReporter {
     public UsageReport report(Scope scope) {
         Runtime runtime = Runtime.getRuntime();
         ProcessHandle.Info process = ProcessHandle.current().info();
+        List<LogDirectoryView> directories = logs.describe(Set.of());
         return new UsageReport(
                 process.startInstant()
                         .map(start -> node.clock().wallMs() - start.toEpochMilli())
@@ -87,19 +89,20 @@ public final class UsageReporter {
                 process.totalCpuDuration().map(Duration::toMillis).orElse(-1L),
                 runtime.totalMemory() - runtime.freeMemory(),
                 node.listeners().connectionCount(),
-                logs.describe(Set.of()).stream()
+                directories.stream()
                         .filter(each -> each.stalledMs() > 0)
                         .map(each -> each.path().toString())
                         .toList(),
                 sample(),
                 scope == Scope.TOPICS ? new UsageReport.Topics(topicRates(), remote()) : null,
-                reservedBytes());
+                reservedBytes(directories));
     }
 
-    private Map<String, Long> reservedBytes() {
+    private static Map<String, Long> reservedBytes(List<LogDirectoryView> directories) {
         var byPath = new HashMap<String, Long>();
-        logs.paths()
-                .forEach(path -> byPath.put(path.toString(), logs.volume(path).reservedBytes()));
+        for (LogDirectoryView each : directories) {
+            byPath.put(each.path().toString(), each.volume().reservedBytes());
+        }
         return byPath;
     }
 

@@ -74,8 +74,8 @@ public final class DescribeLogDirsHandler
                     new DescribeLogDirsResult()
                             .logDir(view.path().toString())
                             .isCordoned(view.isCordoned())
-                            .totalBytes(view.totalBytes())
-                            .usableBytes(view.usableBytes());
+                            .totalBytes(view.volume().totalBytes())
+                            .usableBytes(view.volume().usableBytes());
             response.results().add(result);
             if (view.failure() != null) {
                 result.errorCode(ErrorCode.KAFKA_STORAGE_ERROR.code()).isCordoned(false);
