@@ -2,7 +2,6 @@ package dev.odradek.log;
 
 /// The total and usable bytes of a file system. Both are -1 if unknown.
 public record DiskSpace(long totalBytes, long usableBytes) {
-    public static final DiskSpace UNKNOWN = new DiskSpace(-1, -1);
 
     public boolean isKnown() {
         return totalBytes >= 0;
