@@ -18,7 +18,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
 /// Odradek takes over from a release of Kafka, and that release comes back. The results are printed
-/// as the table in `docs/reference/older-releases.md`.
+/// as a table, for `docs/reference/older-releases.md`.
 ///
 /// By default, only combined nodes of Kafka 3.9 and of the reference release are replaced.
 /// `-Dodradek.releases=all`, or a list such as `3.3,4.0`, runs every scenario for those releases,

@@ -12,7 +12,6 @@ import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -101,20 +100,6 @@ class AuthorizationIT {
     @Test
     void recordingMatchesKafka() throws Exception {
         KAFKA.assertMatchesKafka(responses(Node.Kind.KAFKA).lines());
-    }
-
-    @Test
-    void nodeWithoutAuthorizerLoadsNoRulesAndWrapsNoHandler() throws IOException {
-        try (Node node = Node.create("authorization-none", Map.of())) {
-            Path loaded = node.directory().resolve("loaded.txt");
-            // With the AOT cache, the JVM loads every class of the training run at startup.
-            node.environment("KAFKA_OPTS", "-XX:AOTMode=off -Xlog:class+load:file=" + loaded);
-            node.format(Node.Kind.ODRADEK).start(Node.Kind.ODRADEK);
-
-            assertThat(Files.readString(loaded))
-                    .contains(".security.acl.NoAuthorization ")
-                    .doesNotContainPattern("\\.security\\.acl\\.(\\w*Rule|AuthorizedHandler)");
-        }
     }
 
     /// The broker creates the internal topics of a streams group with the permissions of its

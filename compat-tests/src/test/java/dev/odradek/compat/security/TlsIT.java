@@ -272,21 +272,4 @@ class TlsIT {
             return socket.getSession().getPeerCertificates()[0];
         }
     }
-
-    @Test
-    void plaintextNodeLoadsNoTlsClasses() throws IOException {
-        try (Node plain = Node.create("tls-not", Map.of())) {
-            Path loaded = plain.directory().resolve("loaded.txt");
-            // With the AOT cache, the JVM loads every class of the training run at startup.
-            plain.environment("KAFKA_OPTS", "-XX:AOTMode=off -Xlog:class+load:file=" + loaded);
-            plain.format(Kind.ODRADEK).start(Kind.ODRADEK);
-
-            assertThat(Files.readAllLines(loaded))
-                    .anyMatch(line -> line.contains("dev.odradek.broker.Main"))
-                    .noneMatch(line ->
-                            line.contains(" io.netty.handler.ssl.")
-                                    || line.contains(" sun.security.ssl.")
-                                    || line.contains(" dev.odradek.broker.security.tls."));
-        }
-    }
 }

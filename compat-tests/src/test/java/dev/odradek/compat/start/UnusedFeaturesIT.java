@@ -1,4 +1,4 @@
-package dev.odradek.compat.tiering;
+package dev.odradek.compat.start;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,12 +7,20 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-class WithoutTieringIT {
+/// A feature that is not configured costs nothing at startup.
+class UnusedFeaturesIT {
+    private static final Pattern UNUSED =
+            Pattern.compile(
+                    " dev\\.odradek\\.broker\\.(tier|s3|security\\.tls)\\."
+                            + "| (io\\.netty\\.handler|sun\\.security)\\.ssl\\."
+                            + "|\\.security\\.acl\\.(\\w*Rule|AuthorizedHandler)");
+
     @Test
-    void nodeLoadsNoClassOfTieredStorage() throws IOException {
-        try (Node node = Node.create("tiering-none", Map.of())) {
+    void nodeLoadsNoClassOfTieringTlsOrAuthorization() throws IOException {
+        try (Node node = Node.create("unused-features", Map.of())) {
             Path loaded = node.directory().resolve("loaded.txt");
             // With the AOT cache, the JVM loads every class of the training run at startup.
             node.environment("KAFKA_OPTS", "-XX:AOTMode=off -Xlog:class+load:file=" + loaded);
@@ -20,7 +28,8 @@ class WithoutTieringIT {
 
             assertThat(Files.readAllLines(loaded))
                     .anyMatch(line -> line.contains(".broker.BrokerServer "))
-                    .filteredOn(line -> line.matches(".* dev\\.odradek\\.broker\\.(tier|s3)\\..*"))
+                    .anyMatch(line -> line.contains(".security.acl.NoAuthorization "))
+                    .filteredOn(UNUSED.asPredicate())
                     .isEmpty();
         }
     }
