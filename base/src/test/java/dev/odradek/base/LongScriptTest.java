@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,11 +16,12 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Checks the steps of both forms of `.ci/long` against the sources, so that every build notices a
-/// renamed test or property.
+/// Checks the steps of `.ci/share` and of both forms of `.ci/long` against the sources, so that
+/// every build notices a renamed test or property.
 class LongScriptTest {
     private static final Path ROOT = Path.of("..");
     private static final Pattern PROPERTY = Pattern.compile("-D([\\w.]+)");
@@ -125,10 +127,34 @@ class LongScriptTest {
         }
     }
 
+    @Test
+    void sharesCoverEveryLongTest() throws Exception {
+        List<String> first = output(".ci/share --list 0");
+        int shares = Integer.parseInt(first.getFirst().replace("Share 0 of ", ""));
+        var files = new ArrayList<>(first);
+        for (int share = 1; share < shares; share++) {
+            files.addAll(output(".ci/share --list " + share));
+        }
+
+        assertThat(files.stream().map(file -> file.replaceAll(".*/|\\.java", "")))
+                .contains("PlantedClusterBugsTest")
+                .containsAll(
+                        SOURCES.keySet().stream()
+                                .filter(name ->
+                                        isTest(name)
+                                                && SOURCES.getOrDefault(name, "")
+                                                        .contains("Tag(\"long\")"))
+                                .toList());
+    }
+
     private static List<String> commands(String arguments)
             throws IOException, InterruptedException {
+        return output(".ci/long " + arguments);
+    }
+
+    private static List<String> output(String command) throws IOException, InterruptedException {
         Process script =
-                new ProcessBuilder(("bash .ci/long " + arguments).split(" "))
+                new ProcessBuilder(("bash " + command).split(" "))
                         .directory(ROOT.toFile())
                         .redirectErrorStream(true)
                         .start();
