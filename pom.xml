@@ -55,6 +55,9 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
+    <!-- Maven may run on an older Java, and then forks the tools of JDK 25. The profile `checks` overrides both. -->
+    <toolchain.phase>validate</toolchain.phase>
+    <java.executable>java</java.executable>
 
     <!-- The Kafka release whose message definitions the build reads, and which all compatibility tests use as their oracle. -->
     <kafka.version>4.4.0</kafka.version>
@@ -179,32 +182,14 @@
           <version>3.14.1</version>
           <configuration>
             <release>${maven.compiler.release}</release>
-            <fork>true</fork>
             <showWarnings>true</showWarnings>
             <compilerArgs>
               <arg>-Xlint:all,-processing,-serial,-classfile,-requires-automatic,-path</arg>
               <arg>-Werror</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -XepExcludedPaths:.*/generated-sources/.* -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:NullAway:ERROR -Xep:MissingOverride:ERROR -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:DefaultCharset:ERROR -Xep:ReferenceEquality:ERROR -Xep:FutureReturnValueIgnored:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:StreamResourceLeak:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:IntLongMath:ERROR -Xep:WaitNotInLoop:ERROR -Xep:Finally:ERROR -Xep:EqualsGetClass:ERROR -Xep:OperatorPrecedence:ERROR -Xep:UnnecessaryParentheses:OFF</arg>
-              <!-- javac does not run long enough to benefit from the C2 compiler. Disabling C2 halves the build time. -->
+              <!-- A forked javac is too short-lived for the C2 compiler. Disabling C2 halves the build time. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
-              <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
-            </annotationProcessorPaths>
           </configuration>
         </plugin>
         <plugin>
@@ -269,6 +254,7 @@
         <executions>
           <execution>
             <id>find-jdk-25</id>
+            <phase>${toolchain.phase}</phase>
             <goals><goal>select-jdk-toolchain</goal></goals>
             <!-- Never use Maven's own JDK: a forked `java` would then be the first on the PATH, of any version. -->
             <configuration><version>[25,)</version><useJdk>Never</useJdk></configuration>
@@ -312,6 +298,59 @@
   </build>
 
   <profiles>
+    <!-- If Maven itself runs on JDK 25, it checks format, lint and nullness. It then compiles in its own JVM, to which
+         .mvn/jvm.config opens the compiler. Fix the format with `JAVA_HOME=<jdk 25> mvn spotless:apply`. -->
+    <profile>
+      <id>checks</id>
+      <activation>
+        <jdk>[25,)</jdk>
+        <file><exists>${java.home}/bin/javac</exists></file>
+      </activation>
+      <properties>
+        <toolchain.phase>none</toolchain.phase>
+        <java.executable>${java.home}/bin/java</java.executable>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <compilerArgs combine.children="append">
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -XepExcludedPaths:.*/generated-sources/.* -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:NullAway:ERROR -Xep:MissingOverride:ERROR -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:DefaultCharset:ERROR -Xep:ReferenceEquality:ERROR -Xep:FutureReturnValueIgnored:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:StreamResourceLeak:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:IntLongMath:ERROR -Xep:WaitNotInLoop:ERROR -Xep:Finally:ERROR -Xep:EqualsGetClass:ERROR -Xep:OperatorPrecedence:ERROR -Xep:UnnecessaryParentheses:OFF</arg>
+                </compilerArgs>
+                <annotationProcessorPaths>
+                  <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
+                  <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
+                </annotationProcessorPaths>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <version>3.11.0</version>
+            <configuration>
+              <java>
+                <includes><include>src/*/java/**/*.java</include></includes>
+                <googleJavaFormat>
+                  <version>${google-java-format.version}</version>
+                  <style>AOSP</style>
+                </googleJavaFormat>
+              </java>
+            </configuration>
+            <executions>
+              <execution><id>check-format</id><phase>verify</phase><goals><goal>check</goal></goals></execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- For builds that are only run, not developed: the static checks take half of the compile time. -->
     <profile>
       <id>without-checks</id>
@@ -358,33 +397,6 @@
         <test.tags>any() | none()</test.tags>
         <test.jit.level>4</test.jit.level>
       </properties>
-    </profile>
-    <!-- The formatter requires Maven itself to run on JDK 21 or later. Fix violations with `JAVA_HOME=<jdk 25> mvn
-         spotless:apply`. -->
-    <profile>
-      <id>format</id>
-      <activation><jdk>[25,)</jdk></activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
-            <version>3.11.0</version>
-            <configuration>
-              <java>
-                <includes><include>src/*/java/**/*.java</include></includes>
-                <googleJavaFormat>
-                  <version>${google-java-format.version}</version>
-                  <style>AOSP</style>
-                </googleJavaFormat>
-              </java>
-            </configuration>
-            <executions>
-              <execution><id>check-format</id><phase>verify</phase><goals><goal>check</goal></goals></execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
   </profiles>
 </project>

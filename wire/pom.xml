@@ -117,8 +117,7 @@
             <phase>generate-sources</phase>
             <goals><goal>exec</goal></goals>
             <configuration>
-              <!-- Uses the toolchain's JDK, because Maven itself may run on an older one. -->
-              <executable>java</executable>
+              <executable>${java.executable}</executable>
               <classpathScope>test</classpathScope>
               <arguments>
                 <argument>-XX:TieredStopAtLevel=1</argument>

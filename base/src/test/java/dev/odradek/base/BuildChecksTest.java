@@ -23,6 +23,7 @@ import org.w3c.dom.NodeList;
 /// build uses.
 class BuildChecksTest {
     private static final Path ROOT_POM = Path.of("..", "pom.xml");
+    private static final Path JVM_OPTIONS = Path.of("..", ".mvn", "jvm.config");
 
     @TempDir Path directory;
 
@@ -130,7 +131,8 @@ class BuildChecksTest {
         }
     }
 
-    /// Returns the compiler arguments from the root `pom.xml`: every `<arg>`, and the release.
+    /// Returns the compiler arguments of the build: every `<arg>`, the JVM's options, and the
+    /// release.
     private static List<String> compilerArguments() throws Exception {
         var document =
                 DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(ROOT_POM.toFile());
@@ -144,6 +146,7 @@ class BuildChecksTest {
         if (arguments.isEmpty()) {
             throw new IOException(ROOT_POM.toAbsolutePath() + " has no compilerArgs");
         }
+        Files.readAllLines(JVM_OPTIONS).forEach(option -> arguments.add("-J" + option));
         arguments.add("--release");
         arguments.add(
                 document.getElementsByTagName("maven.compiler.release").item(0).getTextContent());
