@@ -36,11 +36,13 @@ class ClusterSimulationTest {
     }
 
     @Test
+    @Tag("long")
     void throttlesByEveryQuotaAndDeposesLeadersUnnoticed() {
         assertReaches(Preset.PIPELINE, Trait.QUOTAS, PipelineEvent.values());
     }
 
     @Test
+    @Tag("long")
     void reachesEveryPathOfTieredStorage() {
         assertReaches(Preset.TIERING, Trait.TIERING, TierEvent.values());
     }

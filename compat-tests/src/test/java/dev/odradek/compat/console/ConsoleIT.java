@@ -72,6 +72,7 @@ class ConsoleIT {
     }
 
     @Test
+    @Tag("long")
     void dialogsChangeOnlyWhatIsEdited() {
         var settings = Map.of("odradek.http.port", Integer.toString(port));
         try (Node node = Node.create("console-edits", settings)) {

@@ -61,6 +61,7 @@ class PowerCutIT {
     }
 
     @Test
+    @Tag("long")
     void losesOnlyLatestRecordsWithoutFlushes() {
         cutWithoutFlushes(Node.Kind.ODRADEK);
     }

@@ -9,9 +9,11 @@ import dev.odradek.compat.harness.Page;
 import dev.odradek.compat.harness.Shape;
 import java.io.IOException;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs the commands of `docs/operating/durability.md`.
+@Tag("long")
 class DurabilityPageIT {
     private static final String ONE = "Survive the loss of one machine";
     private static final String ALL = "Survive a power loss of all machines";

@@ -6,9 +6,11 @@ import dev.odradek.compat.harness.Home;
 import dev.odradek.compat.harness.Page;
 import java.io.IOException;
 import java.nio.file.Files;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs the commands of `docs/operating/logs.md`.
+@Tag("long")
 class LogsPageIT {
     private static final String LEVEL = "Change a log level";
     private static final String CUSTOM = "Use your own configuration";

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /// Odradek takes over from a release of Kafka, and that release comes back. The results are printed
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.TestFactory;
 /// By default, only combined nodes of Kafka 3.9 and of the reference release are replaced.
 /// `-Dodradek.releases=all`, or a list such as `3.3,4.0`, runs every scenario for those releases,
 /// or only the one that `-Dodradek.scenario` names.
+@Tag("long")
 class KafkaReleasesIT {
     private static final @Nullable String SELECTED = System.getProperty("odradek.releases");
     private static final Map<KafkaRelease, Map<Scenario, String>> RESULTS = new LinkedHashMap<>();

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 
 /// Delegation tokens are created and expired as in Apache Kafka, and are valid for authentication
 /// on every node.
+@Tag("long")
 class DelegationTokensIT {
     private static final Kind KIND = Kind.underTest();
     private static final String TOPIC = "orders";
@@ -163,7 +164,6 @@ class DelegationTokensIT {
                 .replay(Transcript.folder("token-transcripts").resolve("tokens.txt"));
     }
 
-    @Tag("long")
     @Test
     void tokensSurviveSwitchBetweenImplementations() throws Exception {
         try (Cluster cluster = cluster("token-directory", Shape.Role.COMBINED)) {

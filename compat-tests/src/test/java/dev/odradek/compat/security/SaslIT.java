@@ -164,6 +164,7 @@ class SaslIT {
 
     /// Uses replicas and voters of both kinds, all of which require authentication.
     @Test
+    @Tag("long")
     void nodesAuthenticateToEachOther() {
         var settings = new HashMap<>(betweenNodes("BROKERS"));
         settings.put(

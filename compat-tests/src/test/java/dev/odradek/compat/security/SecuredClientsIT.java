@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// Clients of all kinds connect over TLS and authenticate with a certificate or with SASL. If
 /// authentication fails, they get the same errors as from Apache Kafka.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("long")
 class SecuredClientsIT {
     private static final Kind KIND = Kind.underTest();
     private static final String CERTIFIED = "CERTIFIED";
@@ -84,7 +85,6 @@ class SecuredClientsIT {
 
     /// Runs older clients on the Java version that they need. [TlsIT] and [SaslIT] cover the
     /// current release.
-    @Tag("long")
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "CURRENT")
     void javaClientsAuthenticateOrGetExpectedError(ClientRelease release) throws IOException {
@@ -126,13 +126,11 @@ class SecuredClientsIT {
                 .toString();
     }
 
-    @Tag("long")
     @Test
     void kafkajsAuthenticatesOrGetsExpectedError() throws IOException {
         check(logins(ForeignClient.KAFKAJS), "certificate unknown", "acknowledged");
     }
 
-    @Tag("long")
     @Test
     void platformaticAuthenticatesOrGetsExpectedError() throws IOException {
         check(logins(ForeignClient.PLATFORMATIC), "Connection closed", "acknowledged");

@@ -15,6 +15,7 @@ import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.config.ConfigResource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -92,6 +93,7 @@ class LogFilesIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"log4j2.configurationFile", "log4j.configuration"})
+    @Tag("long")
     void appliesCustomLoggingConfiguration(String property) throws Exception {
         boolean isOld = property.equals("log4j.configuration");
         try (Node node = Node.create("log-configuration-" + isOld, Map.of())) {

@@ -30,6 +30,7 @@ class ToolScriptsIT {
     private static final String STORAGE = "storage";
 
     @Test
+    @Tag("long")
     void documentedCommandsWork() throws IOException {
         try (Node node = Node.create("tool-scripts", Map.of())) {
             node.format(Node.Kind.ODRADEK).start(Node.Kind.ODRADEK);

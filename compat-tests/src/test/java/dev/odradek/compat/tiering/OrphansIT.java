@@ -15,9 +15,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A node loses the log of one topic, and its controller forgets two others.
+@Tag("long")
 class OrphansIT {
     private final Path files = Home.work().resolve("orphans-files");
     private final Path bucket = files.resolve("bucket");

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// `odradek-restore.sh` rebuilds the topics of a [LostCluster].
+@Tag("long")
 class RestoreIT {
     private static Path emptyBucket(String name) throws IOException {
         Path bucket = Home.work().resolve(name + "-bucket");
@@ -130,7 +131,6 @@ class RestoreIT {
 
     /// The broker first has the wrong bucket, so the tool gives up before the topics are served.
     @Test
-    @Tag("long")
     void resumesAfterAFailureAndLeavesOtherTopicsAlone() throws IOException {
         Path bucket = emptyBucket("resume");
         List<Entry> orders = LostCluster.fill("resume-old", settings(bucket));
@@ -183,7 +183,6 @@ class RestoreIT {
     }
 
     @Test
-    @Tag("long")
     void kafkaServesRestoredTopicsButCannotRestoreThem() {
         try (var store = S3Proxy.start("restore-kafka-store")) {
             Map<String, String> settings = LostCluster.settings(AivenPlugin.settings(store, 1));

@@ -19,10 +19,12 @@ import org.apache.kafka.metadata.placement.ClusterDescriber;
 import org.apache.kafka.metadata.placement.PlacementSpec;
 import org.apache.kafka.metadata.placement.StripedReplicaPlacer;
 import org.apache.kafka.metadata.placement.UsableBroker;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Grows a cluster from 9 to 12 equal brokers. A quarter of the replicas must move.
+@Tag("long")
 class GrowthTest {
     private static final int FACTOR = 3;
 

@@ -6,6 +6,7 @@ import dev.odradek.broker.tier.read.TestConsumer.Result;
 import dev.odradek.log.PooledRecords;
 import java.util.ArrayList;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -75,7 +76,7 @@ class ReadAheadTest extends TieredBrokerFixture {
 
     /// KAFKA-19763
     @ParameterizedTest
-    @CsvSource({"100, 1", "100, 1048576", "1000, 1"})
+    @CsvSource({"100, 1", "100, 1048576"})
     void manyPartitionsTakeTurnsWithinThePool(int partitions, int alignmentBytes) {
         int limitBytes = partitions == 100 ? 16 * MIB : 128 * MIB;
         restartWith(BUFFER_BYTES, limitBytes);
@@ -97,6 +98,12 @@ class ReadAheadTest extends TieredBrokerFixture {
 
         assertThat(consumer.hasReached(160)).isTrue();
         assertThat(broker.downloadedBytes()).isLessThan((long) (1.05 * consumer.receivedBytes()));
+    }
+
+    @Test
+    @Tag("long")
+    void aThousandPartitionsTakeTurns() {
+        manyPartitionsTakeTurnsWithinThePool(1000, 1);
     }
 
     @Test
