@@ -174,7 +174,8 @@ public final class DirectoryIo implements LogScheduler, AutoCloseable {
     /// Waits for the submitted tasks. Each pool closes before those to which it submits tasks.
     @Override
     public void close() {
-        requests.close();
+        // A request may wait for another component, and must not keep the logs from closing.
+        requests.close(WorkerPool.CLOSE_TIMEOUT_MS);
         changes.close();
         space.close();
         writers.close();

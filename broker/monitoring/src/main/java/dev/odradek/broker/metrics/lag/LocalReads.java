@@ -49,7 +49,7 @@ final class LocalReads {
                 };
         if (first == null
                 || first.log().isStalled()
-                || !workers.execute(first.log().directory(), task)) {
+                || !workers.execute(first.log().io().path(), task)) {
             then.accept(Response.failed(reads, 0));
         }
     }
