@@ -10,6 +10,7 @@ import dev.odradek.base.time.Clock;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +55,7 @@ public final class DirectoryIo implements LogScheduler, AutoCloseable {
     private final DirectorySpace space;
     private final WorkerPool requests;
     private final WriteLane writes;
+    private final AtomicBoolean areRequestsClosed = new AtomicBoolean();
     private volatile @Nullable Flusher flusher;
 
     /// The thread limits of each directory, which may change at run time.
@@ -171,11 +173,18 @@ public final class DirectoryIo implements LogScheduler, AutoCloseable {
         return Objects.requireNonNull(flusher).isBehind();
     }
 
+    /// Closes [#requests], unless it is closed. The wait is limited, because a request may depend
+    /// on another component, and must not keep the logs from closing.
+    public void closeRequests() {
+        if (!areRequestsClosed.getAndSet(true)) {
+            requests.close(WorkerPool.CLOSE_TIMEOUT_MS);
+        }
+    }
+
     /// Waits for the submitted tasks. Each pool closes before those to which it submits tasks.
     @Override
     public void close() {
-        // A request may wait for another component, and must not keep the logs from closing.
-        requests.close(WorkerPool.CLOSE_TIMEOUT_MS);
+        closeRequests();
         changes.close();
         space.close();
         writers.close();

@@ -5,7 +5,6 @@ import dev.odradek.base.disk.HandleCache;
 import dev.odradek.base.disk.Stall;
 import dev.odradek.base.measure.Timer;
 import dev.odradek.base.task.Tasks;
-import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
 import dev.odradek.log.DirectoryIo;
 import dev.odradek.log.DiskVolume;
@@ -611,7 +610,7 @@ public final class LogDirectories {
 
     /// Closes [DirectoryIo#requests] ahead of the logs, because requests also use other components.
     public void closeRequestWorkers() {
-        directories.forEach(each -> each.io().requests().close(WorkerPool.CLOSE_TIMEOUT_MS));
+        directories.forEach(each -> each.io().closeRequests());
     }
 
     /// Shuts down cleanly: flushes everything, then writes the clean-shutdown marker in each
