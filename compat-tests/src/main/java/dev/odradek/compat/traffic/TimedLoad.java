@@ -44,7 +44,9 @@ public final class TimedLoad implements AutoCloseable {
         // A writer's values average three quarters of their maximum size.
         var load =
                 new Writer.Load(
-                        plan.recordsPerSecond() / plan.producers(), plan.valueBytes() * 4 / 3);
+                        plan.recordsPerSecond() / plan.producers(),
+                        plan.valueBytes() * 4 / 3,
+                        true);
         for (int id = 0; id < plan.producers(); id++) {
             writers.add(Writer.start(id, producers, partitions, load, 1));
         }

@@ -35,7 +35,12 @@ public final class Writer implements AutoCloseable {
     ///
     /// @param recordsPerSecond the rate, or 0 for unlimited
     /// @param valueBytesMax the maximum value size; values are at least half as large
-    public record Load(int recordsPerSecond, int valueBytesMax) {}
+    /// @param catchesUp whether the records that were due during a long stall are sent after it
+    public record Load(int recordsPerSecond, int valueBytesMax, boolean catchesUp) {
+        public Load(int recordsPerSecond, int valueBytesMax) {
+            this(recordsPerSecond, valueBytesMax, false);
+        }
+    }
 
     private Writer(
             int id,
@@ -166,9 +171,12 @@ public final class Writer implements AutoCloseable {
         long sent = 0;
         while (!stopping) {
             Strand strand = strands.get(random.nextInt(strands.size()));
-            if (sent - acknowledged() >= OUTSTANDING_MAX || awaitsFirstAcknowledgement(strand)) {
+            boolean isStarting = awaitsFirstAcknowledgement(strand);
+            if (isStarting || sent - acknowledged() >= OUTSTANDING_MAX) {
                 LockSupport.parkNanos(Duration.ofMillis(1).toNanos());
-                next = System.nanoTime();
+                if (isStarting || !load.catchesUp()) {
+                    next = System.nanoTime();
+                }
                 continue;
             }
             sent++;
