@@ -1,7 +1,5 @@
 package dev.odradek.log;
 
-import dev.odradek.base.disk.ColdReads;
-import dev.odradek.base.disk.DiskThresholds;
 import dev.odradek.base.disk.TimedWorker;
 import dev.odradek.base.disk.WriteLane;
 import dev.odradek.base.task.Tasks;
@@ -15,7 +13,7 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The threads and the health of one log directory. A slow or stalled disk blocks only the threads
-/// of its own directory, and [DiskThresholds] limits how long others wait for them.
+/// of its own directory, and `DiskThresholds` limits how long others wait for them.
 ///
 /// Each kind of work has its own pool, so that it never queues behind another kind:
 ///
@@ -28,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// | `log-space` | measuring the free [#space] |
 /// | `directory-request` | the blocking parts of [#requests], such as lookups by timestamp |
 ///
-/// Fetches use [ColdReads], which also serves the network layer and the metadata log.
+/// Fetches use `ColdReads`, which also serves the network layer and the metadata log.
 ///
 /// Threads start on demand and exit when idle. Thread-safe.
 public final class DirectoryIo implements LogScheduler, AutoCloseable {

@@ -6,7 +6,6 @@ import dev.odradek.base.disk.Stall;
 import dev.odradek.base.measure.Timer;
 import dev.odradek.base.task.Tasks;
 import dev.odradek.base.time.Clock;
-import dev.odradek.log.DirectoryIo;
 import dev.odradek.log.DiskVolume;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.LogEnvironment;
@@ -608,7 +607,7 @@ public final class LogDirectories {
         return all ? first.orElse(-1) : -1;
     }
 
-    /// Closes [DirectoryIo#requests] ahead of the logs, because requests also use other components.
+    /// Closes the request pools ahead of the logs, because requests also use other components.
     public void closeRequestWorkers() {
         directories.forEach(each -> each.io().closeRequests());
     }
