@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.base.cache.BoundedCache.IdleExpiry;
 import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.base.task.TaskQueue;
-import dev.odradek.base.time.Clock;
+import dev.odradek.base.time.TestClock;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
@@ -18,7 +18,7 @@ class IdleExpiryTest {
         var cache = cacheWithIdleMs(10_000);
         cache.put("used", 1, 10);
         cache.put("unused", 2, 20);
-        time.nowMs = 4_000;
+        time.clock.advanceMs(4_000);
         assertThat(cache.get("used")).isEqualTo(1);
 
         assertThat(time.fireTimer()).isEqualTo(10_000);
@@ -42,39 +42,29 @@ class IdleExpiryTest {
     }
 
     private BoundedCache<String, Integer> cacheWithIdleMs(long idleMs) {
-        return new BoundedCache<>(() -> 100, new IdleExpiry(time, time, idleMs));
+        return new BoundedCache<>(() -> 100, new IdleExpiry(time, time.clock, idleMs));
     }
 
-    private static final class ManualTime implements Clock, TaskQueue {
+    private static final class ManualTime implements TaskQueue {
         record Timer(long dueMs, Runnable task) {}
 
         final Queue<Timer> timers = new ArrayDeque<>();
-        long nowMs;
+        final TestClock clock = new TestClock();
 
         /// Runs the only timer, and returns the time at which it was due.
         long fireTimer() {
             assertThat(timers).hasSize(1);
             Timer timer = timers.remove();
-            nowMs = timer.dueMs();
+            clock.advanceMs(timer.dueMs() - clock.monotonicMs());
             timer.task().run();
-            return nowMs;
+            return timer.dueMs();
         }
 
         @Override
         public ScheduledTask schedule(long delayMs, Runnable task) {
-            var timer = new Timer(nowMs + delayMs, task);
+            var timer = new Timer(clock.monotonicMs() + delayMs, task);
             timers.add(timer);
             return () -> timers.remove(timer);
-        }
-
-        @Override
-        public long wallMs() {
-            return nowMs;
-        }
-
-        @Override
-        public long nanoTime() {
-            return nowMs * 1_000_000;
         }
 
         @Override

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.WorkerPool;
-import dev.odradek.base.time.Clock;
+import dev.odradek.base.time.TestClock;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -93,19 +93,7 @@ class ColdReadsTest {
     }
 
     private final ManualPool pool = new ManualPool();
-    private long nowMs;
-    private final Clock clock =
-            new Clock() {
-                @Override
-                public long wallMs() {
-                    return nowMs;
-                }
-
-                @Override
-                public long nanoTime() {
-                    return nowMs * 1_000_000;
-                }
-            };
+    private final TestClock clock = new TestClock();
     private final ColdReads coldReads = new ColdReads(pool, 8, clock);
     private final ColdFile file = new ColdFile();
     private final FileLease lease = new FileLease(file, new FileCloser(Path.of(""), Runnable::run));
@@ -139,13 +127,13 @@ class ColdReadsTest {
         coldReads.execute(DIRECTORY, () -> {});
         assertThat(coldReads.isStalled(DIRECTORY)).isFalse();
 
-        nowMs += DiskThresholds.NO_PROGRESS_MS + 1;
+        clock.advanceMs(DiskThresholds.NO_PROGRESS_MS + 1);
         coldReads.execute(DIRECTORY, () -> {});
         assertThat(coldReads.isStalled(DIRECTORY)).isTrue();
         assertThat(coldReads.isStalled(OTHER_DIRECTORY)).isFalse();
 
         runAll();
-        nowMs += DiskThresholds.NO_PROGRESS_MS + 1;
+        clock.advanceMs(DiskThresholds.NO_PROGRESS_MS + 1);
         assertThat(coldReads.isStalled(DIRECTORY)).isFalse();
         assertThat(coldReads.isIdle()).isTrue();
     }

@@ -1,6 +1,7 @@
 package dev.odradek.base.logging;
 
 import dev.odradek.base.time.Clock;
+import dev.odradek.base.time.TestClock;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -13,28 +14,18 @@ import org.slf4j.helpers.SubstituteLogger;
 /// A logger that records its events, and a clock that the test advances.
 final class RecordedLog {
     private final Queue<SubstituteLoggingEvent> events = new ArrayDeque<>();
-    private long nowMs;
+    private final TestClock clock = new TestClock();
 
     Logger logger() {
         return new SubstituteLogger("test", events, false);
     }
 
     Clock clock() {
-        return new Clock() {
-            @Override
-            public long wallMs() {
-                return nowMs;
-            }
-
-            @Override
-            public long nanoTime() {
-                return nowMs * 1_000_000;
-            }
-        };
+        return clock;
     }
 
     void advanceMs(long ms) {
-        nowMs += ms;
+        clock.advanceMs(ms);
     }
 
     List<Throwable> causes() {

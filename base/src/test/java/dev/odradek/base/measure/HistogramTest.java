@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import dev.odradek.base.time.Clock;
+import dev.odradek.base.time.TestClock;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.base.check.BrokenInvariantException;
 import dev.odradek.base.time.Clock;
+import dev.odradek.base.time.TestClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -56,18 +57,18 @@ class ThreadQueueTest {
 
     @Test
     void measuresQueueLengthAndIdleShare() throws InterruptedException {
-        var clock = new ManualClock();
+        var clock = new TestClock();
         var load = new QueueLoad(clock);
         var entered = new CountDownLatch(1);
         var gate = new CountDownLatch(1);
         try (TaskQueue measured =
                 new ThreadTasks(clock, (_, failure) -> failures.add(failure)).queue("t", 2, load)) {
-            clock.nanos = 30_000_000_000L;
+            clock.nanos().set(30_000_000_000L);
             double idle = load.idleShare();
             measured.execute(() -> awaitFor(entered, gate));
             assertThat(entered.await(10, TimeUnit.SECONDS)).isTrue();
             measured.execute(() -> {});
-            clock.nanos = 60_000_000_000L;
+            clock.nanos().set(60_000_000_000L);
 
             assertThat(load.waiting()).isEqualTo(1);
             assertThat(idle).isEqualTo(1);
@@ -78,33 +79,18 @@ class ThreadQueueTest {
 
     @Test
     void timersFireInDeadlineOrder() throws InterruptedException {
-        var clock = new ManualClock();
+        var clock = new TestClock();
         try (TaskQueue timed =
                 new ThreadTasks(clock, (_, failure) -> failures.add(failure)).queue("t", 2)) {
             var fired = new LinkedBlockingQueue<String>();
             timed.schedule(30, () -> fired.add("late"));
             timed.schedule(1, () -> fired.add("early"));
 
-            clock.nanos = 30_000_000;
+            clock.nanos().set(30_000_000);
             timed.execute(() -> {});
 
             assertThat(fired.poll(10, TimeUnit.SECONDS)).isEqualTo("early");
             assertThat(fired.poll(10, TimeUnit.SECONDS)).isEqualTo("late");
-        }
-    }
-
-    /// A clock that advances only when the test sets it, regardless of scheduling delays.
-    private static final class ManualClock implements Clock {
-        private volatile long nanos;
-
-        @Override
-        public long wallMs() {
-            return nanos / 1_000_000;
-        }
-
-        @Override
-        public long nanoTime() {
-            return nanos;
         }
     }
 
