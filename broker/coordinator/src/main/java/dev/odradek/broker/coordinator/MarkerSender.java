@@ -8,7 +8,6 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.client.BrokerClient;
-import dev.odradek.broker.peer.ChannelNames;
 import dev.odradek.broker.peer.PeerChannels;
 import dev.odradek.groups.transaction.TransactionMarkers;
 import dev.odradek.metadata.ClusterImage;
@@ -28,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,37 +55,25 @@ public final class MarkerSender {
     }
 
     private final int brokerId;
-    private final Supplier<ClusterImage> cluster;
     private final PeerChannels channels;
     private final BrokerClient client;
     private final MarkerAppender local;
     private final ConcurrentHashMap<Integer, Destination> destinations = new ConcurrentHashMap<>();
 
-    /// @param listener the inter-broker listener
+    /// @param channels supplies the event loops of local appends
     /// @param local writes markers to the partitions that this broker leads
     public MarkerSender(
-            int brokerId,
-            String listener,
-            Supplier<ClusterImage> cluster,
-            PeerChannels channels,
-            int timeoutMs,
-            MarkerAppender local) {
+            int brokerId, BrokerClient client, PeerChannels channels, MarkerAppender local) {
         this.brokerId = brokerId;
-        this.cluster = cluster;
+        this.client = client;
         this.channels = channels;
-        this.client =
-                new BrokerClient(
-                        cluster,
-                        listener,
-                        (_, address) -> channels.channel(ChannelNames.TRANSACTION_MARKERS, address),
-                        timeoutMs);
         this.local = local;
     }
 
     /// See [dev.odradek.groups.transaction.TransactionCluster#writeMarkers].
     public void write(
             TransactionMarkers markers, Consumer<Map<TopicPartition, ErrorCode>> onResults) {
-        ClusterImage image = cluster.get();
+        ClusterImage image = client.image().get();
         var settled = new HashMap<TopicPartition, ErrorCode>();
         Map<Integer, List<TopicPartition>> byLeader = new LinkedHashMap<>();
         for (TopicPartition partition : markers.partitions()) {

@@ -5,12 +5,14 @@ import static dev.odradek.broker.partition.TestLogs.TOPIC_ID;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.net.PeerEvents;
+import dev.odradek.broker.client.BrokerClient;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.file.QuickStart;
 import dev.odradek.broker.metadata.TestCluster;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.Partitions;
 import dev.odradek.broker.partition.TestLogs;
+import dev.odradek.broker.peer.ChannelNames;
 import dev.odradek.broker.peer.FakePeers;
 import dev.odradek.broker.peer.PeerChannels;
 import dev.odradek.broker.replica.local.HostedPartitions;
@@ -67,13 +69,18 @@ class MarkerSenderTest {
         var groups =
                 TestGroups.open(
                         BrokerConfig.of(QuickStart.properties(path, List.of())), clock, tasks, 1);
+        var channels = new PeerChannels(peers, clock, 1);
+        var client =
+                new BrokerClient(
+                        cluster.view()::image,
+                        LISTENER,
+                        (_, address) -> channels.channel(ChannelNames.TRANSACTION_MARKERS, address),
+                        TIMEOUT_MS);
         sender =
                 new MarkerSender(
                         1,
-                        LISTENER,
-                        cluster.view()::image,
-                        new PeerChannels(peers, clock, 1),
-                        TIMEOUT_MS,
+                        client,
+                        channels,
                         new MarkerAppender(
                                 (topicId, topic, partition, byTopicId) -> {
                                     if (isBroken) {

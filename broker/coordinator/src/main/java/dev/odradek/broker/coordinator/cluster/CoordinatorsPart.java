@@ -191,14 +191,8 @@ public final class CoordinatorsPart implements NodePart {
     }
 
     private CoordinatorRuntime<?> openTransactions() {
-        var markerSender =
-                new MarkerSender(
-                        node.nodeId(),
-                        node.interBrokerListener(),
-                        node::image,
-                        node.peers(),
-                        requestTimeoutMs,
-                        markers);
+        var client = BrokerClient.of(node, ChannelNames.TRANSACTION_MARKERS, requestTimeoutMs);
+        var markerSender = new MarkerSender(node.nodeId(), client, node.peers(), markers);
         return TransactionCoordinator.open(
                 node.config(),
                 node.clock(),
