@@ -27,6 +27,7 @@ class DirectoryIoTest {
     private final Random random = new Random(1);
     private final SimTasks simulated = new SimTasks(clock, random);
     private final Map<String, IntSupplier> limits = new HashMap<>();
+    private final List<Long> requestWaitsMs = new ArrayList<>();
     private int ioThreads = 8;
 
     @Test
@@ -54,6 +55,16 @@ class DirectoryIoTest {
         assertThat(done).containsExactlyInAnyOrder("request", "change");
     }
 
+    @Test
+    void waitsForRequestsOnceAndWithALimit() {
+        DirectoryIo io = open();
+
+        io.closeRequests();
+        io.close();
+
+        assertThat(requestWaitsMs).containsExactly(WorkerPool.CLOSE_TIMEOUT_MS);
+    }
+
     private DirectoryIo open() {
         var tasks = new RecordingTasks();
         var timers = new LogTimers(tasks);
@@ -79,7 +90,34 @@ class DirectoryIoTest {
         @Override
         public WorkerPool pool(String name, IntSupplier threads) {
             limits.put(name, threads);
-            return simulated.pool(name, threads);
+            WorkerPool pool = simulated.pool(name, threads);
+            return name.startsWith("directory-request")
+                    ? new RequestPool(pool, requestWaitsMs)
+                    : pool;
+        }
+    }
+
+    /// Records the time limit of each call that closes the pool.
+    private record RequestPool(WorkerPool pool, List<Long> waitsMs) implements WorkerPool {
+        @Override
+        public String name() {
+            return pool.name();
+        }
+
+        @Override
+        public void execute(Runnable task) {
+            pool.execute(task);
+        }
+
+        @Override
+        public void close() {
+            close(Long.MAX_VALUE);
+        }
+
+        @Override
+        public void close(long timeoutMs) {
+            waitsMs.add(timeoutMs);
+            pool.close();
         }
     }
 }

@@ -127,6 +127,11 @@ public final class LogStartup {
     private LogDirectory open(Path path, Set<Path> locked) {
         List<Path> all = settings.directories();
         var io = new DirectoryIo(environment, tasks, timers, settings.threads(), all, path);
-        return LogDirectory.open(environment.disk(), io, settings, locked.contains(io.path()));
+        try {
+            return LogDirectory.open(environment.disk(), io, settings, locked.contains(io.path()));
+        } catch (LogDirectoryException e) {
+            io.close();
+            throw e;
+        }
     }
 }
