@@ -30,9 +30,17 @@ final class BrokerReplicas {
 
     /// A partition that the broker leads.
     ///
-    /// @param end the high watermark
     /// @param growth the rates since the previous query, or null if there was none
-    record Led(long start, long end, LogGrowth log, @Nullable Rates growth) {}
+    record Led(LogGrowth log, @Nullable Rates growth) {
+        long start() {
+            return Objects.requireNonNull(log.offsets()).start();
+        }
+
+        /// Returns the high watermark.
+        long end() {
+            return Objects.requireNonNull(log.offsets()).end();
+        }
+    }
 
     /// @param reported null if the broker does not report the traffic of its topics
     /// @param topics finds the topics that existed when the query began, because responses have no
@@ -60,7 +68,7 @@ final class BrokerReplicas {
     /// Marks a replica that was added as the leader.
     void addLeader(TopicPartition partition, Offsets offsets) {
         var log = LogGrowth.first(Objects.requireNonNull(size(partition)), offsets);
-        led.put(partition, new Led(offsets.start(), offsets.end(), log, null));
+        led.put(partition, new Led(log, null));
     }
 
     /// Records that the broker denied the query for the offsets of a topic.
@@ -99,7 +107,7 @@ final class BrokerReplicas {
                         records == 0 && bytes == 0
                                 ? Rates.ZERO
                                 : new Rates(bytes / seconds, 0, records / seconds, 0);
-                each.setValue(new Led(now.start(), now.end(), log, growth));
+                each.setValue(new Led(log, growth));
                 bytesIn += bytes;
                 recordsIn += records;
             }

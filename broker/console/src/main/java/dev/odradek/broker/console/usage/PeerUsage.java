@@ -1,6 +1,7 @@
 package dev.odradek.broker.console.usage;
 
 import dev.odradek.broker.client.BrokerClient;
+import dev.odradek.broker.client.RequestFailedException;
 import dev.odradek.broker.console.cluster.ConsoleNode;
 import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.load.LogPoll;
@@ -95,9 +96,7 @@ record PeerUsage(ConsoleNode node, Executor workers) {
                 BrokerClient.of(node.context(), ChannelNames.CONSOLE_USAGE, LogPoll.TIMEOUT_MS),
                 broker.id(),
                 task -> workers.execute(() -> runOrFail(task, result)),
-                e ->
-                        result.completeExceptionally(
-                                ConsoleException.of(e.error(), reason(e.error()))));
+                e -> result.completeExceptionally(ConsoleException.of(e.error(), reason(e))));
     }
 
     private static void runOrFail(Runnable task, CompletableFuture<?> result) {
@@ -108,14 +107,14 @@ record PeerUsage(ConsoleNode node, Executor workers) {
         }
     }
 
-    private String reason(ErrorCode error) {
-        return switch (error) {
+    private String reason(RequestFailedException failure) {
+        return switch (failure.error()) {
             case NETWORK_EXCEPTION, BROKER_NOT_AVAILABLE -> NO_RESPONSE;
             case LISTENER_NOT_FOUND -> "has no listener " + node.context().interBrokerListener();
-            case UNSUPPORTED_VERSION -> "does not support the request";
+            case UNSUPPORTED_VERSION -> "is too old: " + failure.reason();
             case CLUSTER_AUTHORIZATION_FAILED ->
                     "denied the request: grant the brokers' principal Describe on the cluster";
-            default -> "returned " + error;
+            default -> "returned " + failure.error();
         };
     }
 
