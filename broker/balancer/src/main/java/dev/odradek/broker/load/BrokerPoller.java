@@ -143,6 +143,9 @@ final class BrokerPoller {
                     () ->
                             "Broker %d denied DescribeLogDirs, so the balancer has no load figures for it. Grant the brokers' principal Describe on the cluster"
                                     .formatted(brokerId));
+        } else if (failure.error() == ErrorCode.LISTENER_NOT_FOUND) {
+            // Normal while the inter-broker listener is being replaced.
+            log.debug("Not polling the load of broker {}: {}", brokerId, failure.reason());
         } else if (++failures == FAILURES_BEFORE_WARNING) {
             log.warn(
                     "Failed to poll the load of broker {}: {}. Retrying; until then the balancer has no current figures for it",

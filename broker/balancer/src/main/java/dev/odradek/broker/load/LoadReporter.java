@@ -117,7 +117,7 @@ final class LoadReporter {
                 () -> thread.schedule(POLL_INTERVAL_MS, () -> poll(brokerId, poller));
         ClusterImage image = node.image();
         BrokerRegistration broker = image.broker(brokerId);
-        if (broker == null || broker.endpoint(node.interBrokerListener()).isEmpty()) {
+        if (broker == null) {
             scheduleNext.run();
             return;
         }

@@ -69,6 +69,7 @@ class BrokerPollerTest {
     private final ScriptedBroker kafka = new ScriptedBroker();
     private ReplicaTable ownReplicas = ReplicaTable.EMPTY;
     private int partitions = 2;
+    private String listener = "PLAINTEXT";
 
     /// Holds the even partitions of `orders` in `/a` and the odd ones in `/b`, each with one record
     /// of 100 bytes per second. `/c` is empty.
@@ -208,7 +209,7 @@ class BrokerPollerTest {
         poller.poll(
                 image,
                 requireNonNull(image.broker(KAFKA)),
-                new BrokerClient(() -> image, "PLAINTEXT", (_, _) -> kafka, LogPoll.TIMEOUT_MS),
+                new BrokerClient(() -> image, listener, (_, _) -> kafka, LogPoll.TIMEOUT_MS),
                 new ReadEstimate(ownReplicas),
                 results::add);
         assertThat(results).hasSize(1);
@@ -311,5 +312,16 @@ class BrokerPollerTest {
 
         kafka.isReachable = true;
         assertThat(pollTwice()).extracting(ReplicaLoad::bytesInPerSecond).containsOnly(100L);
+    }
+
+    @Test
+    void skipsABrokerWithoutTheListenerSilently() {
+        listener = "INTERNAL";
+
+        for (int i = 0; i <= BrokerPoller.FAILURES_BEFORE_WARNING; i++) {
+            assertThat(poll()).isNull();
+        }
+
+        assertThat(log.lines()).isEmpty();
     }
 }
