@@ -1,5 +1,6 @@
 package dev.odradek.metadata;
 
+import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.codec.Uuid;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PSortedMap;
@@ -24,6 +25,11 @@ public record TopicsImage(
     public @Nullable PartitionRegistration partition(Uuid id, int partitionId) {
         TopicImage topic = byId.get(id);
         return topic == null ? null : topic.partition(partitionId);
+    }
+
+    /// The partition, or null.
+    public @Nullable PartitionRegistration partition(PartitionId id) {
+        return partition(id.topicId(), id.partition());
     }
 
     /// The partition, or null.

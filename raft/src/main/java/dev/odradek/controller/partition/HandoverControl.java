@@ -200,7 +200,7 @@ public final class HandoverControl implements Handovers, HeartbeatHandler {
                 .entrySet()
                 .removeIf(each -> {
                     PartitionId id = each.getKey();
-                    var partition = view.image().topics().partition(id.topicId(), id.partition());
+                    var partition = view.image().topics().partition(id);
                     return partition == null || !each.getValue().isWanted(view, partition);
                 });
         var waiting = waitingReassignments(view);

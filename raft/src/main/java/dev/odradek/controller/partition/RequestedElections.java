@@ -55,7 +55,7 @@ public final class RequestedElections {
         for (var record : immediate.records()) {
             if (record.message() instanceof PartitionChangeRecord change) {
                 var id = new PartitionId(change.topicId(), change.partitionId());
-                var partition = view.image().topics().partition(id.topicId(), id.partition());
+                var partition = view.image().topics().partition(id);
                 if (partition != null
                         && handovers.mayCooperate(partition.leader())
                         && handovers.deferElection(id, partition, (_, _) -> true)) {

@@ -64,8 +64,7 @@ public final class MoveSlots {
 
     /// Takes the slots for `move` if all of them are free.
     public boolean tryOccupy(Move move) {
-        var partition =
-                image.topics().partition(move.partition().topicId(), move.partition().partition());
+        var partition = image.topics().partition(move.partition());
         return partition != null && tryOccupy(move, partition);
     }
 

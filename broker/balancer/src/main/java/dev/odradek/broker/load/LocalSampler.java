@@ -49,8 +49,7 @@ final class LocalSampler {
         var reports = new ArrayList<ReplicaReport>();
         for (Partition partition : partitions.all()) {
             var id = new PartitionId(partition.topicId(), partition.topicPartition().partition());
-            PartitionRegistration registration =
-                    image.topics().partition(id.topicId(), id.partition());
+            PartitionRegistration registration = image.topics().partition(id);
             if (registration == null) {
                 continue;
             }

@@ -166,7 +166,7 @@ final class Backlog {
         directoryMoves.running(image).forEach(slots::occupy);
         for (var ids = reassigning.iterator(); ids.hasNext(); ) {
             PartitionId id = ids.next();
-            var partition = image.topics().partition(id.topicId(), id.partition());
+            var partition = image.topics().partition(id);
             if (partition != null && partition.isReassigning()) {
                 slots.occupy(id, partition);
             } else {

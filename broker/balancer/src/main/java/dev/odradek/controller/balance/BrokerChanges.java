@@ -66,8 +66,7 @@ final class BrokerChanges {
         if (changed.isEmpty()) {
             return false;
         }
-        var partition =
-                image.topics().partition(move.partition().topicId(), move.partition().partition());
+        var partition = image.topics().partition(move.partition());
         return partition == null
                 || move.goal() == Goal.LEADERS
                 || move.goal() == Goal.REPLICAS

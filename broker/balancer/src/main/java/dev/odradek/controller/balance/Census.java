@@ -40,7 +40,7 @@ final class Census {
             topic.partitions().forEach((index, partition) -> count(topic, index, partition));
         }
         for (PartitionId id : input.memory().movedMs().keySet()) {
-            var partition = input.image().topics().partition(id.topicId(), id.partition());
+            var partition = input.image().topics().partition(id);
             if (partition != null && !partition.isReassigning()) {
                 countIncoming(id, partition);
             }

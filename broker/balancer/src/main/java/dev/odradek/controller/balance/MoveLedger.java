@@ -53,8 +53,7 @@ final class MoveLedger {
 
     private boolean settle(
             Move move, ClusterImage image, List<RunningDirectoryMove> directoryMoves) {
-        PartitionRegistration partition =
-                image.topics().partition(move.partition().topicId(), move.partition().partition());
+        PartitionRegistration partition = image.topics().partition(move.partition());
         if (partition == null) {
             abandoned++;
             return true;

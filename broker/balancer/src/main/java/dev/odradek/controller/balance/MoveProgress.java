@@ -85,8 +85,7 @@ final class MoveProgress {
     }
 
     private static boolean isInSync(ClusterImage image, Key key) {
-        var partition =
-                image.topics().partition(key.partition().topicId(), key.partition().partition());
+        var partition = image.topics().partition(key.partition());
         return partition != null && partition.isr().contains(key.brokerId());
     }
 

@@ -33,8 +33,8 @@ record ReassignmentEvents(
     }
 
     private void add(ClusterImage before, ClusterImage after, PartitionId id) {
-        var was = before.topics().partition(id.topicId(), id.partition());
-        var now = after.topics().partition(id.topicId(), id.partition());
+        var was = before.topics().partition(id);
+        var now = after.topics().partition(id);
         if (was == null || now == null) {
             return;
         }

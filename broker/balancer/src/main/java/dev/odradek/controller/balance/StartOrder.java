@@ -136,6 +136,6 @@ final class StartOrder {
     }
 
     private @Nullable PartitionRegistration partition(PartitionId id) {
-        return image.topics().partition(id.topicId(), id.partition());
+        return image.topics().partition(id);
     }
 }

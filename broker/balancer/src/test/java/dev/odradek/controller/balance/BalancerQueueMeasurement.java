@@ -70,9 +70,7 @@ final class BalancerQueueMeasurement {
     /// Times the leader's request together with the election and the moves that follow it.
     private void finish(BalancerStatus.Running move) {
         var id = move.partition();
-        var partition =
-                Objects.requireNonNull(
-                        cluster.image().topics().partition(id.topicId(), id.partition()));
+        var partition = Objects.requireNonNull(cluster.image().topics().partition(id));
         time(() -> cluster.expandIsr(id.topicId(), id.partition(), partition));
     }
 

@@ -65,9 +65,7 @@ public final class DirectoryMoveOrders implements HeartbeatHandler {
         }
 
         private static boolean isInSource(ClusterImage image, RunningDirectoryMove move) {
-            PartitionRegistration partition =
-                    image.topics()
-                            .partition(move.partition().topicId(), move.partition().partition());
+            PartitionRegistration partition = image.topics().partition(move.partition());
             return partition != null && move.from().equals(partition.directory(move.brokerId()));
         }
 
