@@ -103,6 +103,8 @@
     <test.tags>!long</test.tags>
     <!-- Unit tests are too short for the optimizing compiler to pay off. The same two profiles enable it. -->
     <test.jit.level>1</test.jit.level>
+    <!-- The number of test JVMs of a module. -->
+    <test.forks>1C</test.forks>
   </properties>
 
   <dependencyManagement>
@@ -189,6 +191,8 @@
               <!-- A forked javac is too short-lived for the C2 compiler. Disabling C2 halves the build time. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
+              <!-- Its launcher starts with a heap of 8 MB, and growing that takes a seventh of the time. -->
+              <arg>-J-Xms384m</arg>
             </compilerArgs>
           </configuration>
         </plugin>
@@ -200,7 +204,7 @@
             <argLine>${test.jvm.args} -XX:TieredStopAtLevel=${test.jit.level}</argLine>
             <groups>${test.tags}</groups>
             <trimStackTrace>false</trimStackTrace>
-            <forkCount>1C</forkCount>
+            <forkCount>${test.forks}</forkCount>
             <!-- Simulations take longest, so they start first. -->
             <runOrder>reversealphabetical</runOrder>
             <includes><include>**/*Test.java</include></includes>
@@ -364,6 +368,7 @@
                 <compilerArgs combine.self="override">
                   <arg>-J-XX:TieredStopAtLevel=1</arg>
                   <arg>-J-XX:+UseSerialGC</arg>
+                  <arg>-J-Xms384m</arg>
                 </compilerArgs>
                 <annotationProcessorPaths combine.self="override"/>
               </configuration>

@@ -13,6 +13,8 @@
 
   <properties>
     <broker.folder>${project.basedir}</broker.folder>
+    <!-- No other module is built meanwhile, and tests of whole nodes spend much of their time waiting. -->
+    <test.forks>1.5C</test.forks>
     <!-- The platforms for which every codec has a native library. -->
     <native.machines>**/linux/amd64/*.so,**/linux/aarch64/*.so,**/linux/ppc64le/*.so,**/linux/riscv64/*.so,**/linux/s390x/*.so,**/Linux/x86_64/*.so,**/Linux/x86_64-musl/*.so,**/Linux/aarch64/*.so,**/Linux/ppc64le/*.so,**/Linux/riscv64/*.so,**/Linux/s390x/*.so</native.machines>
   </properties>

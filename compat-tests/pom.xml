@@ -13,6 +13,10 @@
 
   <!-- No dependency on Odradek's modules: the tests use only the broker's scripts, sockets and files. The harness that starts
        and monitors broker processes is in src/main, because the benchmarks use it too. -->
+  <properties>
+    <!-- Process tests that are selected with -Dtest= share a work directory. -->
+    <test.forks>1</test.forks>
+  </properties>
   <dependencies>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>${kafka.version}</version><scope>test</scope></dependency>
@@ -119,12 +123,11 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Runs the tests selected with -Dtest=, sequentially. -->
+      <!-- Runs the unit tests, or those selected with -Dtest=. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <forkCount>1</forkCount>
           <environmentVariables>
             <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
             <TESTCONTAINERS_HOST_OVERRIDE>localhost</TESTCONTAINERS_HOST_OVERRIDE>
@@ -180,6 +183,7 @@
     <profile>
       <id>after-the-product</id>
       <activation><property><name>!test</name></property></activation>
+      <properties><test.forks>2</test.forks></properties>
       <dependencies>
         <dependency>
           <groupId>dev.odradek</groupId><artifactId>odradek-package</artifactId><version>${project.version}</version>

@@ -15,6 +15,8 @@
   <properties>
     <!-- The broker/ directory. -->
     <broker.folder>${project.basedir}/..</broker.folder>
+    <!-- Several of these modules are built at once, and each further JVM loads and compiles the same classes again. -->
+    <test.forks>0.5C</test.forks>
     <test.jvm.args>-Xmx1g -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --add-opens=java.base/java.lang=ALL-UNNAMED -Djava.util.logging.config.file="${broker.folder}/src/test/resources/logging.properties"</test.jvm.args>
   </properties>
 

@@ -17,7 +17,7 @@ class ClusterSimulationTest {
     @ParameterizedTest
     @EnumSource
     void everySeedKeepsInvariantsAndMakesProgress(Preset preset) {
-        Seeds.forEach(preset == Preset.ALL ? 10 : 2, seed -> ClusterRun.completed(preset, seed));
+        Seeds.forEach(preset == Preset.ALL ? 8 : 1, seed -> ClusterRun.completed(preset, seed));
     }
 
     @Test

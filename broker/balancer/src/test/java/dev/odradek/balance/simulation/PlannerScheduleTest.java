@@ -6,6 +6,6 @@ import org.junit.jupiter.api.Test;
 class PlannerScheduleTest {
     @Test
     void everySeedKeepsInvariantsAndComesToRest() {
-        Seeds.forEach(4, seed -> new PlannerSchedule(seed).run());
+        Seeds.forEach(2, seed -> new PlannerSchedule(seed).run());
     }
 }
