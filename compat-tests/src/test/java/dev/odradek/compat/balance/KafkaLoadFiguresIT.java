@@ -109,9 +109,10 @@ class KafkaLoadFiguresIT {
             assertThat(polled.path("directories")).hasSize(1);
             assertThat(polled.at("/directories/0/path").asText())
                     .isEqualTo(cluster.member(KAFKA).node().dataDirectory().toString());
-            assertThat(polled.at("/directories/0/capacityBytes").asLong())
+            // Only Kafka includes the reserved blocks.
+            assertThat(counted.at("/directories/0/capacityBytes").asLong())
                     .isPositive()
-                    .isEqualTo(counted.at("/directories/0/capacityBytes").asLong());
+                    .isLessThanOrEqualTo(polled.at("/directories/0/capacityBytes").asLong());
             var _ = traffic.finish();
         }
     }
