@@ -91,7 +91,8 @@ final class SimMount implements Disk {
                         file.modifiedMs = disk.clock().wallMs();
                         disk.journal().set(parent(path), name(path), file);
                     }
-                    return new SimOpenFile(disk, this, path, file, access == Access.READ);
+                    boolean isReadOnly = access == Access.READ || access == Access.READ_DEVICE;
+                    return new SimOpenFile(disk, this, path, file, isReadOnly);
                 });
     }
 

@@ -27,7 +27,10 @@ public interface Disk {
         /// Reading and writing; the file is created if it is missing.
         WRITE,
         /// Reading and writing; the file must not exist yet.
-        CREATE
+        CREATE,
+        /// Like [#READ], but reads come from the device and leave the page cache as it is, if the
+        /// file system supports that. Only the opening thread may use the file.
+        READ_DEVICE
     }
 
     /// @throws java.nio.file.NoSuchFileException if the file is missing and the access mode does

@@ -151,7 +151,7 @@ public final class DryRunDisk implements Disk {
             if (isReal(path) && !Files.isReadable(path) && !hasVanished(path)) {
                 throw new AccessDeniedException(path.toString());
             }
-            if (access != Access.READ) {
+            if (access != Access.READ && access != Access.READ_DEVICE) {
                 requireWritable(path, path);
             }
         } else if (access == Access.WRITE || access == Access.CREATE) {

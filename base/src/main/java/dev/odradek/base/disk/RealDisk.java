@@ -33,7 +33,7 @@ public final class RealDisk implements Disk {
         LoopGuard.checkBlocking("opens", path);
         Set<StandardOpenOption> options =
                 switch (access) {
-                    case READ -> Set.of(StandardOpenOption.READ);
+                    case READ, READ_DEVICE -> Set.of(StandardOpenOption.READ);
                     case UPDATE -> Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE);
                     case WRITE ->
                             Set.of(
@@ -46,7 +46,8 @@ public final class RealDisk implements Disk {
                                     StandardOpenOption.WRITE,
                                     StandardOpenOption.CREATE_NEW);
                 };
-        return new RealFile(path, FileChannel.open(path, options));
+        var file = new RealFile(path, FileChannel.open(path, options));
+        return access == Access.READ_DEVICE ? DirectFile.around(file) : file;
     }
 
     @Override

@@ -10,12 +10,14 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystems;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +33,24 @@ class RealDiskTest {
             assertThat(written).isEqualTo(5);
             assertThat(file.sizeBytes()).isEqualTo(8);
             assertThat(readAll(file, 3)).isEqualTo("abcde");
+        }
+    }
+
+    @Test
+    void deviceReadsNeedNoAlignment() throws IOException {
+        var random = new Random(1);
+        var content = new byte[600_001];
+        random.nextBytes(content);
+        Files.write(directory.resolve("f"), content);
+
+        try (var file = disk.open(directory.resolve("f"), Disk.Access.READ_DEVICE)) {
+            for (int position : new int[] {0, 1, 4_095, 4_096, 300_007, 600_000, 600_001}) {
+                var target = ByteBuffer.allocate(1 + random.nextInt(content.length));
+                int expected = Math.min(target.capacity(), content.length - position);
+
+                assertThat(file.read(target, position)).isEqualTo(expected);
+                assertThat(target.flip()).isEqualTo(ByteBuffer.wrap(content, position, expected));
+            }
         }
     }
 
