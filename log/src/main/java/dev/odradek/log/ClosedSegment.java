@@ -143,7 +143,7 @@ public final class ClosedSegment implements NextCopy, SegmentSource, AutoCloseab
             scan.checkIntact();
         } catch (DamagedSegmentException e) {
             checkIntact();
-            e.report();
+            state.health.report(e);
             throw e;
         }
     }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// | --- | --- |
 /// | `log-write` | [#writes] that event loops have handed off |
 /// | `log-flush` | flushes that acknowledgements wait for |
-/// | `log-worker` | background flushes, retention, checkpoints, deletion |
+/// | `log-worker` | background flushes, retention, checkpoints, deletion, scrubbing, repairs |
 /// | `log-change` | [#changes] to the set of logs: creating, deleting and renaming |
 /// | `log-space` | measuring the free [#space] |
 /// | `directory-request` | the blocking parts of [#requests], such as lookups by timestamp |
@@ -55,6 +55,7 @@ public final class DirectoryIo implements LogScheduler, AutoCloseable {
     private final WriteLane writes;
     private final AtomicBoolean areRequestsClosed = new AtomicBoolean();
     private volatile @Nullable Flusher flusher;
+    private volatile DamageListener damageListener = DamageListener.NONE;
 
     /// The thread limits of each directory, which may change at run time.
     ///
@@ -169,6 +170,15 @@ public final class DirectoryIo implements LogScheduler, AutoCloseable {
     @Override
     public boolean isBehind() {
         return Objects.requireNonNull(flusher).isBehind();
+    }
+
+    public void setDamageListener(DamageListener listener) {
+        damageListener = listener;
+    }
+
+    @Override
+    public DamageListener damageListener() {
+        return damageListener;
     }
 
     /// Closes [#requests], unless it is closed. The wait is limited, because a request may depend

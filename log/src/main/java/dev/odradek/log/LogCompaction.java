@@ -1,13 +1,12 @@
 package dev.odradek.log;
 
-import dev.odradek.base.disk.Disk;
 import dev.odradek.log.compact.CleanRules;
 import dev.odradek.log.compact.CleanableLog;
+import dev.odradek.log.compact.CleaningAbortedException;
 import dev.odradek.log.compact.LastBatch;
 import dev.odradek.log.compact.LogSnapshot;
 import dev.odradek.log.producer.ProducerEntry;
 import dev.odradek.log.segment.Segment;
-import dev.odradek.log.segment.SegmentFiles.Suffix;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.record.ValidationRules;
 import java.io.IOException;
@@ -15,16 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The cleaner's view of a log. Replaces segments in the following crash-safe steps:
-///
-/// | step | durable before the next step | result of a crash |
-/// | --- | --- | --- |
-/// | write the `.cleaned` segment | content and names | old segments; `.cleaned` is deleted |
-/// | rename its files to `.swap` | names | old segments while any file is still `.cleaned` |
-/// | rename the old segments to `.deleted` | names | new segment; startup completes the swap |
-/// | drop the `.swap` suffix | names | new segment |
-///
-/// Source of the names: Kafka 4.3.1 LocalLog.replaceSegments.
+/// The cleaner's view of a log.
 final class LogCompaction implements CleanableLog {
     /// The cleaner's decompression limit as a multiple of the limit for appends, so that every
     /// accepted batch can be cleaned.
@@ -32,12 +22,12 @@ final class LogCompaction implements CleanableLog {
 
     private final LogState state;
     private final LogMaintenance maintenance;
-    private final Disk disk;
+    private final SegmentSwap swap;
 
     LogCompaction(LogState state, LogMaintenance maintenance) {
         this.state = state;
         this.maintenance = maintenance;
-        this.disk = state.environment.disk();
+        this.swap = new SegmentSwap(state);
     }
 
     @Override
@@ -107,14 +97,25 @@ final class LogCompaction implements CleanableLog {
 
     @Override
     public Segment newCleaned(long baseOffset) throws IOException {
-        Segment cleaned =
-                Segment.cleaned(
-                        state.environment.handles(),
-                        state.directory,
-                        baseOffset,
-                        state.environment.clock().wallMs());
-        cleaned.file().create();
-        return cleaned;
+        if (!swap.begin()) {
+            throw new CleaningAbortedException("a segment is being repaired");
+        }
+        try {
+            return swap.create(baseOffset);
+        } catch (IOException | RuntimeException e) {
+            swap.end();
+            throw e;
+        }
+    }
+
+    @Override
+    public void endRewrite() {
+        swap.end();
+    }
+
+    @Override
+    public void suspect(Segment segment, String problem) {
+        state.health.suspect(segment, problem);
     }
 
     @Override
@@ -134,35 +135,15 @@ final class LogCompaction implements CleanableLog {
             if (!isUnchangedSince(snapshot) || !state.segments.hasSealed(replaced)) {
                 return false;
             }
-            renameToSwap(cleaned);
             try {
-                swap(cleaned, replaced);
+                dropSnapshotInTransaction(cleaned.baseOffset());
             } catch (IOException e) {
-                state.health.failedPartway("swap of " + cleaned.logFile(), e);
-                throw e;
+                throw swap.undo(cleaned, e);
             }
+            swap.replace(replaced, List.of(cleaned));
             return true;
         } finally {
             state.segmentsLock.unlock();
-        }
-    }
-
-    /// Renames the cleaned segment to `.swap`. Once this succeeds, the replacement is committed.
-    private void renameToSwap(Segment cleaned) throws IOException {
-        try {
-            dropSnapshotInTransaction(cleaned.baseOffset());
-            cleaned.file().changeSuffix(Suffix.SWAP);
-            disk.syncDirectory(state.directory);
-        } catch (IOException e) {
-            try {
-                cleaned.file().deleteUnused();
-                disk.syncDirectory(state.directory);
-            } catch (IOException undoFailure) {
-                // The next startup may complete the swap, so nothing may be written until then.
-                e.addSuppressed(undoFailure);
-                state.health.failedPartway("swap of " + cleaned.logFile(), e);
-            }
-            throw e;
         }
     }
 
@@ -176,27 +157,5 @@ final class LogCompaction implements CleanableLog {
         } finally {
             state.lock.unlock();
         }
-    }
-
-    /// Swaps the segments. The log's lock is held during the renames, because a reader that does
-    /// not find a file waits on that lock. The lock is released during the directory syncs.
-    private void swap(Segment cleaned, List<Segment> replaced) throws IOException {
-        var removed = new RemovedSegments(state);
-        state.lock.lock();
-        try {
-            removed.markReplaced(replaced);
-            state.segments = state.segments.replacing(replaced, cleaned);
-        } finally {
-            state.lock.unlock();
-        }
-        disk.syncDirectory(state.directory);
-        state.lock.lock();
-        try {
-            cleaned.file().changeSuffix(Suffix.NONE);
-        } finally {
-            state.lock.unlock();
-        }
-        disk.syncDirectory(state.directory);
-        removed.deleteLater(replaced);
     }
 }

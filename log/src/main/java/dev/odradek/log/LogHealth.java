@@ -5,6 +5,7 @@ import dev.odradek.base.disk.DiskFailureKind;
 import dev.odradek.base.disk.ResidentReads;
 import dev.odradek.log.index.CorruptIndexException;
 import dev.odradek.log.segment.DamagedSegmentException;
+import dev.odradek.log.segment.Segment;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -27,12 +28,14 @@ final class LogHealth {
 
     private final Path directory;
     private final DirectoryHealth directoryHealth;
+    private final Runnable onDamage;
     private volatile @Nullable String failure;
     private volatile boolean closed;
     private volatile boolean frozen;
 
     /// @param directory the partition directory
-    LogHealth(Path directory, DirectoryHealth directoryHealth) {
+    LogHealth(Path directory, DirectoryHealth directoryHealth, Runnable onDamage) {
+        this.onDamage = onDamage;
         this.directory = directory;
         this.directoryHealth = directoryHealth;
     }
@@ -129,6 +132,17 @@ final class LogHealth {
         }
     }
 
+    /// Guards optional writes, which must leave 1 % of the file system to appends. Blocking.
+    ///
+    /// @throws IOException if `bytes` more would not
+    void checkSpareBytes(Disk disk, long bytes) throws IOException {
+        long totalBytes = disk.totalBytes(directory);
+        long missingBytes = bytes + totalBytes / 100 - disk.usableBytes(directory);
+        if (totalBytes > 0 && missingBytes > 0) {
+            throw new RepairException("the disk needs " + missingBytes + " more free bytes");
+        }
+    }
+
     void appended() {
         directoryHealth.markNotFull();
     }
@@ -186,10 +200,24 @@ final class LogHealth {
         }
     }
 
+    /// See [DamagedSegmentException#report].
+    void report(DamagedSegmentException damage) {
+        damage.report();
+        onDamage.run();
+    }
+
+    /// Has a segment inspected, on evidence that may have another cause.
+    void suspect(Segment segment, String problem) {
+        if (!segment.isDamaged()) {
+            segment.suspect(problem);
+        }
+        onDamage.run();
+    }
+
     /// @return whether the cause is a damaged segment
-    private static boolean reportIfDamage(IOException cause) {
+    private boolean reportIfDamage(IOException cause) {
         if (cause instanceof DamagedSegmentException damage) {
-            damage.report();
+            report(damage);
             return true;
         }
         return false;

@@ -54,7 +54,7 @@ public final class LogMaintenance {
         this.startCheckpoint = startCheckpoint;
     }
 
-    private boolean isUsable() {
+    boolean isUsable() {
         return !state.health.isClosed() && state.health.failure() == null;
     }
 
@@ -242,7 +242,7 @@ public final class LogMaintenance {
 
     /// Whether the cleaner may modify the log, provided that compaction is enabled.
     boolean isCleanable() {
-        return !cleaningPaused && isUsable();
+        return !cleaningPaused && isUsable() && !state.segments.hasDamage();
     }
 
     // --- Replica moves ---------------------------------------------------------------------------

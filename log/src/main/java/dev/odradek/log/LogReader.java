@@ -5,6 +5,7 @@ import dev.odradek.log.LogState.End;
 import dev.odradek.log.LogState.OffsetLocation;
 import dev.odradek.log.index.AbortedTransaction;
 import dev.odradek.log.segment.BatchPosition;
+import dev.odradek.log.segment.DamagedRange;
 import dev.odradek.log.segment.DamagedSegmentException;
 import dev.odradek.log.segment.Segment;
 import java.io.IOException;
@@ -22,10 +23,12 @@ final class LogReader {
     private static final int ATTEMPTS = 20;
 
     private final LogState state;
+    private final PartitionLog log;
     private final OffsetLocationCache recent = new OffsetLocationCache();
 
-    LogReader(LogState state) {
+    LogReader(PartitionLog log, LogState state) {
         this.state = state;
+        this.log = log;
     }
 
     LogRead read(long fromOffset, int maxBytes, ReadBound bound, boolean atLeastOneBatch)
@@ -93,6 +96,7 @@ final class LogReader {
                     segment.baseOffset() == until.segment().baseOffset()
                             ? until.position()
                             : segment.sizeBytes();
+            untilPosition = Math.min(untilPosition, segment.intactUntil(fromOffset));
             FileLease lease = segment.leaseLog();
             if (lease == null) {
                 return null;
@@ -100,6 +104,7 @@ final class LogReader {
             boolean kept = false;
             try {
                 BatchPosition first = cached(segment, fromOffset, untilPosition, truncations);
+                boolean isAtTail = first != null;
                 if (first == null || first.sizeBytes() > maxBytes) {
                     first = segment.find(lease, fromOffset, untilPosition);
                 }
@@ -136,8 +141,16 @@ final class LogReader {
                             bound == ReadBound.LAST_STABLE
                                     ? abortedIn(segments, i, first, fromOffset, bytes, end)
                                     : List.of();
-                    if (bytes == available && segment.equals(until.segment())) {
+                    if (bytes == available
+                            && segment.equals(until.segment())
+                            && !segment.isDamaged()) {
                         recent.add(until);
+                    }
+                    if (!isAtTail) {
+                        state.environment
+                                .scheduler()
+                                .damageListener()
+                                .onRead(log, fromOffset, bytes);
                     }
                     kept = true;
                     return new LogSlice(
@@ -184,6 +197,9 @@ final class LogReader {
         }
         for (int i = segments.floor(offset); i >= 0 && i < segments.size(); i++) {
             Segment segment = segments.get(i);
+            if (segment.isDamaged() && segment.damage().at(offset) instanceof DamagedRange range) {
+                return new OffsetLocation(offset, segment, range.fromPosition(), truncations);
+            }
             FileLease lease = segment.leaseLog();
             if (lease == null) {
                 return null;
@@ -252,7 +268,7 @@ final class LogReader {
             SegmentList segments, int index, long fromOffset, long until) throws IOException {
         var aborted = new ArrayList<AbortedTransaction>();
         for (int i = index; i < segments.size(); i++) {
-            if (segments.get(i).transactionIndex().collect(fromOffset, until, aborted)) {
+            if (segments.get(i).intactTransactionIndex().collect(fromOffset, until, aborted)) {
                 break;
             }
         }

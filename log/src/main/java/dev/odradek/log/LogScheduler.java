@@ -27,4 +27,8 @@ public interface LogScheduler {
     default boolean isBehind() {
         return false;
     }
+
+    default DamageListener damageListener() {
+        return DamageListener.NONE;
+    }
 }

@@ -9,9 +9,11 @@ import dev.odradek.log.producer.ProducerStates;
 import dev.odradek.log.recover.RecoveredLog;
 import dev.odradek.log.segment.DamagedSegmentException;
 import dev.odradek.log.segment.Segment;
+import dev.odradek.log.verify.SegmentExtent;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -69,8 +71,10 @@ final class LogState {
     volatile int truncations;
     // Replaced at the start and the end of each truncation within a segment.
     volatile TruncationWatch truncationWatch = new TruncationWatch();
-    // The number of segments that have been renamed and are awaiting deletion.
+    // Positive while there are `.deleted` or temporary files, which a startup must delete.
     final AtomicInteger segmentsPendingDeletion = new AtomicInteger();
+    // Whether the cleaner or a repair owns the `.cleaned` and `.swap` names; see SegmentSwap.
+    final AtomicBoolean isRewriting = new AtomicBoolean();
     volatile TieredOffset tieredOffset = TieredOffset.NONE;
     volatile @Nullable Runnable onRoll;
     volatile @Nullable Runnable onLogStartRaised;
@@ -207,6 +211,20 @@ final class LogState {
         synchronized (producers) {
             Invariant.check(isTruncating, "%s is cut outside a truncation", topicPartition);
         }
+    }
+
+    /// Returns what the log knows about a segment. For the active segment, the caller holds the
+    /// write lock.
+    SegmentExtent extentOf(Segment segment) {
+        long endOffset = end.offset();
+        SegmentList all = segments;
+        Segment next = all.after(all.floor(segment.baseOffset()));
+        return new SegmentExtent(
+                directory,
+                segment.baseOffset(),
+                next == null ? endOffset : next.baseOffset(),
+                segment.sizeBytes(),
+                epochs);
     }
 
     boolean isTiered() {

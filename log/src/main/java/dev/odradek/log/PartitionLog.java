@@ -3,17 +3,18 @@ package dev.odradek.log;
 import dev.odradek.log.checkpoint.PartitionMetadata;
 import dev.odradek.log.epoch.EpochEndOffset;
 import dev.odradek.log.epoch.LeaderEpochs;
+import dev.odradek.log.index.CorruptIndexException;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.log.producer.VerificationGuard;
 import dev.odradek.log.producer.VerificationStart;
 import dev.odradek.log.recover.RecoveredLog;
-import dev.odradek.log.segment.Segment;
 import dev.odradek.log.segment.TimestampOffset;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
@@ -58,12 +59,18 @@ public final class PartitionLog {
                     public void truncated(TopicPartition partition, long offset) {}
 
                     @Override
+                    public void uncompacted(TopicPartition partition) {}
+
+                    @Override
                     public void writeLogStart(PartitionLog changed) {}
                 };
 
         /// Lowers checkpointed offsets above `offset`, so that they do not apply to the records
         /// written there after a truncation.
         void truncated(TopicPartition partition, long offset) throws IOException;
+
+        /// Durably makes the cleaner start over with the whole log.
+        void uncompacted(TopicPartition partition) throws IOException;
 
         /// Durably records the current log start offset.
         ///
@@ -94,9 +101,16 @@ public final class PartitionLog {
                         topicId,
                         directory,
                         config,
-                        new LogHealth(directory, health),
+                        new LogHealth(
+                                directory,
+                                health,
+                                () ->
+                                        environment
+                                                .scheduler()
+                                                .damageListener()
+                                                .onDamage(topicPartition)),
                         recovered);
-        this.reader = new LogReader(state);
+        this.reader = new LogReader(this, state);
         this.timestamps = new TimestampLookup(state);
         var epochFile = new EpochFile(state);
         this.flush = new LogFlush(this, state, epochFile, recovered);
@@ -150,6 +164,11 @@ public final class PartitionLog {
     /// Returns the operations of tiered storage. They are available even if the log is not tiered.
     public LogTiering tiering() {
         return new LogTiering(this, state, flush, reader, startCheckpoint);
+    }
+
+    /// Returns the operations that find and repair damaged segments.
+    public LogRepair repair() {
+        return new LogRepair(this, state, checkpoints);
     }
 
     /// Returns the threads and the health of the log directory. A [StandaloneLog] has none.
@@ -283,7 +302,7 @@ public final class PartitionLog {
 
     /// Whether this process has found damage in one of the log's current segments.
     public boolean isDamaged() {
-        return state.segments.all().stream().anyMatch(Segment::isDamaged);
+        return state.segments.hasDamage();
     }
 
     /// Whether the log directory is stalled, in which case any access to the log's files may block.
@@ -429,6 +448,9 @@ public final class PartitionLog {
             state.health.checkOpen();
             return reader.read(fromOffset, maxBytes, bound, atLeastOneBatch);
         } catch (IOException e) {
+            if (e instanceof CorruptIndexException || e instanceof NoSuchFileException) {
+                repair().suspect(fromOffset, e.toString());
+            }
             throw state.health.failedToRead("read at offset " + fromOffset, e);
         }
     }

@@ -73,15 +73,19 @@ record SegmentList(List<Segment> all) {
         return at >= 0 && at + range.size() < all.size();
     }
 
-    /// Returns a list in which one segment replaces the given segments.
+    /// Returns a list in which other segments replace the given ones.
     ///
     /// @param range segments that satisfy [#hasSealed]
-    SegmentList replacing(List<Segment> range, Segment replacement) {
+    SegmentList replacing(List<Segment> range, List<Segment> replacements) {
         int at = Collections.indexOfSubList(all, range);
         var segments = new ArrayList<Segment>(all.subList(0, at));
-        segments.add(replacement);
+        segments.addAll(replacements);
         segments.addAll(all.subList(at + range.size(), all.size()));
         return new SegmentList(segments);
+    }
+
+    boolean hasDamage() {
+        return all.stream().anyMatch(Segment::isDamaged);
     }
 
     long sizeBytes() {

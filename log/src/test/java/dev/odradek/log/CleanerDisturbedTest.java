@@ -219,6 +219,7 @@ final class CleanerDisturbedTest {
         assertThat(Files.readAllBytes(segment)).isEqualTo(corrupt);
 
         Files.write(segment, intact);
+        assertThat(log.repair().damaged().getFirst().inspect(() -> false)).isFalse();
         assertThat(clean(node)).isZero();
         node.monotonicAheadMs.addAndGet(60_000);
         assertThat(clean(node)).isEqualTo(1);

@@ -21,8 +21,8 @@ public interface CleanableLog {
 
     LogSnapshot snapshot();
 
-    /// Whether the snapshot is still valid: the log has not been truncated or closed and has not
-    /// failed.
+    /// Whether the snapshot is still valid: the log has not been truncated or closed, has not
+    /// failed, and has no known damage.
     boolean isUnchangedSince(LogSnapshot snapshot);
 
     /// Returns the last batch of each known producer, by producer ID.
@@ -31,8 +31,16 @@ public interface CleanableLog {
     /// Flushes everything appended so far.
     void makeDurable() throws IOException;
 
-    /// Creates a segment with empty `.cleaned` files that is not part of the log.
+    /// Creates a segment with empty `.cleaned` files that is not part of the log. The caller must
+    /// call [#endRewrite] when the segment is part of the log, or has been deleted.
+    ///
+    /// @throws CleaningAbortedException if a repair is rewriting a segment
     Segment newCleaned(long baseOffset) throws IOException;
+
+    void endRewrite();
+
+    /// Has a segment inspected for damage. The log is not cleaned until that has been repaired.
+    void suspect(Segment segment, String problem);
 
     /// Replaces segments with their cleaned copy, such that a crash at any point leaves either the
     /// originals or the copy.

@@ -170,8 +170,12 @@ final class GroupRewrite implements AutoCloseable {
             scan = null;
         }
         output.release();
-        if (!handedOver) {
-            cleaned.file().deleteUnused();
+        try {
+            if (!handedOver) {
+                cleaned.file().deleteUnused();
+            }
+        } finally {
+            plan.log().endRewrite();
         }
     }
 }

@@ -6,6 +6,7 @@ import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.Tasks;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
+import dev.odradek.log.segment.DamagedSegmentException;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.compress.CodecUnavailableException;
 import java.io.IOException;
@@ -198,7 +199,7 @@ public final class LogCleaner implements AutoCloseable {
                     chosen.log().topicPartition(),
                     e.toString());
         } catch (IOException | RuntimeException | LinkageError | VirtualMachineError e) {
-            markUncleanable(chosen.log().topicPartition(), e);
+            markUncleanable(chosen.log(), e);
         }
         release(chosen);
         return null;
@@ -290,12 +291,17 @@ public final class LogCleaner implements AutoCloseable {
             // Retention deleted a segment concurrently. Retry in the next round.
             return null;
         } catch (IOException | RuntimeException | LinkageError | VirtualMachineError e) {
-            markUncleanable(each.topicPartition(), e);
+            markUncleanable(each, e);
             return null;
         }
     }
 
-    private void markUncleanable(TopicPartition partition, Throwable cause) {
+    private void markUncleanable(CleanableLog failed, Throwable cause) {
+        TopicPartition partition = failed.topicPartition();
+        Throwable origin = cause instanceof UncleanableLogException ? cause.getCause() : cause;
+        if (origin instanceof DamagedSegmentException damage) {
+            failed.suspect(damage.segment(), damage.toString());
+        }
         UncleanableLog before = uncleanable.get(partition);
         int failures = before == null ? 1 : before.failures() + 1;
         long waitMs = ExponentialBackoff.delayMs(RETRY_MS_MIN, failures - 1, RETRY_MS_MAX);
@@ -443,7 +449,7 @@ public final class LogCleaner implements AutoCloseable {
                 log.info("Aborted cleaning of {}: {}", partition, e.getMessage());
                 more = false;
             } catch (IOException | RuntimeException | LinkageError | VirtualMachineError e) {
-                markUncleanable(partition, e);
+                markUncleanable(current.plan().log(), e);
                 more = false;
             } finally {
                 if (!more) {

@@ -66,7 +66,8 @@ final class SegmentScan implements AutoCloseable {
                                 + scan.nextPosition()
                                 + " ("
                                 + scan.end()
-                                + ")");
+                                + ")",
+                        scan.damage());
             }
             return false;
         }

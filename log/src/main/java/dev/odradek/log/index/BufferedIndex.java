@@ -137,7 +137,12 @@ public abstract class BufferedIndex extends IndexFile {
 
     @Override
     public final boolean isWritten() {
-        return super.isWritten() && isTrimmed && entriesInFile() == count();
+        return super.isWritten() && isInFile();
+    }
+
+    /// Whether the file holds exactly the entries.
+    public final boolean isInFile() {
+        return isTrimmed && entriesInFile() == count();
     }
 
     /// Keeps the first `count` entries; the next [#write] trims the file.

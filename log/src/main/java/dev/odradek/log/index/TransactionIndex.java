@@ -178,6 +178,11 @@ public final class TransactionIndex extends IndexFile {
         }
     }
 
+    /// Decodes the entry at index `entryAt`, or returns null if its version is unknown.
+    public static @Nullable AbortedTransaction decode(ByteBuffer bytes, int entryAt) {
+        return bytes.getShort(entryAt) == VERSION ? entryAt(bytes, entryAt) : null;
+    }
+
     private static AbortedTransaction entryAt(ByteBuffer bytes, int entryAt) {
         int at = entryAt + Short.BYTES;
         long lastOffset = bytes.getLong(at + 16);

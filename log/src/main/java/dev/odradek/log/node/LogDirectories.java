@@ -6,6 +6,7 @@ import dev.odradek.base.disk.Stall;
 import dev.odradek.base.measure.Timer;
 import dev.odradek.base.task.Tasks;
 import dev.odradek.base.time.Clock;
+import dev.odradek.log.DirectoryIo;
 import dev.odradek.log.DiskVolume;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.LogEnvironment;
@@ -288,6 +289,11 @@ public final class LogDirectories {
     /// Returns all configured directories, including unusable ones.
     public List<Path> paths() {
         return settings.directories().stream().map(Path::toAbsolutePath).toList();
+    }
+
+    /// Returns the I/O of the directories that were usable at startup.
+    public List<DirectoryIo> io() {
+        return directories.stream().map(LogDirectory::io).toList();
     }
 
     public boolean isOffline(Path directory) {

@@ -409,6 +409,11 @@ final class LogDirectory implements PartitionLog.Checkpoints {
         truncationListener.truncated(partition, offset);
     }
 
+    @Override
+    public void uncompacted(TopicPartition partition) throws IOException {
+        truncationListener.truncated(partition, 0);
+    }
+
     private synchronized void lower(OffsetCheckpoint kind, TopicPartition partition, long offset)
             throws IOException {
         Map<TopicPartition, Long> offsets = written.getOrDefault(kind, Map.of());

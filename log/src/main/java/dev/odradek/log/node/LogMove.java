@@ -280,6 +280,7 @@ final class LogMove {
                     future.config().with(segments.withSegmentBytes(chunk.readableBytes())));
         }
         if (future.appendAsFollower(chunk) instanceof AppendOutcome.Rejected rejected) {
+            original.repair().suspect(from, rejected.detail());
             throw new LogFailureException(
                     original.directory(),
                     "failed to copy the log at offset " + from + ": " + rejected.detail(),

@@ -8,9 +8,9 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps the bytes that recovery removes from a log, unless they are plainly a torn write. They go
-/// to `<segment>.log.<time>.damaged` in the partition directory, which Kafka ignores and which is
-/// deleted only with that directory.
+/// Keeps the bytes that recovery or an operator removes from a log, unless they are plainly a torn
+/// write. They go to `<segment>.log.<time>.damaged` in the partition directory, which Kafka ignores
+/// and which is deleted only with that directory.
 public final class DamagedFiles {
     private static final Logger log = LoggerFactory.getLogger(DamagedFiles.class);
 
@@ -27,11 +27,19 @@ public final class DamagedFiles {
 
     /// Durably copies a segment's bytes from `position` on.
     void copyTail(Path segment, long position) throws IOException {
+        try (DiskFile from = disk.open(segment, Disk.Access.READ)) {
+            copy(from, position, from.sizeBytes());
+        }
+    }
+
+    /// Durably copies the bytes of a segment from `position` up to `until`.
+    public void copy(DiskFile from, long position, long until) throws IOException {
+        Path segment = from.path();
         Path copy = unusedName(segment);
-        try (DiskFile from = disk.open(segment, Disk.Access.READ);
-                DiskFile to = disk.open(copy, Disk.Access.CREATE)) {
+        try (DiskFile to = disk.open(copy, Disk.Access.CREATE)) {
             var chunk = ByteBuffer.allocate(Disk.REWRITE_CHUNK_BYTES);
-            for (long at = position; from.read(chunk.clear(), at) > 0; at += chunk.limit()) {
+            for (long at = position; at < until; at += chunk.capacity()) {
+                from.read(chunk.clear().limit((int) Math.min(chunk.capacity(), until - at)), at);
                 to.write(chunk.flip(), at - position);
             }
             to.force(true);

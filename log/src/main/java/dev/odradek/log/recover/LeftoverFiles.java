@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// | file | meaning | action |
 /// | --- | --- | --- |
-/// | `.deleted` | awaiting deletion | delete it |
+/// | `.deleted` | awaiting deletion, or the patch of a repair | delete it |
 /// | `.cleaned` | cleaning was in progress | delete `.swap` files from its offset on, then it |
 /// | `.swap` | cleaning had finished | delete the segments that it replaces, then rename it |
 /// | index without a segment | a deletion was interrupted, or see [LostRecords] | delete it |
@@ -63,6 +63,11 @@ final class LeftoverFiles {
         List<Name> cleaned = new ArrayList<>();
         List<Name> swaps = new ArrayList<>();
         List<String> fileNames = disk.list(directory);
+        for (String fileName : fileNames) {
+            if (SegmentFiles.isPatch(fileName)) {
+                disk.delete(directory.resolve(fileName));
+            }
+        }
         List<Name> found = parse(fileNames);
         boolean tidy = found.stream().allMatch(name -> name.suffix() == Suffix.NONE);
         if (!tidy) {

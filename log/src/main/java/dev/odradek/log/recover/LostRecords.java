@@ -133,7 +133,7 @@ final class LostRecords {
 
     private void mark(long baseOffset, long fromOffset, long untilOffset) throws IOException {
         log.error(
-                "Segment {} is missing or was shortened. Reads of offsets {} to {} fail until the file is restored, the replica is replaced, or kafka-delete-records.sh deletes all records up to there",
+                "Segment {} is missing or was shortened. Reads of offsets {} to {} fail until it is repaired from another replica",
                 file(baseOffset),
                 fromOffset,
                 untilOffset - 1);

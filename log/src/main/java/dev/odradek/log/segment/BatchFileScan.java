@@ -57,6 +57,9 @@ public final class BatchFileScan implements AutoCloseable {
         OUT_OF_ORDER
     }
 
+    /// The fields of a batch that its CRC does not cover.
+    public record Header(long baseOffset, int leaderEpoch) {}
+
     private static final long UNKNOWN = -1;
 
     private final @Nullable Segment segment;
@@ -132,10 +135,17 @@ public final class BatchFileScan implements AutoCloseable {
                 || !isBatchAt(next + view.sizeBytes(), expected + view.lastOffsetDelta() + 1);
     }
 
-    /// Whether a batch with this base offset starts at position `at`. Does not move the window.
     private boolean isBatchAt(int at, long baseOffset) throws IOException {
+        return headerAt(at) instanceof Header header && header.baseOffset() == baseOffset;
+    }
+
+    /// Returns the unverified header at position `at`, or null if no batch of magic 2 starts there.
+    /// Does not move the scan.
+    ///
+    /// @param at after the position of the current batch
+    public @Nullable Header headerAt(int at) throws IOException {
         if (until - at < ANY_MAGIC_BYTES) {
-            return false;
+            return null;
         }
         ByteBuffer header = ByteBuffer.allocate(ANY_MAGIC_BYTES);
         if (at + ANY_MAGIC_BYTES <= windowAt + windowBytes) {
@@ -144,7 +154,10 @@ public final class BatchFileScan implements AutoCloseable {
             file.read(header, at);
         }
         return header.get(MAGIC_AT) == MAGIC
-                && header.getLong(BatchLayout.BASE_OFFSET_AT) == baseOffset;
+                ? new Header(
+                        header.getLong(BatchLayout.BASE_OFFSET_AT),
+                        header.getInt(BatchLayout.LEADER_EPOCH_AT))
+                : null;
     }
 
     /// Continues a scan that has ended early at the next batch with a valid CRC, which is searched
@@ -176,7 +189,7 @@ public final class BatchFileScan implements AutoCloseable {
 
     private boolean isValidAt(int at) throws IOException {
         try (var candidate = new BatchFileScan(file, at, until, LOOKUP_CHUNK_BYTES)) {
-            return candidate.nextWhole();
+            return candidate.nextVerified();
         }
     }
 
@@ -184,12 +197,22 @@ public final class BatchFileScan implements AutoCloseable {
     ///
     /// @return false if there is no further valid batch; [#end] gives the reason
     public boolean nextWhole() throws IOException {
+        return nextValid(WHOLE_BYTES_MAX);
+    }
+
+    /// Like [#nextWhole], but of a batch larger than [#SCAN_CHUNK_BYTES], only the header may be
+    /// available.
+    public boolean nextVerified() throws IOException {
+        return nextValid(SCAN_CHUNK_BYTES);
+    }
+
+    private boolean nextValid(int loadedBytesMax) throws IOException {
         if (!next()) {
             return false;
         }
         int sizeBytes = next - position;
         boolean valid;
-        if (sizeBytes <= WHOLE_BYTES_MAX) {
+        if (sizeBytes <= (view.magic() == MAGIC ? loadedBytesMax : WHOLE_BYTES_MAX)) {
             loadWhole();
             valid = view.isCrcValid();
         } else {

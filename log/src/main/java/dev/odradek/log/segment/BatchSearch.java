@@ -23,11 +23,12 @@ final class BatchSearch {
     static @Nullable BatchPosition find(Segment segment, FileLease lease, long offset, int until)
             throws IOException {
         OffsetIndex.Entry entry = segment.offsetIndex().floor(offset);
-        if (entry.position() >= until && entry.position() < segment.sizeBytes()) {
+        int from = segment.isDamaged() ? segment.damage().intactFrom(offset) : 0;
+        if (from > until || (entry.position() >= until && entry.position() < segment.sizeBytes())) {
             return null;
         }
         // If an entry and its batch disagree, either may be damaged. An earlier entry decides.
-        for (int tried = 0; tried < ENTRIES_MAX && entry.position() > 0; tried++) {
+        for (int tried = 0; tried < ENTRIES_MAX && entry.position() > from; tried++) {
             try (var scan = scan(segment, lease, entry.position(), until)) {
                 if (scan.next() && scan.batch().lastOffset() <= entry.offset()) {
                     // Kafka may index several batches at once, under the offset of the last.
@@ -42,7 +43,7 @@ final class BatchSearch {
             }
             entry = segment.offsetIndex().floor(entry.offset() - 1);
         }
-        if (entry.position() > 0) {
+        if (entry.position() > from) {
             log.warn(
                     "Offset index {} points to the wrong position {} for offset {}; scanning"
                             + " the segment from its start",
@@ -50,7 +51,7 @@ final class BatchSearch {
                     entry.position(),
                     entry.offset());
         }
-        try (var scan = scan(segment, lease, 0, until)) {
+        try (var scan = scan(segment, lease, from, until)) {
             BatchPosition found = scan.next() ? find(scan, offset) : null;
             scan.checkIntact();
             return found;

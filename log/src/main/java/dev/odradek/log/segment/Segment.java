@@ -33,7 +33,7 @@ public final class Segment {
 
     private volatile int sizeBytes;
     private volatile boolean retired;
-    private volatile @Nullable DamagedSegmentException damage;
+    private volatile SegmentDamage damage = SegmentDamage.NONE;
     // Whether `maxTimestamp` was read from an index file, which has no checksum.
     private volatile boolean isTimestampUnconfirmed;
     private volatile TimeIndex.Entry maxTimestamp;
@@ -273,9 +273,9 @@ public final class Segment {
     ///
     /// @param endOffset the base offset of the next segment
     public void checkEnd(long endOffset) throws IOException {
-        DamagedSegmentException known = damage;
-        if (known != null) {
-            throw known;
+        SegmentDamage known = damage;
+        if (!known.isEmpty()) {
+            throw DamagedSegmentException.known(this, known);
         }
         FileLease lease = file.lease();
         try {
@@ -330,8 +330,7 @@ public final class Segment {
                 cut = sizeBytes - first.position();
                 sizeBytes = first.position();
                 lease.file().truncate(first.position());
-                // Any damage that remains is found again.
-                damage = null;
+                damage = damage.before(first.position());
             }
             if (sizeBytes == 0) {
                 createdMs = nowMs;
@@ -406,14 +405,46 @@ public final class Segment {
 
     /// Whether this process has found damage in the segment.
     public boolean isDamaged() {
-        return damage != null;
+        return !damage.isEmpty();
     }
 
-    /// @return false if the segment was marked before
-    boolean markDamaged(DamagedSegmentException found) {
-        boolean isFirst = damage == null;
+    public SegmentDamage damage() {
+        return damage;
+    }
+
+    /// Replaces the known damage with the result of an inspection.
+    public synchronized void onInspected(SegmentDamage found) {
         damage = found;
+    }
+
+    /// Marks the segment as damaged until its next inspection.
+    ///
+    /// @return false if the segment was marked before
+    public synchronized boolean suspect(String problem) {
+        boolean isFirst = damage.isEmpty();
+        damage = damage.suspected(problem);
         return isFirst;
+    }
+
+    /// Returns the position up to which a read from `offset` is free of known damage.
+    ///
+    /// @throws DamagedSegmentException if the offset itself is damaged
+    public int intactUntil(long offset) throws DamagedSegmentException {
+        SegmentDamage known = damage;
+        DamagedRange next = known.isEmpty() ? null : known.from(offset);
+        if (next != null && next.contains(Math.max(offset, baseOffset))) {
+            throw DamagedSegmentException.known(this, next);
+        }
+        return next == null ? Integer.MAX_VALUE : next.fromPosition();
+    }
+
+    /// Like [#transactionIndex], for a reader that would expose aborted records if it were wrong.
+    public TransactionIndex intactTransactionIndex() throws DamagedSegmentException {
+        SegmentDamage known = damage;
+        if (known.indexes().containsKey(SegmentFiles.Kind.TRANSACTION_INDEX)) {
+            throw DamagedSegmentException.known(this, known);
+        }
+        return indexes.transactions;
     }
 
     /// Makes [#leaseLog] return null from now on.

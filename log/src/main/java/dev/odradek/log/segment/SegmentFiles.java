@@ -58,6 +58,7 @@ public final class SegmentFiles {
     public record Name(long offset, Kind kind, Suffix suffix) {}
 
     private static final int DIGITS = 20;
+    private static final String PATCH_PREFIX = ".odradek-patch-";
 
     private SegmentFiles() {}
 
@@ -74,6 +75,15 @@ public final class SegmentFiles {
 
     public static Path path(Path directory, long offset, Kind kind) {
         return directory.resolve(name(offset, kind));
+    }
+
+    /// Returns the temporary file of a repair. Kafka, too, deletes it at startup.
+    public static Path patch(Path directory, long offset) {
+        return directory.resolve(PATCH_PREFIX + offset + Suffix.DELETED.text);
+    }
+
+    public static boolean isPatch(String fileName) {
+        return fileName.startsWith(PATCH_PREFIX);
     }
 
     /// Parses a file name, or returns null if it does not match the grammar.

@@ -88,6 +88,22 @@ public final class SegmentIndexes {
         times.seal();
     }
 
+    /// Whether the files hold all entries.
+    public boolean areInFiles() {
+        return offsets.isInFile() && times.isInFile();
+    }
+
+    /// Returns the size of the entries of one index.
+    public long entryBytes(Kind kind) {
+        return switch (kind) {
+            case OFFSET_INDEX -> (long) offsets.count() * OffsetIndex.ENTRY_BYTES;
+            case TIME_INDEX -> (long) times.count() * TimeIndex.ENTRY_BYTES;
+            case TRANSACTION_INDEX -> (long) transactions.count() * TransactionIndex.ENTRY_BYTES;
+            case LOG, PRODUCER_SNAPSHOT ->
+                    throw new IllegalArgumentException(kind + " is not an index");
+        };
+    }
+
     boolean areWritten() {
         return offsets.isWritten() && times.isWritten() && transactions.isWritten();
     }

@@ -227,7 +227,7 @@ final class PlantedLogBugs {
                     bug(17, "SWAP_NOT_SYNCED")
                             .describedAs(
                                     "KAFKA-3968 in the cleaner: the renames of a swap are not synced")
-                            .plantedBy(dropCall("log.LogCompaction", "swap", "syncDirectory"))
+                            .plantedBy(dropCall("log.SegmentSwap", "swap", "syncDirectory"))
                             .foundBy(LOOKUPS_MATCH, 15847, SEARCH)
                             .missedByUnitTests(),
                     bug(17, "CLEANED_SEGMENT_NOT_FLUSHED")

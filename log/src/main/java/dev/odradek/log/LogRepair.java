@@ -1,0 +1,106 @@
+package dev.odradek.log;
+
+import dev.odradek.base.disk.Disk;
+import dev.odradek.log.segment.BatchFileScan;
+import dev.odradek.log.segment.DamagedRange;
+import dev.odradek.log.segment.DamagedSegmentException;
+import dev.odradek.log.segment.Segment;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the damaged segments of a log, and starts their repair.
+///
+/// ```
+///            a reader fails, or            an inspection            patches from other
+///            the scrub disagrees           finds the ranges         replicas are installed
+///   intact ---------------------> suspect -----------------> located ---------------------> intact
+///      ^                             |
+///      +-----------------------------+  the inspection finds nothing
+/// ```
+///
+/// Reads of a located range fail, and all other offsets are served. A log with a suspect or located
+/// segment is not compacted, and that segment is not copied to remote storage. This state is not
+/// stored: after a restart, the damage is found again.
+///
+/// Thread-safe.
+public final class LogRepair {
+    private final PartitionLog log;
+    private final LogState state;
+    private final PartitionLog.Checkpoints checkpoints;
+
+    LogRepair(PartitionLog log, LogState state, PartitionLog.Checkpoints checkpoints) {
+        this.checkpoints = checkpoints;
+        this.log = log;
+        this.state = state;
+    }
+
+    /// Starts to compare a segment with what its device returns. Blocking.
+    ///
+    /// @return the check of the first segment whose base offset is at least `fromOffset`, or null
+    ///   if there is none
+    public @Nullable SegmentCheck scrub(long fromOffset) throws IOException {
+        SegmentList segments = state.segments;
+        Segment segment = segments.after(segments.floor(fromOffset - 1));
+        return segment == null ? null : new SegmentCheck(state, segment, Disk.Access.READ_DEVICE);
+    }
+
+    /// Verifies the batches that a read at `offset` returns. Blocking.
+    ///
+    /// @throws LogFailureException if the read fails
+    public void verify(long offset, int sizeBytes) {
+        int truncations = state.truncations;
+        if (!(log.read(offset, sizeBytes, ReadBound.LOG_END, true) instanceof LogSlice slice)
+                || slice.isEmpty()) {
+            return;
+        }
+        try (BatchFileScan scan = slice.scan(BatchFileScan.SCAN_CHUNK_BYTES)) {
+            try {
+                verifyWholeBatches(scan);
+            } catch (DamagedSegmentException e) {
+                state.throwUnlessTruncated(e, truncations);
+            }
+        } catch (IOException e) {
+            throw state.health.failedToRead("verifying offset " + offset, e);
+        } finally {
+            slice.release();
+        }
+    }
+
+    private static void verifyWholeBatches(BatchFileScan scan) throws IOException {
+        while (scan.end() == BatchFileScan.End.NOT_YET) {
+            boolean _ = scan.nextVerified();
+        }
+        if (scan.end() != BatchFileScan.End.CUT_OFF) {
+            scan.checkIntact();
+        }
+    }
+
+    /// Has the segment with this offset inspected. Does not block.
+    public void suspect(long offset, String problem) {
+        SegmentList segments = state.segments;
+        state.health.suspect(segments.get(Math.max(0, segments.floor(offset))), problem);
+    }
+
+    /// Returns a new attempt at a repair for each damaged segment, in offset order.
+    public List<SegmentRepair> damaged() {
+        return state.segments.all().stream()
+                .filter(Segment::isDamaged)
+                .map(segment -> new SegmentRepair(log, state, segment))
+                .toList();
+    }
+
+    /// Starts to replace the whole content of a compacted log. The caller must close the result.
+    public LogCopy copy() {
+        return new LogCopy(log, state, checkpoints);
+    }
+
+    /// Returns the located ranges that have offsets from the log start offset on.
+    public List<DamagedRange> unavailable() {
+        long startOffset = state.startOffset;
+        return state.segments.all().stream()
+                .flatMap(segment -> segment.damage().ranges().stream())
+                .filter(range -> range.untilOffset() > Math.max(startOffset, range.fromOffset()))
+                .toList();
+    }
+}

@@ -1,0 +1,155 @@
+package dev.odradek.log;
+
+import dev.odradek.log.index.AbortedTransaction;
+import dev.odradek.log.producer.ProducerEntry;
+import dev.odradek.log.segment.BatchFileScan;
+import dev.odradek.log.segment.DamagedRange;
+import dev.odradek.log.segment.Segment;
+import dev.odradek.log.verify.AbortIndexAudit;
+import dev.odradek.log.verify.OpenTransactions;
+import dev.odradek.log.verify.OpenTransactions.Open;
+import dev.odradek.wire.record.ControlRecords;
+import dev.odradek.wire.record.EndTxnMarker;
+import dev.odradek.wire.record.RecordBatchView;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Recreates the transaction markers of offsets that are given up. Without them, consumers and new
+/// replicas would take a producer's next transaction for the rest of an earlier one.
+///
+/// The transaction indexes have the offset of each abort. A transaction that is neither aborted nor
+/// still open was committed. Its marker may be anywhere later, but an early one does no harm.
+final class LostMarkers {
+    private final LogState state;
+    private final Segment damaged;
+    private final DamagedRange range;
+    private final Patch.Piece.GivenUp lost;
+    private final OpenTransactions transactions;
+    private long timestampMs;
+
+    /// @param transactions the state at the segment's base offset
+    LostMarkers(
+            LogState state,
+            Segment damaged,
+            DamagedRange range,
+            Patch.Piece.GivenUp lost,
+            OpenTransactions transactions) {
+        this.state = state;
+        this.damaged = damaged;
+        this.range = range;
+        this.lost = lost;
+        this.transactions = transactions;
+        this.timestampMs = Math.max(0, damaged.maxTimestamp().timestampMs());
+    }
+
+    /// Receives the batches of the segment before the lost offsets.
+    void onEarlierBatch(RecordBatchView batch, int position) {
+        transactions.apply(batch);
+        timestampMs = batch.maxTimestamp();
+    }
+
+    /// Returns the marker batches, in order.
+    ///
+    /// @throws RepairException if there are more than lost offsets
+    ByteBuf replacements() throws IOException {
+        NavigableMap<Long, ByteBuf> markers = new TreeMap<>();
+        var committed = new ArrayList<Open>();
+        for (Open open : transactions.open()) {
+            AbortedTransaction aborted = abortOf(open);
+            if (aborted != null && aborted.lastOffset() < lost.untilOffset()) {
+                markers.put(aborted.lastOffset(), marker(open, false, aborted.lastOffset()));
+            } else if (aborted == null && !isStillOpen(open)) {
+                committed.add(open);
+            }
+        }
+        Map<Long, Boolean> commitsNext = committed.isEmpty() ? Map.of() : nextMarkers();
+        committed.removeIf(open -> commitsNext.getOrDefault(open.producerId(), false));
+        long offset = lost.fromOffset();
+        for (Open open : committed) {
+            while (markers.containsKey(offset)) {
+                offset++;
+            }
+            markers.put(offset, marker(open, true, offset));
+        }
+        if (!markers.isEmpty()
+                && (markers.firstKey() < lost.fromOffset()
+                        || markers.lastKey() >= lost.untilOffset())) {
+            throw new RepairException(
+                    "the transaction markers among the lost offsets cannot be recreated; only kafka-delete-records.sh can remove the damage, with all earlier records");
+        }
+        return Unpooled.copiedBuffer(markers.values().toArray(ByteBuf[]::new));
+    }
+
+    private @Nullable AbortedTransaction abortOf(Open open) throws IOException {
+        SegmentList segments = state.segments;
+        var overlapping = new ArrayList<AbortedTransaction>();
+        for (Segment segment : from(segments, segments.size())) {
+            if (segment.transactionIndex()
+                    .collect(open.firstOffset(), open.firstOffset() + 1, overlapping)) {
+                break;
+            }
+        }
+        return overlapping.stream()
+                .filter(each -> each.producerId() == open.producerId())
+                .findFirst()
+                .orElse(null);
+    }
+
+    private boolean isStillOpen(Open open) {
+        return state.producers.entry(open.producerId()) instanceof ProducerEntry entry
+                && entry.transactionFirstOffset() >= 0
+                && entry.transactionFirstOffset() <= open.firstOffset();
+    }
+
+    /// Returns whether each producer's next marker, in this segment or the next, is a commit.
+    private Map<Long, Boolean> nextMarkers() throws IOException {
+        var commits = new HashMap<Long, Boolean>();
+        for (Segment segment : from(state.segments, 2)) {
+            int position = segment.equals(damaged) ? range.untilPosition() : 0;
+            try (var source = SegmentBytes.of(segment);
+                    var scan =
+                            new BatchFileScan(
+                                    source.tolerant(),
+                                    position,
+                                    segment.sizeBytes(),
+                                    BatchFileScan.SCAN_CHUNK_BYTES)) {
+                while (scan.nextVerified()) {
+                    if (scan.batch().isControl()) {
+                        commits.putIfAbsent(
+                                scan.batch().producerId(), !AbortIndexAudit.isAbort(scan.batch()));
+                    }
+                }
+                if (scan.hasEndedEarly()) {
+                    break;
+                }
+            }
+        }
+        return commits;
+    }
+
+    /// Returns up to `count` segments, starting with the damaged one.
+    private List<Segment> from(SegmentList segments, int count) {
+        return segments.all().stream()
+                .skip(Math.max(0, segments.floor(damaged.baseOffset())))
+                .limit(count)
+                .toList();
+    }
+
+    private ByteBuf marker(Open open, boolean commits, long offset) {
+        ByteBuf batch =
+                ControlRecords.markerBatch(
+                        open.producerId(), open.epoch(), timestampMs, new EndTxnMarker(commits, 0));
+        var view = new RecordBatchView().wrap(batch, batch.readerIndex());
+        view.baseOffset(offset);
+        view.partitionLeaderEpoch(state.epochs.epochForOffset(offset));
+        return batch;
+    }
+}

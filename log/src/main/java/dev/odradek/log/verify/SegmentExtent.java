@@ -1,0 +1,25 @@
+package dev.odradek.log.verify;
+
+import dev.odradek.log.epoch.LeaderEpochs;
+import dev.odradek.log.segment.SegmentFiles;
+import dev.odradek.log.segment.SegmentFiles.Kind;
+import java.nio.file.Path;
+
+/// The facts about a segment that do not come from its own files.
+///
+/// @param endOffset the base offset of the next segment, the log end offset, or [#UNKNOWN_END]
+/// @param sizeBytes the expected size of the `.log` file
+/// @param epochs the leader epochs of the log; may be incomplete or wrong
+public record SegmentExtent(
+        Path directory, long baseOffset, long endOffset, int sizeBytes, LeaderEpochs epochs) {
+    public static final long UNKNOWN_END = Long.MAX_VALUE;
+
+    public Path file(Kind kind) {
+        return SegmentFiles.path(directory, baseOffset, kind);
+    }
+
+    /// Returns an offset that no batch of the segment can reach.
+    long offsetBound() {
+        return endOffset == UNKNOWN_END ? baseOffset + Integer.MAX_VALUE + 1 : endOffset;
+    }
+}
