@@ -26,6 +26,7 @@ final class Handover {
     private @Nullable PartitionRegistration registration;
     private boolean isRequested;
     private boolean isShuttingDown;
+    private boolean isResigning;
     // The partition epoch in which the controller has left this leader in place, or NONE.
     private int declinedEpoch = NONE;
     private List<Integer> successors = List.of();
@@ -42,6 +43,7 @@ final class Handover {
     void begin(PartitionRegistration first) {
         registration = first;
         isRequested = false;
+        isResigning = false;
         cancel();
     }
 
@@ -57,6 +59,11 @@ final class Handover {
     /// Notes that the broker is about to request a controlled shutdown.
     void shutDown() {
         isShuttingDown = true;
+    }
+
+    /// Notes whether the broker is about to withdraw this replica.
+    void resign(boolean resigns) {
+        isResigning = resigns;
     }
 
     /// Notes that the controller has accepted a proposal without replacing this leader.
@@ -78,7 +85,7 @@ final class Handover {
     ///
     /// @return whether `isr` may be proposed now
     boolean prepare(Leadership.Leading leading, List<Integer> isr, PartitionLog records) {
-        if (!isShuttingDown && !isDue(leading, isr)) {
+        if (!isShuttingDown && !isResigning && !isDue(leading, isr)) {
             cancel();
             return true;
         }

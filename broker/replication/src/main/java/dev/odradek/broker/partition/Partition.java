@@ -342,6 +342,11 @@ public final class Partition {
         isr.startHandover(Handover::shutDown);
     }
 
+    /// Starts or cancels a [Handover] that lasts until the leader epoch ends.
+    public void prepareResignation(boolean resigns) {
+        isr.startHandover(handover -> handover.resign(resigns));
+    }
+
     /// Whether a clean election would lose no record that this broker has acknowledged.
     public boolean isReadyForHandover() {
         return isr.isReadyForHandover();

@@ -27,6 +27,13 @@ public interface RemoteReader {
             ReadBound bound,
             boolean atLeastOneBatch);
 
+    /// Like [#read], for a committed offset that is also in the local log.
+    ///
+    /// @return [RemoteRead.Empty] if the offset has not been copied
+    default RemoteRead readCopy(Partition partition, long offset, int bytesMax) {
+        return new RemoteRead.Empty();
+    }
+
     /// Returns the size to which a response should currently limit its remote records, so that a
     /// few slow clients cannot hold all the memory.
     default int responseBytesMax() {

@@ -31,6 +31,7 @@ import dev.odradek.broker.replica.local.LogEndReporter;
 import dev.odradek.broker.replica.local.LogsPart;
 import dev.odradek.broker.replica.local.ReplacedLogs;
 import dev.odradek.broker.replica.local.ReplicaApplier;
+import dev.odradek.broker.replica.local.Resignations;
 import dev.odradek.broker.replica.local.SelfFencing;
 import dev.odradek.broker.replica.local.TopicConfigChanges;
 import dev.odradek.broker.replica.local.TopicLogs;
@@ -69,6 +70,7 @@ public final class ReplicationPart implements NodePart {
     private final LogDirectoryMonitor spaceReview;
     private final UsageReporter usage;
     private final LogEndReporter logEnds;
+    private final Resignations resignations;
 
     public ReplicationPart(
             NodeContext node, LogsPart logs, MembershipPart membership, RemoteTier remote) {
@@ -96,6 +98,7 @@ public final class ReplicationPart implements NodePart {
                         new DirectoryHandover.StallPolicy(
                                 DirectoryStalls.timeoutMs(node.config()),
                                 node.config().metadataLogDir().toAbsolutePath()));
+        this.resignations = handover.resignations();
         this.replicas =
                 new ReplicaApplier(
                         replication.context(),
@@ -166,6 +169,10 @@ public final class ReplicationPart implements NodePart {
 
     public LogDirectories logs() {
         return logs.directories();
+    }
+
+    public Resignations resignations() {
+        return resignations;
     }
 
     public BrokerMeters meters() {

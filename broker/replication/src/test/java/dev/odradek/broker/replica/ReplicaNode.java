@@ -13,6 +13,7 @@ import dev.odradek.broker.partition.RemoteTier;
 import dev.odradek.broker.replica.local.DirectoryAssignments;
 import dev.odradek.broker.replica.local.DirectoryHandover;
 import dev.odradek.broker.replica.local.ReplicaApplier;
+import dev.odradek.broker.replica.local.Resignations;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.checkpoint.MetaProperties;
@@ -46,6 +47,7 @@ final class ReplicaNode {
     final Partitions partitions = new Partitions();
     final FetchService fetches;
     final Replication replication;
+    final Resignations resignations;
     private final SimClock clock;
     private final SimTasks tasks;
     private final ReplicaApplier applier;
@@ -117,6 +119,7 @@ final class ReplicaNode {
                         assignments,
                         replication.replicator(),
                         new DirectoryHandover.StallPolicy(30_000, Path.of("/metadata")));
+        resignations = handover.resignations();
         applier =
                 new ReplicaApplier(
                         replication.context(),

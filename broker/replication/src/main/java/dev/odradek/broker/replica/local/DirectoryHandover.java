@@ -39,6 +39,8 @@ import org.slf4j.LoggerFactory;
 /// few checks later than leaders, so a partition keeps a leader even when the disks of all replicas
 /// are full.
 ///
+/// A leader with a damaged log is withdrawn in the same way; see [Resignations].
+///
 /// A stalled directory is marked as failed only once every partition in it has another leader and
 /// an ISR without this broker. A stall of shared storage therefore never takes the last replica
 /// offline.
@@ -58,6 +60,7 @@ public final class DirectoryHandover implements Replicator {
     private final Replicator fetchers;
     private final Set<TopicPartition> withdrawn = new HashSet<>();
     private final StallPolicy stalls;
+    private final Resignations resignations;
     // The number of consecutive checks that have found an unusable directory.
     private int unusableChecks;
 
@@ -75,11 +78,16 @@ public final class DirectoryHandover implements Replicator {
             Replicator fetchers,
             StallPolicy stalls) {
         this.stalls = stalls;
+        this.resignations = new Resignations(partitions);
         this.brokerId = brokerId;
         this.logs = logs;
         this.partitions = partitions;
         this.assignments = assignments;
         this.fetchers = fetchers;
+    }
+
+    public Resignations resignations() {
+        return resignations;
     }
 
     @Override
@@ -110,11 +118,15 @@ public final class DirectoryHandover implements Replicator {
         Set<Path> stalled = logs.stalledFor(stalls.timeoutMs());
         stalled.remove(stalls.metadataDirectory());
         Set<Path> unusable = new TreeSet<>(logs.lackingSpace());
-        if (image.features().metadataVersionOrMinimum().isDirectoryAssignmentSupported()) {
+        boolean canWithdraw =
+                image.features().metadataVersionOrMinimum().isDirectoryAssignmentSupported();
+        if (canWithdraw) {
             unusable.addAll(stalled);
         }
+        resignations.check(canWithdraw);
+        boolean hadUnusable = unusableChecks > 0;
         unusableChecks = unusable.isEmpty() ? 0 : unusableChecks + 1;
-        if (unusable.isEmpty() && withdrawn.isEmpty()) {
+        if (unusable.isEmpty() && withdrawn.isEmpty() && resignations.isEmpty()) {
             return;
         }
         int before = withdrawn.size();
@@ -125,14 +137,17 @@ public final class DirectoryHandover implements Replicator {
                     image.topics().partition(id.topic(), id.partition());
             Path directory = partition.log().io().path();
             if (registration != null) {
-                check(partition, registration, unusable.contains(directory));
+                check(
+                        partition,
+                        registration,
+                        unusable.contains(directory) || resignations.isDue(id));
                 if (stalled.contains(directory) && unusable.contains(directory)) {
                     isDispensable.merge(directory, isReplaced(registration), Boolean::logicalAnd);
                 }
             }
         }
         fetchers.apply();
-        if (withdrawn.size() != before) {
+        if (withdrawn.size() != before && (hadUnusable || !unusable.isEmpty())) {
             log.warn(
                     "{} replicas on this broker are offline (previously {}) until their log"
                             + " directories are writable again. Full or stalled directories: {}",

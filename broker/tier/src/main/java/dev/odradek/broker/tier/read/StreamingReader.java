@@ -70,9 +70,33 @@ final class StreamingReader implements RemoteReader {
             int bytesMax,
             ReadBound bound,
             boolean atLeastOneBatch) {
+        return readBelow(
+                partition.log().localStartOffset(),
+                partition,
+                offset,
+                bytesMax,
+                bound,
+                atLeastOneBatch);
+    }
+
+    @Override
+    public RemoteRead readCopy(Partition partition, long offset, int bytesMax) {
+        long copiedEnd = partition.log().tiering().lastTieredOffset() + 1;
+        return offset < copiedEnd
+                ? readBelow(copiedEnd, partition, offset, bytesMax, ReadBound.LOG_END, true)
+                : new RemoteRead.Empty();
+    }
+
+    /// @param localStartOffset the first offset that is not read from remote storage
+    private RemoteRead readBelow(
+            long localStartOffset,
+            Partition partition,
+            long offset,
+            int bytesMax,
+            ReadBound bound,
+            boolean atLeastOneBatch) {
         PartitionLog local = partition.log();
         var id = new PartitionId(local.topicId(), local.topicPartition());
-        long localStartOffset = local.localStartOffset();
         RemoteSegments segments = catalog.segments(id);
         if (segments == null || offset >= localStartOffset) {
             // In the second case, the log has just been restarted at a lower offset.
