@@ -139,7 +139,7 @@ if begin_layer odradek "$jars $scripts $modules $(cat "$jdk/release") $libraries
     [ -s "$tree/libs/$cache.aot" ] || { cat "$tree/libs/build.log"; exit 1; }
   done
   cp -R package/image/etc/{kafka,confluent} "$root/etc"
-  for script in "$tree"/bin/{kafka-*,connect-*,trogdor,odradek-check,odradek-orphans,odradek-restore}.sh; do
+  for script in "$tree"/bin/{kafka-*,connect-*,trogdor,odradek-check,odradek-orphans,odradek-restore,odradek-verify}.sh; do
     script=${script##*/}
     ln -s "/$home/bin/$script" "$root/usr/bin/$script"
     ln -s "/$home/bin/$script" "$root/usr/bin/${script%.sh}"

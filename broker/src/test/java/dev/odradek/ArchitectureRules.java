@@ -379,6 +379,8 @@ record ArchitectureRules(String root) {
                                                         // Reads Kafka's message definitions during
                                                         // the build.
                                                         "wire.generator"))))
+                        // Tests a lock without taking it, which Disk cannot do.
+                        .and(not(exactly("broker.verify.Target")))
                         // Starts a JVM with planted bugs, and lists test classes.
                         .and(not(resideIn(List.of("sim.planted"))))
                         // The JDK's HTTPS client takes its TLS settings as a socket factory.
@@ -394,6 +396,7 @@ record ArchitectureRules(String root) {
                         .and(not(exactly("broker.restore.OrphansTool")))
                         .and(not(exactly("broker.restore.RestoreTool")))
                         .and(not(exactly("broker.storage.StorageTool")))
+                        .and(not(exactly("broker.verify.VerifyTool")))
                         .should()
                         .callMethodWhere(
                                 call(

@@ -21,7 +21,7 @@ import java.util.zip.CRC32C;
 /// @param epoch the epoch of the last flushed record. It reveals whether a release that does not
 ///   know this file has replaced that record
 /// @param isOpen whether the log was in use, so that a torn write may follow `offset`
-record FlushMark(long offset, int epoch, boolean isOpen) {
+public record FlushMark(long offset, int epoch, boolean isOpen) {
     static final String FILE_NAME = ".odradek-flushed";
     static final FlushMark NONE = new FlushMark(0, -1, false);
 
@@ -29,7 +29,7 @@ record FlushMark(long offset, int epoch, boolean isOpen) {
     private static final int BYTES = CRC_AT + Integer.BYTES;
 
     /// @return [#NONE] if the file is missing or invalid
-    static FlushMark read(Disk disk, Path directory) throws IOException {
+    public static FlushMark read(Disk disk, Path directory) throws IOException {
         Path file = directory.resolve(FILE_NAME);
         if (!disk.exists(file) || disk.sizeBytes(file) < BYTES) {
             return NONE;

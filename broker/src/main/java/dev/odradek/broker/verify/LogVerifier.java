@@ -1,0 +1,216 @@
+package dev.odradek.broker.verify;
+
+import dev.odradek.base.disk.Disk;
+import dev.odradek.broker.verify.Finding.Kind;
+import dev.odradek.log.checkpoint.EpochCheckpoint;
+import dev.odradek.log.checkpoint.PartitionMetadata;
+import dev.odradek.log.epoch.LeaderEpochs;
+import dev.odradek.log.producer.ProducerSnapshot;
+import dev.odradek.log.recover.LogSummary;
+import dev.odradek.log.segment.DamagedRange;
+import dev.odradek.log.segment.SegmentDamage;
+import dev.odradek.log.segment.SegmentFiles;
+import dev.odradek.log.verify.SegmentExtent;
+import dev.odradek.log.verify.SegmentInspection;
+import dev.odradek.log.verify.SegmentInspection.Indexes;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// Verifies the files of one partition directory, and tells damage from the remains of a crash.
+final class LogVerifier {
+    private static final int STEP_BYTES = 32 * 1024 * 1024;
+
+    private final Disk disk;
+    private final Path directory;
+    private final RecordedState recorded;
+    private final Findings findings;
+    // The expected size of each `.log` file that exists, by base offset.
+    private final NavigableMap<Long, Long> segments = new TreeMap<>();
+    // The base offsets of the segments for which there is an index or a summary.
+    private final NavigableSet<Long> traces = new TreeSet<>();
+    private final NavigableSet<Long> snapshots = new TreeSet<>();
+
+    LogVerifier(Disk disk, Path directory, RecordedState recorded, Findings findings) {
+        this.disk = disk;
+        this.directory = directory;
+        this.recorded = recorded;
+        this.findings = findings;
+        findings.read(directory, Kind.DAMAGE, this::list);
+    }
+
+    private List<String> list() throws IOException {
+        List<String> names = disk.list(directory);
+        for (String fileName : names) {
+            if (SegmentFiles.parse(fileName) instanceof SegmentFiles.Name name
+                    && name.suffix() == SegmentFiles.Suffix.NONE) {
+                switch (name.kind()) {
+                    case LOG ->
+                            segments.put(
+                                    name.offset(), disk.sizeBytes(directory.resolve(fileName)));
+                    case PRODUCER_SNAPSHOT -> snapshots.add(name.offset());
+                    case OFFSET_INDEX, TIME_INDEX, TRANSACTION_INDEX -> traces.add(name.offset());
+                }
+            }
+        }
+        if (recorded.summary() instanceof LogSummary summary) {
+            summary.segments()
+                    .forEach(each ->
+                            segments.computeIfPresent(
+                                    each.baseOffset(),
+                                    (_, bytes) -> Math.max(bytes, each.log().sizeBytes())));
+            summary.segments().stream().skip(1).forEach(each -> traces.add(each.baseOffset()));
+        }
+        return names;
+    }
+
+    long sizeBytes() {
+        return segments.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    void verify(Progress progress) {
+        findings.read(
+                directory.resolve(PartitionMetadata.FILE_NAME),
+                recorded.unlessCrashed(),
+                () -> PartitionMetadata.read(disk, directory));
+        LeaderEpochs epochs =
+                findings.read(
+                        directory.resolve(EpochCheckpoint.FILE_NAME),
+                        recorded.unlessCrashed(),
+                        () -> LeaderEpochs.of(EpochCheckpoint.read(disk, directory)));
+        snapshots.forEach(this::verifySnapshot);
+        long endOffset = -1;
+        for (var segment : segments.entrySet()) {
+            long baseOffset = segment.getKey();
+            checkGap(endOffset, baseOffset);
+            var extent =
+                    new SegmentExtent(
+                            directory,
+                            baseOffset,
+                            Objects.requireNonNullElse(
+                                    segments.higherKey(baseOffset), logEndOffset()),
+                            Math.clamp(segment.getValue(), 0, Integer.MAX_VALUE),
+                            Objects.requireNonNullElse(epochs, LeaderEpochs.EMPTY));
+            Long reached =
+                    findings.read(
+                            extent.file(SegmentFiles.Kind.LOG),
+                            Kind.DAMAGE,
+                            () -> inspect(extent, progress));
+            endOffset = Objects.requireNonNullElse(reached, extent.endOffset());
+        }
+        checkEnd(Math.max(endOffset, recorded.startOffset()));
+    }
+
+    private long logEndOffset() {
+        return recorded.summary() instanceof LogSummary summary
+                ? summary.logEndOffset()
+                : SegmentExtent.UNKNOWN_END;
+    }
+
+    private void verifySnapshot(long offset) {
+        Path file = SegmentFiles.path(directory, offset, SegmentFiles.Kind.PRODUCER_SNAPSHOT);
+        if (Boolean.FALSE.equals(
+                findings.read(
+                        file, Kind.DAMAGE, () -> ProducerSnapshot.isValid(disk.read(file))))) {
+            findings.add(
+                    isFlushed(offset) ? Kind.DAMAGE : Kind.NOTE,
+                    file,
+                    "has a wrong checksum or is incomplete");
+        }
+    }
+
+    /// Whether the files that were complete when the log reached `offset` have been flushed.
+    private boolean isFlushed(long offset) {
+        return recorded.isClean() || offset < recorded.flushedOffset();
+    }
+
+    /// @return the offset up to which the segment's offsets are accounted for
+    private long inspect(SegmentExtent segment, Progress progress) throws IOException {
+        Indexes audited = recorded.isCompacted() ? Indexes.OF_COMPACTED_LOG : Indexes.ALL;
+        var inspection =
+                new SegmentInspection(
+                        disk,
+                        Disk.Access.READ_DEVICE,
+                        segment,
+                        isFlushed(segment.endOffset()) && segment.sizeBytes() > 0
+                                ? audited
+                                : Indexes.NONE);
+        for (long left = segment.sizeBytes();
+                inspection.step(STEP_BYTES) || left > 0;
+                left -= Math.min(left, STEP_BYTES)) {
+            progress.onRead(Math.min(left, STEP_BYTES));
+        }
+        progress.onSegment();
+        SegmentDamage damage = inspection.result();
+        damage.ranges().forEach(range -> report(segment, range));
+        damage.indexes()
+                .forEach((kind, problem) ->
+                        findings.add(
+                                Kind.DAMAGE,
+                                segment.file(kind),
+                                disk.exists(segment.file(kind)) ? problem : "is missing"));
+        return damage.ranges().isEmpty()
+                ? inspection.nextOffset()
+                : Math.max(inspection.nextOffset(), damage.ranges().getLast().untilOffset());
+    }
+
+    private void report(SegmentExtent segment, DamagedRange range) {
+        Path file = segment.file(SegmentFiles.Kind.LOG);
+        boolean isTail = range.untilOffset() == SegmentExtent.UNKNOWN_END;
+        if (range.untilOffset() <= Math.max(range.fromOffset(), recorded.startOffset())) {
+            findings.add(
+                    Kind.NOTE, file, range, range.problem() + ", but no record there is needed");
+        } else if (isTail && !isFlushed(range.fromOffset())) {
+            findings.add(
+                    Kind.NOTE,
+                    file,
+                    range,
+                    range.problem() + ", as after a crash; startup truncates the log there");
+        } else {
+            findings.add(Kind.DAMAGE, file, range, range.problem());
+        }
+    }
+
+    /// @param endOffset the end of the previous segment, or -1 before the first
+    private void checkGap(long endOffset, long baseOffset) {
+        if (baseOffset <= Math.max(endOffset, recorded.startOffset())) {
+            return;
+        }
+        Long lost = traces.ceiling(endOffset);
+        if (lost != null && lost < baseOffset && (endOffset >= 0 || hasIndex(lost))) {
+            reportMissing(recorded.unlessCrashed(), lost, baseOffset, "the file is missing");
+        } else if (endOffset >= 0 && !recorded.isCompacted()) {
+            reportMissing(
+                    Kind.NOTE,
+                    endOffset,
+                    baseOffset,
+                    "no segment has them, which is normal only if the topic has ever been compacted");
+        }
+    }
+
+    /// Operators delete the oldest segments together with their indexes.
+    private boolean hasIndex(long baseOffset) {
+        return disk.exists(SegmentFiles.path(directory, baseOffset, SegmentFiles.Kind.TIME_INDEX));
+    }
+
+    private void checkEnd(long endOffset) {
+        long expected =
+                recorded.summary() instanceof LogSummary summary
+                        ? summary.logEndOffset()
+                        : recorded.flushedOffset();
+        if (endOffset < expected) {
+            reportMissing(
+                    Kind.DAMAGE, endOffset, expected, "the log ends before its flushed records do");
+        }
+    }
+
+    private void reportMissing(Kind kind, long fromOffset, long untilOffset, String problem) {
+        Path file = SegmentFiles.path(directory, fromOffset, SegmentFiles.Kind.LOG);
+        findings.add(kind, file, new DamagedRange(fromOffset, untilOffset, 0, 0, problem), problem);
+    }
+}

@@ -1,0 +1,23 @@
+package dev.odradek.broker.verify;
+
+import dev.odradek.log.recover.LogSummary;
+import org.jspecify.annotations.Nullable;
+
+/// What a log directory has recorded about one of its logs.
+///
+/// @param isClean whether the node has shut down cleanly, so that all files are complete
+/// @param flushedOffset the offset below which records were flushed
+/// @param startOffset the checkpointed log start offset, or 0
+/// @param isCompacted whether the cleaner has worked on the log
+/// @param summary from Odradek's clean shutdown, or null
+record RecordedState(
+        boolean isClean,
+        long flushedOffset,
+        long startOffset,
+        boolean isCompacted,
+        @Nullable LogSummary summary) {
+    /// Returns the kind of finding for a fault that a crash could have caused.
+    Finding.Kind unlessCrashed() {
+        return isClean ? Finding.Kind.DAMAGE : Finding.Kind.NOTE;
+    }
+}
