@@ -33,6 +33,7 @@
     <module>broker/cluster</module>
     <module>broker/replication</module>
     <module>broker/balancer</module>
+    <module>broker/repair</module>
     <module>broker/coordinator</module>
     <module>broker/share</module>
     <module>broker/tier</module>

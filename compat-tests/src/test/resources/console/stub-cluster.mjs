@@ -341,7 +341,7 @@ export function cluster() {
       }),
       overview: () => {
         const disks = [
-          { path: '/var/lib/odradek', usedByLogs: 4e11, free: 5e11, total: 1e12 },
+          { path: '/var/lib/odradek', usedByLogs: 4e11, free: 5e11, total: 1e12, lastScrubAgeMs: 9e7 },
           { path: `/data/${MARKUP}`, usedByLogs: 9e11, free: 2e10, total: 1e12 }
         ]
         return {

@@ -33,13 +33,14 @@ enum BrokerModule {
                     "broker.load",
                     "broker.replica.slow"),
             REPLICATION),
+    REPAIR(List.of("broker.repair"), REPLICATION),
     COORDINATOR(List.of("broker.coordinator"), REPLICATION),
     SHARE(List.of("broker.share"), REPLICATION),
     TIER(List.of("broker.tier"), REPLICATION),
     S3(List.of("broker.s3"), TIER),
     MONITORING(List.of("broker.metrics", "broker.logging", "broker.telemetry"), COORDINATOR),
     REQUEST(List.of("broker.request"), SECURITY, COORDINATOR, SHARE),
-    CONSOLE(List.of("broker.console"), NET, MONITORING, BALANCER),
+    CONSOLE(List.of("broker.console"), NET, MONITORING, BALANCER, REPAIR),
     SCHEMA(List.of("broker.schema"), CLUSTER),
     PLUGIN(List.of("broker.plugin"), SECURITY, MONITORING, TIER);
 

@@ -22,6 +22,7 @@ import dev.odradek.broker.node.NodeParts;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.RemoteTier;
 import dev.odradek.broker.plugin.Plugins;
+import dev.odradek.broker.repair.RepairPart;
 import dev.odradek.broker.replica.HandoverPart;
 import dev.odradek.broker.replica.PartitionIoPart;
 import dev.odradek.broker.replica.ReplicationPart;
@@ -72,6 +73,7 @@ final class BrokerServer {
     private final MembershipPart membership;
     private final ReplicationPart replication;
     private final HandoverPart handovers;
+    private final RepairPart repair;
     private final CoordinatorsPart coordinators;
     private final TelemetryPart telemetry;
     private final NodeParts parts;
@@ -117,6 +119,7 @@ final class BrokerServer {
                         node, logs, membership, tier == null ? RemoteTier.NONE : tier.remote());
         var moves = new OrderedMovesPart(node, membership.lifecycle(), logs.directories());
         this.handovers = new HandoverPart(node, membership, replication);
+        this.repair = new RepairPart(node, replication);
         this.coordinators = new CoordinatorsPart(node, membership, replication, policies);
         var io =
                 new PartitionIoPart(
@@ -137,6 +140,7 @@ final class BrokerServer {
                         coordinators, // Load the partitions that replication has applied.
                         membership,
                         handovers,
+                        repair,
                         io,
                         new SlownessPart(node, membership, replication),
                         tier == null
@@ -164,7 +168,7 @@ final class BrokerServer {
     }
 
     void registerWith(ConsolePart console) {
-        console.addBroker(replication, coordinators, telemetry);
+        console.addBroker(replication, repair, coordinators, telemetry);
     }
 
     /// Joins the cluster: registers, catches up with the metadata, waits to be unfenced, and then

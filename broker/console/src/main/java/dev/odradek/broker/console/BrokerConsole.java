@@ -13,6 +13,8 @@ import dev.odradek.broker.metrics.text.ClusterText;
 import dev.odradek.broker.metrics.text.MetricsText;
 import dev.odradek.broker.net.HttpHost;
 import dev.odradek.broker.node.NodeContext;
+import dev.odradek.broker.repair.DirectoryStatus;
+import dev.odradek.broker.repair.RepairPart;
 import dev.odradek.broker.replica.ReplicationPart;
 import dev.odradek.broker.telemetry.ClientMetrics;
 import dev.odradek.log.node.LogDirectories;
@@ -32,6 +34,7 @@ final class BrokerConsole implements AutoCloseable {
 
     private final NodeContext node;
     private final ReplicationPart replication;
+    private final RepairPart repair;
     private final CoordinatorsPart coordinators;
     private final ClientMetrics clientMetrics;
     private final ConsumerLags lags;
@@ -49,10 +52,12 @@ final class BrokerConsole implements AutoCloseable {
     BrokerConsole(
             NodeContext node,
             ReplicationPart replication,
+            RepairPart repair,
             CoordinatorsPart coordinators,
             ClientMetrics clientMetrics) {
         this.node = node;
         this.replication = replication;
+        this.repair = repair;
         this.coordinators = coordinators;
         this.clientMetrics = clientMetrics;
         this.lags = new ConsumerLags(node, replication.partitions());
@@ -85,6 +90,11 @@ final class BrokerConsole implements AutoCloseable {
     }
 
     /// Safe to call from any thread.
+    List<DirectoryStatus> integrity() {
+        return repair.status();
+    }
+
+    /// Safe to call from any thread.
     boolean isRemoteStorageFailing() {
         return replication.remote().status().failure() != null;
     }
@@ -107,7 +117,8 @@ final class BrokerConsole implements AutoCloseable {
         TaskQueue requests = node.tasks().queue("console-requests", QUEUE_CAPACITY);
         ConsolePages pages =
                 ConsoleOperations.pages(
-                        new ConsoleNode(node, replication, endOffsets(), lags, clientMetrics),
+                        new ConsoleNode(
+                                node, replication, repair, endOffsets(), lags, clientMetrics),
                         access.on(requests),
                         new ConsoleOperations.Dependencies(
                                 workers,

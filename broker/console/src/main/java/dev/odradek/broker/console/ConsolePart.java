@@ -23,6 +23,7 @@ import dev.odradek.broker.net.NodeTls;
 import dev.odradek.broker.net.http.HttpPages;
 import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.node.NodePart;
+import dev.odradek.broker.repair.RepairPart;
 import dev.odradek.broker.replica.ReplicationPart;
 import dev.odradek.broker.security.acl.Authorization;
 import dev.odradek.broker.security.assembly.Authentication;
@@ -111,9 +112,13 @@ public final class ConsolePart implements NodePart {
 
     /// Adds the console and the metrics of a broker. Call before [#export].
     public void addBroker(
-            ReplicationPart replication, CoordinatorsPart coordinators, TelemetryPart telemetry) {
+            ReplicationPart replication,
+            RepairPart repair,
+            CoordinatorsPart coordinators,
+            TelemetryPart telemetry) {
         if (port != null) {
-            var broker = new BrokerConsole(node, replication, coordinators, telemetry.clients());
+            var broker =
+                    new BrokerConsole(node, replication, repair, coordinators, telemetry.clients());
             state.updateAndGet(now -> new State(now.phase(), broker, now.metrics()));
             if (network instanceof HttpHost host) {
                 host.everySecond(replication.usage()::tick);
@@ -205,12 +210,15 @@ public final class ConsolePart implements NodePart {
         BrokerConsole broker = state().broker();
         var directories =
                 StorageHealth.of(
-                        node.stalls().directories(),
-                        node.stalls().metadata(),
-                        config.isBroker()
-                                ? config.logDirs().stream().map(Path::toAbsolutePath).toList()
-                                : List.of(),
-                        broker == null ? List.of() : broker.offlineDirectories());
+                                node.stalls().directories(),
+                                node.stalls().metadata(),
+                                config.isBroker()
+                                        ? config.logDirs().stream()
+                                                .map(Path::toAbsolutePath)
+                                                .toList()
+                                        : List.of(),
+                                broker == null ? List.of() : broker.offlineDirectories())
+                        .withDamage(broker == null ? List.of() : broker.integrity());
         return broker != null && broker.isRemoteStorageFailing()
                 ? directories.withFailingRemoteStorage()
                 : directories;

@@ -36,6 +36,9 @@ public final class ChannelNames {
     /// End offset lookups at partition leaders, for group coordinators and stray logs.
     public static final String END_OFFSETS = "end-offsets";
 
+    /// Fetches of the batches that replace damaged ones.
+    public static final String REPAIR = "repair";
+
     /// Offset lookups and fetches that measure consumer lag.
     public static final String CONSUMER_LAG = "consumer-lag";
 
@@ -74,6 +77,7 @@ public final class ChannelNames {
                     SHARE_STATE,
                     DEAD_LETTERS,
                     END_OFFSETS,
+                    REPAIR,
                     CONSUMER_LAG,
                     LATENCY_PROBE,
                     LOAD,

@@ -242,4 +242,18 @@ public sealed interface Bounds {
             return "containing host:port entries";
         }
     }
+
+    /// [PartitionRange] entries.
+    record PartitionRanges() implements Bounds {
+        @Override
+        public boolean accepts(Object value) {
+            return ((List<?>) value)
+                    .stream().allMatch(entry -> PartitionRange.parse(entry.toString()).isPresent());
+        }
+
+        @Override
+        public String rule() {
+            return "containing topicId:partition:firstOffset-lastOffset entries";
+        }
+    }
 }

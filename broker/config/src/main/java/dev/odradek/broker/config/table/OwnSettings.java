@@ -1,5 +1,6 @@
 package dev.odradek.broker.config.table;
 
+import dev.odradek.broker.config.setting.Bounds;
 import dev.odradek.broker.config.setting.Scope;
 import dev.odradek.broker.config.setting.Setting;
 import dev.odradek.broker.config.setting.SettingTable;
@@ -41,6 +42,34 @@ public final class OwnSettings {
                                     + " crashed but the machine was not rebooted and the disk"
                                     + " was not remounted. If false, it checks everything"
                                     + " written since the last flush.");
+
+    public static final Setting<Long> SCRUB_INTERVAL_MS =
+            TABLE.longOf("odradek.scrub.interval.ms", 7 * 24 * 60 * 60 * 1000L)
+                    .atLeast(1)
+                    .in(Unit.MILLISECONDS)
+                    .clusterWide()
+                    .internal()
+                    .doc(
+                            "The time between the starts of two scrubs, each of which verifies all"
+                                    + " segments and indexes of a log directory.");
+
+    public static final Setting<Long> SCRUB_BYTES_PER_SECOND =
+            TABLE.longOf("odradek.scrub.bytes.per.second", 16 * 1024 * 1024)
+                    .atLeast(0)
+                    .clusterWide()
+                    .internal()
+                    .doc(
+                            "The maximum rate at which each log directory is read for the scrub,"
+                                    + " and to verify fetches that clients repeat; 0 disables both.");
+
+    public static final Setting<List<String>> REPAIR_GIVE_UP =
+            TABLE.listOf("odradek.repair.give.up")
+                    .within(new Bounds.PartitionRanges())
+                    .clusterWide()
+                    .internal()
+                    .doc(
+                            "Damaged offsets that brokers remove from their logs for good if they"
+                                    + " cannot repair them. The log line of a failed repair has the value.");
 
     public static final Setting<Integer> OPEN_FILES_MAX =
             TABLE.intOf("odradek.open.files.max", 0)

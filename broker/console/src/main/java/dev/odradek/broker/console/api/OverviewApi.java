@@ -25,6 +25,7 @@ import dev.odradek.broker.console.usage.ClusterUsage;
 import dev.odradek.broker.console.usage.NodeUsage;
 import dev.odradek.broker.console.usage.TopicUsage;
 import dev.odradek.broker.peer.PeerChannels;
+import dev.odradek.broker.repair.DirectoryStatus;
 import dev.odradek.broker.replica.usage.TrafficHistory.Sample;
 import dev.odradek.broker.replica.usage.UsageReport;
 import dev.odradek.broker.replica.usage.UsageTag.Scope;
@@ -38,6 +39,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -267,7 +269,7 @@ public final class OverviewApi {
         Disks known = disks;
         if (known == null || startNanos - known.untilNanos() > 0) {
             List<JsonObject> list =
-                    node.replication().logs().describe().stream().map(OverviewApi::disk).toList();
+                    node.replication().logs().describe().stream().map(this::disk).toList();
             long endNanos = node.clock().nanoTime();
             long cacheNanos =
                     Math.max(DISKS_CACHE_NANOS, DISKS_CACHE_FACTOR * (endNanos - startNanos));
@@ -277,7 +279,11 @@ public final class OverviewApi {
         return known.list();
     }
 
-    private static JsonObject disk(LogDirectoryView directory) {
+    private JsonObject disk(LogDirectoryView directory) {
+        Optional<DirectoryStatus> integrity =
+                node.repair().status().stream()
+                        .filter(each -> each.path().equals(directory.path()))
+                        .findAny();
         DiskVolume volume = directory.volume();
         return new JsonObject()
                 .with("path", directory.path().toString())
@@ -285,6 +291,10 @@ public final class OverviewApi {
                 .with("free", known(volume.usableBytes()))
                 .with("total", known(volume.capacityBytes()))
                 .with("stalledMs", directory.stalledMs())
+                .with("damagedLogs", integrity.map(DirectoryStatus::damagedLogs).orElse(null))
+                .with(
+                        "lastScrubAgeMs",
+                        known(integrity.map(DirectoryStatus::lastScrubAgeMs).orElse(-1L)))
                 .with("failure", directory.failure());
     }
 

@@ -10,6 +10,7 @@ import dev.odradek.broker.metrics.lag.ConsumerLags;
 import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.partition.BrokerMeters;
 import dev.odradek.broker.partition.Partitions;
+import dev.odradek.broker.repair.RepairPart;
 import dev.odradek.broker.replica.ReplicationPart;
 import dev.odradek.broker.telemetry.ClientMetrics;
 import dev.odradek.metadata.ClusterImage;
@@ -21,6 +22,7 @@ import java.util.Map;
 public record ConsoleNode(
         NodeContext context,
         ReplicationPart replication,
+        RepairPart repair,
         EndOffsets ends,
         ConsumerLags lags,
         ClientMetrics clientMetrics) {

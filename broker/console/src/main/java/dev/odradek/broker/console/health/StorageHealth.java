@@ -2,6 +2,7 @@ package dev.odradek.broker.console.health;
 
 import dev.odradek.base.disk.DiskActivity;
 import dev.odradek.base.disk.Stall;
+import dev.odradek.broker.repair.DirectoryStatus;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,8 +10,8 @@ import java.util.List;
 /// The state of the node's storage, for the health checks. Health checks need no authentication, so
 /// problems name only directories. File paths would reveal topic names.
 ///
-/// @param problems a line for each directory that is stalled or offline, and for failing remote
-///   storage
+/// @param problems a line for each directory that is stalled, offline or damaged, and for failing
+///   remote storage
 /// @param isUsable false while the metadata directory is stalled, or while every log directory is
 ///   stalled or offline
 public record StorageHealth(List<String> problems, boolean isUsable) {
@@ -42,6 +43,19 @@ public record StorageHealth(List<String> problems, boolean isUsable) {
         return new StorageHealth(
                 problems,
                 metadata.stall() == null && (logDirectories.isEmpty() || !responding.isEmpty()));
+    }
+
+    /// Adds the directories with damaged logs. The node stays usable, because it serves the rest.
+    public StorageHealth withDamage(List<DirectoryStatus> directories) {
+        var all = new ArrayList<>(problems);
+        for (DirectoryStatus each : directories) {
+            if (each.damagedLogs() > 0) {
+                all.add(
+                        "log directory %s has damage in %s of its logs"
+                                .formatted(each.path(), each.damagedLogs()));
+            }
+        }
+        return new StorageHealth(all, isUsable);
     }
 
     /// Adds a problem that leaves the node usable, because local records are still served. The

@@ -77,6 +77,8 @@ export function disksOf(data, ownId) {
 
 const usedFraction = disk => (disk.total > 0 ? 1 - disk.free / disk.total : null)
 
+const ago = ms => (ms == null ? 'unknown' : `${duration(ms)} ago`)
+
 export const isNearlyFull = disk => usedFraction(disk) > DISK_USAGE_WARNING
 
 export const Disks = ({ disks }) =>
@@ -91,7 +93,8 @@ export const Disks = ({ disks }) =>
       { name: 'Disk usage', cell: diskState, sortBy: usedFraction },
       numberColumn('Log size', disk => disk.usedByLogs, bytes),
       numberColumn('Free', disk => disk.free, bytes),
-      numberColumn('Capacity', disk => disk.total, bytes)
+      numberColumn('Capacity', disk => disk.total, bytes),
+      numberColumn('Last scrub', disk => disk.lastScrubAgeMs, ago)
     ]
   })
 

@@ -89,6 +89,12 @@ function Problems({ data, disks, stuckMoves }) {
     ...disks
       .filter(disk => disk.stalled && !disk.offline)
       .map(disk => ['bad', `${nameOf(disk)} is stalled: the disk is not responding.`]),
+    ...disks
+      .filter(disk => disk.damagedLogs > 0)
+      .map(disk => [
+        'bad',
+        `${nameOf(disk)} has damage in ${pluralize(disk.damagedLogs, 'log')}: the log of that broker names the offsets.`
+      ]),
     data.remoteFailure != null && ['bad', data.remoteFailure],
     stuckMoves > 0 && [
       'warn',

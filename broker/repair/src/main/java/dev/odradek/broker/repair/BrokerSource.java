@@ -1,0 +1,77 @@
+package dev.odradek.broker.repair;
+
+import dev.odradek.broker.client.BrokerClient;
+import dev.odradek.broker.repair.OtherReplicas.Read;
+import dev.odradek.log.PartitionLog;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.codec.BufferedRecords;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.FetchRequest;
+import dev.odradek.wire.message.FetchRequest.FetchPartition;
+import dev.odradek.wire.message.FetchRequest.FetchTopic;
+import dev.odradek.wire.message.FetchResponse;
+import dev.odradek.wire.message.FetchResponse.PartitionData;
+import io.netty.buffer.ByteBuf;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Reads from another broker as a consumer, which Kafka's followers also serve (KIP-392). A replica
+/// fetch would tell the leader that this replica has fallen behind.
+record BrokerSource(BrokerClient client, int brokerId, boolean isInSync, PartitionLog log)
+        implements OtherReplicas.Source {
+    private static final int FETCH_BYTES = 1024 * 1024;
+
+    /// The other broker may have to download the records from remote storage.
+    private static final int WAIT_MS_MAX = 2_000;
+
+    @Override
+    public String name() {
+        return "broker " + brokerId;
+    }
+
+    @Override
+    public void read(long offset, Consumer<Read> onDone) {
+        var partition =
+                new FetchPartition()
+                        .partition(log.topicPartition().partition())
+                        .fetchOffset(offset)
+                        .partitionMaxBytes(FETCH_BYTES);
+        var topic =
+                new FetchTopic()
+                        .topic(log.topicPartition().topic())
+                        .topicId(log.topicId())
+                        .partitions(List.of(partition));
+        client.send(
+                brokerId,
+                Apis.FETCH,
+                new FetchRequest()
+                        .minBytes(1)
+                        .maxWaitMs(WAIT_MS_MAX)
+                        .maxBytes(FETCH_BYTES)
+                        .topics(List.of(topic)),
+                response -> onDone.accept(resultOf(response)),
+                e -> onDone.accept(new Read.Failed("did not respond (" + e.reason() + ")", false)));
+    }
+
+    private static Read resultOf(FetchResponse response) {
+        PartitionData data =
+                response.responses().stream()
+                        .flatMap(topic -> topic.partitions().stream())
+                        .findFirst()
+                        .orElseGet(() -> new PartitionData().errorCode(response.errorCode()));
+        return switch (ErrorCode.of(data.errorCode())) {
+            case NONE ->
+                    data.records() instanceof BufferedRecords(ByteBuf batches)
+                                    && batches.isReadable()
+                            ? new Read.Records(batches)
+                            : new Read.Failed("returned no committed records", false);
+            case TOPIC_AUTHORIZATION_FAILED ->
+                    new Read.Failed(
+                            "denied the fetch: grant the brokers' principal Read on the topic",
+                            false);
+            case KAFKA_STORAGE_ERROR, CORRUPT_MESSAGE ->
+                    new Read.Failed("cannot read its copy either", true);
+            default -> new Read.Failed("returned " + ErrorCode.of(data.errorCode()), false);
+        };
+    }
+}

@@ -1,0 +1,68 @@
+package dev.odradek.broker.repair;
+
+import dev.odradek.broker.client.BrokerClient;
+import dev.odradek.broker.config.setting.PartitionRange;
+import dev.odradek.broker.config.table.OwnSettings;
+import dev.odradek.broker.node.NodeContext;
+import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.peer.ChannelNames;
+import dev.odradek.broker.replica.ReplicationPart;
+import dev.odradek.log.PartitionLog;
+import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.wire.PartitionId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/// The other replicas according to this broker's metadata.
+record ClusterReplicas(NodeContext node, ReplicationPart replication) implements OtherReplicas {
+    private static final int TIMEOUT_MS = 10_000;
+
+    @Override
+    public List<Source> of(PartitionLog log) {
+        var sources = new ArrayList<Source>();
+        if (node.image().topics().partition(idOf(log)) instanceof PartitionRegistration partition) {
+            var client = BrokerClient.of(node, ChannelNames.REPAIR, TIMEOUT_MS);
+            partition.replicas().stream()
+                    .filter(id -> id != node.nodeId())
+                    .map(id -> new BrokerSource(client, id, partition.isr().contains(id), log))
+                    .sorted(Comparator.comparing(source -> !source.isInSync()))
+                    .forEach(sources::add);
+        }
+        if (log.config().tiering().enabled()
+                && replication.partitions().get(log.topicPartition()) instanceof Partition local) {
+            sources.add(new RemoteSource(local));
+        }
+        return sources;
+    }
+
+    @Override
+    public List<PartitionRange> givenUp(PartitionLog log) {
+        return node.live().current().get(OwnSettings.REPAIR_GIVE_UP).stream()
+                .flatMap(text -> PartitionRange.parse(text).stream())
+                .filter(range -> range.partition().equals(idOf(log)))
+                .toList();
+    }
+
+    @Override
+    public String commandToGiveUp(PartitionRange range) {
+        String address =
+                Optional.ofNullable(node.image().broker(node.nodeId()))
+                        .flatMap(broker -> broker.endpoint(node.interBrokerListener()))
+                        .map(endpoint -> endpoint.address().toString())
+                        .orElse("HOST:PORT");
+        return "kafka-configs.sh --bootstrap-server %s --alter --entity-type brokers --entity-default --add-config %s=%s"
+                .formatted(address, OwnSettings.REPAIR_GIVE_UP.name(), range);
+    }
+
+    static PartitionId idOf(PartitionLog log) {
+        return new PartitionId(log.topicId(), log.topicPartition().partition());
+    }
+
+    @Override
+    public boolean resign(PartitionLog log) {
+        return replication.partitions().get(log.topicPartition()) instanceof Partition partition
+                && replication.resignations().request(partition);
+    }
+}

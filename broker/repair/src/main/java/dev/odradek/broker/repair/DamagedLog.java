@@ -1,0 +1,106 @@
+package dev.odradek.broker.repair;
+
+import dev.odradek.base.retry.ExponentialBackoff;
+import dev.odradek.log.DirectoryIo;
+import dev.odradek.log.PartitionLog;
+import dev.odradek.wire.TopicPartition;
+import java.util.HashSet;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The time in which a log is damaged: when to try again, what to log, and whether to lead.
+///
+/// A leader change disturbs all clients of the partition, and most repairs take less time. The
+/// broker therefore resigns only if offsets stay unavailable, and another replica may serve them. A
+/// follower stays in the ISR, because damage in different places must not stop the writes.
+///
+/// Thread-safe.
+final class DamagedLog {
+    private static final Logger log = LoggerFactory.getLogger(DamagedLog.class);
+
+    private static final long RETRY_MS_MIN = 250;
+    private static final long RETRY_MS_MAX = 30_000;
+    private static final long REMINDER_MS = 10 * 60_000;
+    private static final int LINES_MAX = 20;
+    private static final long LEADERSHIP_CHECK_MS = 3_000;
+
+    /// Limits the leader changes if no replica turns out to be better.
+    private static final long RESIGNATION_GAP_MS = 60_000;
+
+    private final RepairContext context;
+    private final DirectoryIo io;
+    private final TopicPartition partition;
+    private final ExponentialBackoff backoff = new ExponentialBackoff(RETRY_MS_MIN, RETRY_MS_MAX);
+    // The lines since `loggedMs`.
+    private final Set<String> logged = new HashSet<>();
+    private long loggedMs;
+    private boolean wasUnavailable = true;
+    private volatile boolean areOthersDamaged;
+    private volatile boolean hasEnded;
+
+    DamagedLog(RepairContext context, DirectoryIo io, TopicPartition partition) {
+        this.context = context;
+        this.io = io;
+        this.partition = partition;
+        this.loggedMs = context.clock.monotonicMs();
+    }
+
+    TopicPartition partition() {
+        return partition;
+    }
+
+    /// Whether the next attempt repeats the expensive parts, which happens ever more rarely. A read
+    /// error may have passed, or an operator may have restored a file.
+    synchronized boolean isThoroughAttemptDue() {
+        return Integer.bitCount(backoff.failures()) <= 1;
+    }
+
+    /// @return the time until the next attempt, in ms
+    synchronized long onAttempt(RepairAttempt.Result result) {
+        areOthersDamaged = result.has(RepairResult.Obstacle.NO_INTACT_COPY);
+        if (result.repairs() > 0) {
+            backoff.onSuccess();
+        }
+        long nowMs = context.clock.monotonicMs();
+        if (nowMs - loggedMs >= REMINDER_MS) {
+            logged.clear();
+            loggedMs = nowMs;
+        }
+        for (RepairResult.Failed failure : result.failures()) {
+            if (logged.size() < LINES_MAX && logged.add(failure.line())) {
+                log.error(failure.line());
+            }
+        }
+        return backoff.onFailure();
+    }
+
+    void watchLeadership() {
+        io.schedule(LEADERSHIP_CHECK_MS, this::checkLeadership);
+    }
+
+    private void checkLeadership() {
+        if (hasEnded) {
+            return;
+        }
+        PartitionLog damaged = context.logIn(io, partition);
+        boolean isUnavailable = damaged != null && !damaged.repair().unavailable().isEmpty();
+        boolean resigns =
+                damaged != null
+                        && isUnavailable
+                        && wasUnavailable
+                        && !areOthersDamaged
+                        && context.replicas.resign(damaged);
+        wasUnavailable = isUnavailable;
+        if (resigns) {
+            log.warn(
+                    "Giving up the leadership of {}, because its damaged records are not repaired yet",
+                    partition);
+        }
+        io.schedule(resigns ? RESIGNATION_GAP_MS : LEADERSHIP_CHECK_MS, this::checkLeadership);
+    }
+
+    void end() {
+        hasEnded = true;
+    }
+}

@@ -1,0 +1,58 @@
+package dev.odradek.broker.repair;
+
+import dev.odradek.log.DamageListener;
+import dev.odradek.log.DirectoryIo;
+import dev.odradek.log.PartitionLog;
+import dev.odradek.wire.TopicPartition;
+
+/// Connects one log directory to its scrub, the verification of its repeated reads, and its
+/// repairs. Thread-safe.
+final class DirectoryGuard implements DamageListener {
+    private final RepairContext context;
+    private final DirectoryIo io;
+    private final ReadBudget budget;
+    private final Scrubber scrubber;
+    private final RepeatedReads repeatedReads;
+    private final DirectoryRepairs repairs;
+
+    DirectoryGuard(RepairContext context, DirectoryIo io) {
+        this.context = context;
+        this.io = io;
+        this.budget = new ReadBudget(context.clock);
+        this.scrubber = new Scrubber(context, io, budget);
+        this.repeatedReads = new RepeatedReads(io, budget);
+        this.repairs = new DirectoryRepairs(context, io);
+    }
+
+    void configure(ScrubSettings settings) {
+        budget.configure(settings);
+        scrubber.onConfigured();
+    }
+
+    /// Starts with the damage that was found while the logs were loaded.
+    void start(long scrubDelayMs) {
+        io.setDamageListener(this);
+        context.logsIn(io)
+                .filter(PartitionLog::isDamaged)
+                .map(PartitionLog::topicPartition)
+                .sorted()
+                .forEach(this::onDamage);
+        scrubber.start(scrubDelayMs);
+    }
+
+    DirectoryStatus status() {
+        return new DirectoryStatus(io.path(), repairs.damagedLogs(), scrubber.lastScrubAgeMs());
+    }
+
+    @Override
+    public void onDamage(TopicPartition partition) {
+        repairs.add(partition);
+    }
+
+    @Override
+    public void onRead(PartitionLog log, long offset, int sizeBytes) {
+        if (budget.settings().isEnabled()) {
+            repeatedReads.onRead(log, offset, sizeBytes);
+        }
+    }
+}

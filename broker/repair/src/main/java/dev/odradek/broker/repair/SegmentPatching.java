@@ -1,0 +1,150 @@
+package dev.odradek.broker.repair;
+
+import dev.odradek.base.check.OwnedBy;
+import dev.odradek.broker.config.setting.PartitionRange;
+import dev.odradek.broker.repair.PatchDownload.Outcome;
+import dev.odradek.broker.repair.RepairResult.Failed;
+import dev.odradek.broker.repair.RepairResult.Obstacle;
+import dev.odradek.log.PartitionLog;
+import dev.odradek.log.Patch;
+import dev.odradek.log.SegmentRepair;
+import dev.odradek.log.segment.DamagedRange;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Tries once to replace the damaged ranges of one segment.
+@OwnedBy("its steps")
+final class SegmentPatching {
+    private static final Logger logger = LoggerFactory.getLogger(SegmentPatching.class);
+
+    private final OtherReplicas replicas;
+    private final PartitionLog log;
+    private final SegmentRepair segment;
+    private final Consumer<RepairResult> onDone;
+    private final Steps steps;
+    // One for each range so far; the last may be incomplete.
+    private final List<Patch> patches = new ArrayList<>();
+
+    SegmentPatching(
+            RepairContext context,
+            PartitionLog log,
+            SegmentRepair segment,
+            Consumer<RepairResult> onDone) {
+        this.replicas = context.replicas;
+        this.log = log;
+        this.segment = segment;
+        this.onDone = onDone;
+        this.steps =
+                new Steps(
+                        context,
+                        log,
+                        reason -> end(new Failed(segment.file(), reason, Obstacle.OTHER)));
+    }
+
+    /// @param inspects whether to inspect the segment even if its damage is already located
+    void start(boolean inspects) {
+        steps.run(() -> {
+            if ((inspects || segment.needsInspection()) && !segment.inspect(steps::isCanceled)) {
+                end(new RepairResult.Unchanged());
+            } else {
+                nextRange();
+            }
+        });
+    }
+
+    private void nextRange() throws IOException {
+        if (patches.size() == segment.ranges().size()) {
+            install();
+        } else {
+            patches.add(segment.newPatch(segment.ranges().get(patches.size())));
+            download(List.of());
+        }
+    }
+
+    private void download(List<PartitionRange> skipped) throws IOException {
+        new PatchDownload(
+                        steps,
+                        patches.getLast(),
+                        replicas.of(log),
+                        skipped,
+                        outcome -> onDownloaded(outcome, skipped))
+                .proceed();
+    }
+
+    private void onDownloaded(Outcome outcome, List<PartitionRange> skipped) throws IOException {
+        Patch patch = patches.getLast();
+        DamagedRange range = patch.range();
+        List<PartitionRange> givenUp =
+                replicas.givenUp(log).stream()
+                        .filter(each ->
+                                each.firstOffset() < range.untilOffset()
+                                        && each.lastOffset() >= range.fromOffset())
+                        .toList();
+        if (!(outcome instanceof Outcome.Accepted)
+                && skipped.isEmpty()
+                && !givenUp.isEmpty()
+                && !steps.isCanceled()) {
+            patch.clear();
+            download(givenUp);
+            return;
+        }
+        String subject = range.offsets() + " of " + segment.file();
+        switch (outcome) {
+            case Outcome.Accepted _ -> nextRange();
+            case Outcome.Different _ -> {
+                String reason = "the other replicas have different batches there";
+                end(new Failed(subject, reason, Obstacle.DIFFERENT_BATCHES));
+            }
+            case Outcome.Unavailable(String reason, boolean areAllDamaged) ->
+                    end(
+                            areAllDamaged
+                                    ? withoutCopy(subject, reason, patch)
+                                    : new Failed(subject, reason, Obstacle.OTHER));
+        }
+    }
+
+    private Failed withoutCopy(String subject, String reason, Patch patch) {
+        var lost =
+                new PartitionRange(
+                        ClusterReplicas.idOf(log),
+                        patch.nextOffset(),
+                        patch.range().untilOffset() - 1);
+        return new Failed(
+                "Failed to repair %s: %s. All other offsets are served. Restore the file from a backup, or delete offsets %s to %s for good with: %s"
+                        .formatted(
+                                subject,
+                                reason,
+                                lost.firstOffset(),
+                                lost.lastOffset(),
+                                replicas.commandToGiveUp(lost)),
+                Obstacle.NO_INTACT_COPY);
+    }
+
+    private void install() throws IOException {
+        if (!segment.install(patches, steps::isCanceled)) {
+            end(new RepairResult.Unchanged());
+            return;
+        }
+        logger.warn(
+                "Repaired segment {}: {}. Check the disk, which may be failing",
+                segment.file(),
+                patches.isEmpty()
+                        ? "rewrote it and its indexes"
+                        : patches.stream()
+                                .map(each ->
+                                        (each.givesUp() ? "gave up records in " : "replaced ")
+                                                + each.range().offsets())
+                                .collect(Collectors.joining(", ")));
+        end(new RepairResult.Repaired());
+    }
+
+    private void end(RepairResult result) {
+        patches.forEach(Patch::close);
+        onDone.accept(result);
+    }
+}

@@ -1,0 +1,19 @@
+package dev.odradek.broker.repair;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.sim.Seeds;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+/// Checks the invariants of [RepairSchedule]. [Seeds] describes the options.
+class RepairScheduleTest {
+    @Test
+    void replicasRepairEachOther() {
+        var repaired = new AtomicLong();
+
+        Seeds.forEach(12, seed -> repaired.addAndGet(new RepairSchedule(seed).run()));
+
+        assertThat(repaired).hasPositiveValue();
+    }
+}
