@@ -373,10 +373,10 @@ public final class Controller implements QuorumListener {
         boolean isDue = snapshots.onRecords(batch.sizeBytes());
         // Write no snapshot until a leader is known: before that, the log is still being replayed
         // at startup, so the snapshot would soon be outdated.
-        if (isDue
-                && knowsLeader
+        if (knowsLeader
                 && !history.isInTransaction()
-                && committed.features().metadataVersion().isPresent()) {
+                && committed.features().metadataVersion().isPresent()
+                && (isDue || quorum.takeSnapshotRequest())) {
             writeSnapshot(committed);
         }
     }

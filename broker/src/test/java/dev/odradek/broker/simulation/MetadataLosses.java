@@ -1,5 +1,6 @@
 package dev.odradek.broker.simulation;
 
+import dev.odradek.raft.store.IncompleteMark;
 import dev.odradek.raft.store.MetadataFileException;
 import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.SimDisk;
@@ -12,8 +13,9 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Damages metadata logs, and replaces them as `docs/operating/runbook-recovery.md` prescribes.
-/// There is no safe recovery from a lost majority, so one voter at a time loses its log.
+/// Damages metadata logs, and restores or replaces them where `docs/operating/runbook-recovery.md`
+/// prescribes that. There is no safe recovery from a lost majority, so one voter at a time loses
+/// its log.
 final class MetadataLosses {
     static final NamedInvariant DAMAGED_VOTER_STOPS =
             NamedInvariant.of("DamagedVoterRefusesToStart");
@@ -42,7 +44,14 @@ final class MetadataLosses {
     }
 
     boolean isRecovering(ClusterNode node) {
-        return node.equals(recovering) && offsetOf(node) <= recoveredOffset;
+        return node.equals(recovering) && (offsetOf(node) <= recoveredOffset || isIncomplete(node));
+    }
+
+    private static boolean isIncomplete(ClusterNode node) {
+        return node.machine
+                        .disk()
+                        .peek(node.metadataLogDir().resolve(LOG).resolve(IncompleteMark.FILE_NAME))
+                != null;
     }
 
     boolean isReplaceable(ClusterNode node) {
@@ -122,7 +131,11 @@ final class MetadataLosses {
                     return true;
                 };
         if (isVoter(node) && !isCoveredBySnapshot(node.machine.disk(), directory, batch)) {
-            expectRefusal(node, directory, flip);
+            recovering = node;
+            recoveredOffset = offsetOf(node);
+            if (!hasMajorityWithout(node)) {
+                expectRefusal(node, flip);
+            }
         }
         node.machine.kill();
         node.beforeStart(disk -> disk.fileSystemFlush(directory).flush() && flip.run(disk));
@@ -145,26 +158,14 @@ final class MetadataLosses {
     }
 
     /// @param restore restores the file, which is the remedy without a majority
-    private void expectRefusal(ClusterNode voter, Path directory, ClusterNode.Maintenance restore) {
-        boolean hasMajority = hasMajorityWithout(voter);
-        long offset = offsetOf(voter);
+    private void expectRefusal(ClusterNode voter, ClusterNode.Maintenance restore) {
         damaged = voter;
-        recovering = voter;
-        recoveredOffset = offset;
         voter.expectFailures(failure -> {
             if (!voter.equals(damaged) || !(failure instanceof MetadataFileException)) {
                 return false;
             }
             damaged = null;
-            voter.beforeStart(
-                    hasMajority
-                            ? onceMajorityRuns(
-                                    voter,
-                                    disk -> {
-                                        disk.deleteTree(directory);
-                                        return disk.fileSystemFlush(voter.metadataLogDir()).flush();
-                                    })
-                            : restore);
+            voter.beforeStart(restore);
             return true;
         });
     }

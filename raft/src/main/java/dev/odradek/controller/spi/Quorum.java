@@ -31,6 +31,11 @@ public interface Quorum extends MetadataAppender {
     /// The times of this node's contacts with other nodes.
     NodeContacts contacts();
 
+    /// See [MetadataQuorum#takeSnapshotRequest].
+    default boolean takeSnapshotRequest() {
+        return false;
+    }
+
     /// Writes a snapshot, as [MetadataQuorum#writeSnapshot] does.
     void writeSnapshot(
             OffsetAndEpoch id,
@@ -81,6 +86,11 @@ public interface Quorum extends MetadataAppender {
             @Override
             public Set<Integer> voterIds() {
                 return Set.copyOf(quorum.voters().ids());
+            }
+
+            @Override
+            public boolean takeSnapshotRequest() {
+                return quorum.takeSnapshotRequest();
             }
 
             @Override

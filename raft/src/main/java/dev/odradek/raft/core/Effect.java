@@ -42,6 +42,9 @@ public sealed interface Effect {
     /// Flushes the log. The driver confirms with [RaftEvent.Flushed].
     record Flush() implements Effect {}
 
+    /// Ends [LogView#isIncomplete], durably.
+    record MarkComplete() implements Effect {}
+
     /// Truncates the log to `endOffset`.
     record Truncate(long endOffset) implements Effect {}
 

@@ -176,6 +176,10 @@ final class FollowerFetcher {
                 if (config.mayBecomeVoter()) {
                     effects.add(new Effect.Flush());
                 }
+            } else if (log.isIncomplete()) {
+                // Reaching the high watermark would not do: the leader may yet advance it with an
+                // acknowledgment from before the loss.
+                effects.add(new Effect.MarkComplete());
             }
             leaderHighWatermark = e.highWatermark();
         }
@@ -248,7 +252,6 @@ final class FollowerFetcher {
         if (position >= e.sizeBytes()) {
             effects.changeLog(new Effect.FinishDownload(e.id()));
             state.update(next.downloading(null));
-            state.moveHighWatermark(e.id().offset());
         } else {
             state.update(next.downloading(new Role.Download(e.id(), position)));
         }

@@ -20,4 +20,8 @@ public interface LogView {
     @Nullable OffsetAndEpoch earliestSnapshot();
 
     @Nullable OffsetAndEpoch latestSnapshot();
+
+    /// Whether the log has lost records that this replica may have acknowledged, and has not caught
+    /// up with a leader's log since. See [Effect.MarkComplete].
+    boolean isIncomplete();
 }

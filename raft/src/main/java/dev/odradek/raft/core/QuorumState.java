@@ -54,6 +54,11 @@ final class QuorumState {
                         logEpoch,
                         nowMs + randomElectionTimeoutMs(),
                         nowMs + config.fetchTimeoutMs());
+        if (log.isIncomplete() && role instanceof Role.Candidate r) {
+            role =
+                    new Role.Unattached(
+                            r.epoch(), ElectionState.NO_LEADER, r.voted(), r.electionDeadlineMs());
+        }
     }
 
     // --- Current state ---------------------------------------------------------------------------
@@ -113,9 +118,10 @@ final class QuorumState {
     }
 
     /// Whether this replica neither votes nor runs for election. A voter that has lost its voting
-    /// history abstains until it has followed an elected leader, unless it is the only voter.
+    /// history abstains until it has followed an elected leader, unless it is the only voter. One
+    /// that has lost records abstains until it has the whole log of a leader.
     boolean isAbstaining() {
-        return abstaining;
+        return abstaining || log.isIncomplete();
     }
 
     boolean isShuttingDown() {
@@ -123,7 +129,7 @@ final class QuorumState {
     }
 
     boolean mayRunForElection() {
-        return isVoter() && !abstaining && !shuttingDown;
+        return isVoter() && !isAbstaining() && !shuttingDown;
     }
 
     long highWatermark() {

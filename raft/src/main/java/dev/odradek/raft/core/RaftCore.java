@@ -64,7 +64,7 @@ public final class RaftCore {
         switch (state.role()) {
             case Role.Candidate r -> state.maybeWin(r, nowMs);
             case Role.Unattached _, Role.Follower _, Role.Resigned _
-                    when state.voters().isOnly(local) ->
+                    when state.voters().isOnly(local) && !state.isAbstaining() ->
                     state.becomeProspective(nowMs);
             // Announce the leader from the stored election state now, because no later transition
             // would.
@@ -116,6 +116,7 @@ public final class RaftCore {
                     leading.onFlushed(leader, e.endOffset(), nowMs);
                 }
             }
+            case RaftEvent.SnapshotInstalled e -> state.moveHighWatermark(e.id().offset());
             case RaftEvent.VotersRead e -> {
                 voters.votersAt(e.offset(), e.voters());
                 if (state.role() instanceof Role.Leader leader) {
@@ -249,8 +250,7 @@ public final class RaftCore {
         return state.isLeader();
     }
 
-    /// Whether this replica neither votes nor runs for election. A voter that has lost its voting
-    /// history abstains until it has followed an elected leader, unless it is the only voter.
+    /// See [QuorumState#isAbstaining].
     public boolean isAbstaining() {
         return state.isAbstaining();
     }

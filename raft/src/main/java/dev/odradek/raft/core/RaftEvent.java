@@ -140,6 +140,9 @@ public sealed interface RaftEvent {
     /// The log is durable up to `endOffset`.
     record Flushed(long endOffset) implements RaftEvent {}
 
+    /// A downloaded snapshot was intact, and has replaced the log.
+    record SnapshotInstalled(OffsetAndEpoch id) implements RaftEvent {}
+
     /// The log contains a voter set at `offset`. [KraftVersionRead] reports a `kraft.version`
     /// record in the same way.
     record VotersRead(long offset, VoterSet voters) implements RaftEvent {}

@@ -2,6 +2,7 @@ package dev.odradek.raft.driver;
 
 import dev.odradek.base.check.Invariant;
 import dev.odradek.base.check.OwnedBy;
+import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.time.Clock;
 import dev.odradek.raft.core.Effect;
 import dev.odradek.raft.core.RaftEvent;
@@ -9,7 +10,9 @@ import dev.odradek.raft.core.VoterHistory;
 import dev.odradek.raft.core.VoterSet;
 import dev.odradek.raft.record.MalformedRecordException;
 import dev.odradek.raft.record.OffsetAndEpoch;
+import dev.odradek.raft.record.UnsupportedRecordException;
 import dev.odradek.raft.store.BatchCodec;
+import dev.odradek.raft.store.MetadataFileException;
 import dev.odradek.raft.store.MetadataStore;
 import dev.odradek.raft.store.QuorumRecord;
 import dev.odradek.raft.store.SnapshotDownload;
@@ -35,6 +38,7 @@ import org.slf4j.LoggerFactory;
 @OwnedBy("the quorum's queue")
 final class LogEffects implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LogEffects.class);
+    private static final RateLimitedLog corruptDownloads = RateLimitedLog.forFailures(log);
 
     private final MetadataStore store;
     private final Clock clock;
@@ -205,11 +209,24 @@ final class LogEffects implements AutoCloseable {
     void finishDownload(OffsetAndEpoch id, VoterHistory history) throws IOException {
         SnapshotDownload current = download;
         if (current != null && current.id().equals(id)) {
-            current.finish();
             download = null;
+            try {
+                current.finish();
+            } catch (MetadataFileException e) {
+                if (e.getCause() instanceof UnsupportedRecordException) {
+                    throw e;
+                }
+                corruptDownloads.warn(
+                        id,
+                        () ->
+                                "Snapshot %s of the quorum leader is corrupt, fetching it again. If this recurs, restart the leader"
+                                        .formatted(id));
+                return;
+            }
             store.replaceLogWith(id);
             history.clear();
             new VoterHistoryReader(store, history).readSnapshot();
+            events.accept(new RaftEvent.SnapshotInstalled(id));
         }
     }
 

@@ -5,6 +5,7 @@ import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.QueueLoad;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.Tasks;
+import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
 import dev.odradek.raft.core.QuorumEndpoint;
 import dev.odradek.raft.core.RaftCore;
@@ -48,6 +49,7 @@ public final class MetadataQuorum implements MetadataAppender, AutoCloseable {
     private final BatchAccumulator accumulator = new BatchAccumulator();
     private final QuorumLoop loop;
     private final SnapshotWrites snapshots;
+    private final MetadataScrub scrub;
     private final QuorumRequests requests;
 
     /// Reads the snapshot, the log and the election state. The replica is inactive until [#start].
@@ -84,13 +86,9 @@ public final class MetadataQuorum implements MetadataAppender, AutoCloseable {
         this.queue = tasks.queue("raft-" + config.nodeId(), QUEUE_CAPACITY, load);
         this.loop =
                 new QuorumLoop(config, clock, queue, store, core, accumulator, peers, onFailure);
-        this.snapshots =
-                new SnapshotWrites(
-                        loop,
-                        core,
-                        store,
-                        clock,
-                        tasks.pool("metadata-snapshot-" + config.nodeId(), 1));
+        WorkerPool worker = tasks.pool("metadata-snapshot-" + config.nodeId(), 1);
+        this.snapshots = new SnapshotWrites(loop, core, store, clock, worker);
+        this.scrub = new MetadataScrub(loop, queue, store, worker);
         this.requests = new QuorumRequests(config.clusterId(), clock, loop, core, store);
     }
 
@@ -98,7 +96,11 @@ public final class MetadataQuorum implements MetadataAppender, AutoCloseable {
     /// thread.
     public void start() {
         loop.execute(() -> {
-            if (core.isAbstaining()) {
+            if (store.isIncomplete()) {
+                log.warn(
+                        "The metadata log in {} has lost records, so this controller will not vote or run for election until it has caught up with a leader. If no leader can be elected without it, see \"Recover a damaged metadata log\" in the recovery runbook",
+                        store.directory());
+            } else if (core.isAbstaining()) {
                 log.warn(
                         "The {} file is missing from {}, so this voter will not vote or run for"
                                 + " election until it has followed a leader. If a majority of"
@@ -114,6 +116,19 @@ public final class MetadataQuorum implements MetadataAppender, AutoCloseable {
             loop.start();
             queue.schedule(config.cleanIntervalMs(), this::clean);
         });
+    }
+
+    /// Starts the [MetadataScrub]. Called at most once, from any thread.
+    ///
+    /// @param bytesPerSecond positive
+    public void scrub(long intervalMs, long bytesPerSecond) {
+        loop.execute(() -> scrub.start(intervalMs, bytesPerSecond));
+    }
+
+    /// Whether the scrub needs a snapshot, which the caller must then write. May be called from any
+    /// thread.
+    public boolean takeSnapshotRequest() {
+        return scrub.takeSnapshotRequest();
     }
 
     private void clean() {

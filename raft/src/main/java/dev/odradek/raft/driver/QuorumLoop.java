@@ -306,6 +306,7 @@ final class QuorumLoop {
                     meters.fetched().mark(store.end().offset() - before);
                 }
                 case Effect.Flush _ -> logEffects.flush();
+                case Effect.MarkComplete _ -> store.markComplete();
                 case Effect.Truncate e -> store.log().truncateTo(e.endOffset());
                 case Effect.MoveHighWatermark e -> {
                     store.log().highWatermark(e.offset());

@@ -49,6 +49,13 @@ public interface MetadataLog extends AutoCloseable {
     /// it.
     void advanceStartOffset(long offset) throws IOException;
 
+    /// Starts a new segment, unless the last one is empty.
+    void roll() throws IOException;
+
+    /// Starts to verify the first segment whose base offset is at least `fromOffset`, or returns
+    /// null if there is none. May be called from any thread.
+    @Nullable SegmentScrub scrub(long fromOffset) throws IOException;
+
     long sizeBytes();
 
     @Override

@@ -11,20 +11,23 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// Keeps the recovery of the metadata log from taking damage for a torn write.
-///
-/// A controller that has lost flushed records refuses to start: it may have the only copy, and its
-/// vote could elect a leader without them. A broker fetches them again.
+/// Keeps the recovery of the metadata log from taking damage for a torn write, and applies the
+/// [DamagePolicy] before any flushed record is removed.
 final class MetadataLogCheck implements RecoveryCheck {
+    private static final Logger log = LoggerFactory.getLogger(MetadataLogCheck.class);
     private static final String REMEDY =
             "no record was removed. Restore the file, or, if a majority of the controllers runs, replace this metadata directory; see \"Recover a damaged metadata log\" in the recovery runbook";
 
+    private final Disk disk;
     private final Path directory;
-    private final boolean isController;
+    private final DamagePolicy policy;
     private final LeaderEpochs epochs;
     private final FlushMark flushed;
-    private long snapshotOffset;
+    private final long snapshotOffset;
+    private boolean hasLoss;
 
     /// Thrown if a snapshot covers a damaged segment, so that the log can do without it.
     static final class ObsoleteDamageException extends IOException {
@@ -37,17 +40,15 @@ final class MetadataLogCheck implements RecoveryCheck {
         }
     }
 
-    MetadataLogCheck(Disk disk, Path directory, boolean isController) throws IOException {
+    /// @param snapshotOffset the end offset of the latest intact snapshot, or 0
+    MetadataLogCheck(Disk disk, Path directory, DamagePolicy policy, long snapshotOffset)
+            throws IOException {
+        this.disk = disk;
         this.directory = directory;
-        this.isController = isController;
+        this.policy = policy;
+        this.snapshotOffset = snapshotOffset;
         this.epochs = readEpochs(disk, directory);
         List<String> names = disk.exists(directory) ? disk.list(directory) : List.of();
-        for (String name : names) {
-            SnapshotName snapshot = SnapshotName.parse(name);
-            if (snapshot != null && snapshot.kind() == SnapshotName.Kind.COMPLETE) {
-                snapshotOffset = Math.max(snapshotOffset, snapshot.id().offset());
-            }
-        }
         FlushMark mark = FlushMark.read(disk, directory);
         // Emptying the directory with `rm *` leaves the mark behind.
         boolean isEmptied =
@@ -96,8 +97,23 @@ final class MetadataLogCheck implements RecoveryCheck {
         // only if the mark shows that they were unflushed.
         boolean isDamage =
                 cut.offset() < flushed.offset() || (cut.hasLaterRecords() && !flushed.isOpen());
-        if (isController && isDamage) {
-            throw new MetadataFileException(cut.file(), describe(cut), REMEDY);
+        if (isDamage) {
+            onLoss(cut.file(), describe(cut));
+        }
+    }
+
+    private void onLoss(Path file, String problem) throws IOException {
+        hasLoss = true;
+        switch (policy) {
+            case REFUSE -> throw new MetadataFileException(file, problem, REMEDY);
+            case ABSTAIN_AND_FETCH -> {
+                log.error(
+                        "{}: {}. Fetching the records again from the quorum. Check the disk, which may be failing",
+                        file,
+                        problem);
+                IncompleteMark.create(disk, directory);
+            }
+            case FETCH -> {}
         }
     }
 
@@ -107,14 +123,13 @@ final class MetadataLogCheck implements RecoveryCheck {
     }
 
     @Override
-    public void atEnd(long endOffset) {
+    public void atEnd(long endOffset) throws IOException {
         long end = Math.max(endOffset, snapshotOffset);
-        if (isController && end < flushed.offset()) {
-            throw new MetadataFileException(
+        if (!hasLoss && end < flushed.offset()) {
+            onLoss(
                     directory,
                     "the log ends at offset %d, but was flushed up to offset %d, so a segment is missing or was shortened"
-                            .formatted(end, flushed.offset()),
-                    REMEDY);
+                            .formatted(end, flushed.offset()));
         }
     }
 }

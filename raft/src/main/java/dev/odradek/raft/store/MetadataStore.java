@@ -9,6 +9,7 @@ import dev.odradek.raft.record.UnsupportedRecordException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,6 +27,7 @@ public final class MetadataStore implements LogView, AutoCloseable {
     private final SnapshotFiles files;
     private final QuorumStateFile quorumState;
     private final TreeSet<OffsetAndEpoch> snapshots = new TreeSet<>();
+    private boolean isIncomplete;
 
     private MetadataStore(Disk disk, Path directory, MetadataLog records) {
         this.disk = disk;
@@ -33,6 +35,7 @@ public final class MetadataStore implements LogView, AutoCloseable {
         this.records = records;
         this.files = new SnapshotFiles(disk, directory);
         this.quorumState = new QuorumStateFile(disk, directory);
+        this.isIncomplete = IncompleteMark.exists(disk, directory);
     }
 
     /// Recovers the directory. Partial and obsolete snapshots are deleted, and a log that ends
@@ -129,6 +132,21 @@ public final class MetadataStore implements LogView, AutoCloseable {
         return quorumState;
     }
 
+    @Override
+    public boolean isIncomplete() {
+        return isIncomplete;
+    }
+
+    /// Records that the log has caught up with a leader's.
+    public void markComplete() throws IOException {
+        IncompleteMark.delete(disk, directory);
+        isIncomplete = false;
+        log.info(
+                "The metadata log in {} is complete again, up to offset {}",
+                directory,
+                records.endOffset());
+    }
+
     // --- Offsets and epochs ----------------------------------------------------------------------
 
     @Override
@@ -170,6 +188,11 @@ public final class MetadataStore implements LogView, AutoCloseable {
     @Override
     public @Nullable OffsetAndEpoch latestSnapshot() {
         return snapshots.isEmpty() ? null : snapshots.last();
+    }
+
+    /// Returns the IDs of all snapshots, oldest first.
+    public List<OffsetAndEpoch> snapshots() {
+        return List.copyOf(snapshots);
     }
 
     public boolean hasSnapshot(OffsetAndEpoch id) {
@@ -239,11 +262,16 @@ public final class MetadataStore implements LogView, AutoCloseable {
             if (next == null || next.offset() <= startOffset()) {
                 break;
             }
-            records.advanceStartOffset(next.offset());
-            deleteSnapshotsBefore(next);
+            deleteAllBefore(next);
             cleaned = true;
         }
         return cleaned;
+    }
+
+    /// Deletes the segments and the snapshots that a committed snapshot makes unnecessary.
+    public void deleteAllBefore(OffsetAndEpoch id) throws IOException {
+        records.advanceStartOffset(id.offset());
+        deleteSnapshotsBefore(id);
     }
 
     private boolean isTooLarge(long retentionBytes) throws IOException {

@@ -11,6 +11,7 @@ import dev.odradek.log.LogRead;
 import dev.odradek.log.LogSlice;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.ReadBound;
+import dev.odradek.log.SegmentCheck;
 import dev.odradek.log.StandaloneLog;
 import dev.odradek.log.epoch.EpochEndOffset;
 import dev.odradek.log.producer.AppendOrigin;
@@ -52,14 +53,13 @@ public final class PartitionMetadataLog implements MetadataLog {
     ///
     /// @param segmentBytes `metadata.log.segment.bytes`
     /// @param segmentMs `metadata.log.segment.ms`
-    /// @param isController whether the node may vote
-    /// @throws MetadataFileException if the log of a controller is damaged
+    /// @throws MetadataFileException if the log is damaged, and the policy is to refuse
     public static PartitionMetadataLog open(
             LogEnvironment environment,
             Path metadataLogDir,
             int segmentBytes,
             long segmentMs,
-            boolean isController)
+            DamagePolicy policy)
             throws IOException {
         LogConfig config =
                 LogConfig.defaults()
@@ -69,10 +69,14 @@ public final class PartitionMetadataLog implements MetadataLog {
                                         .withSegmentMs(segmentMs))
                         .with(RetentionConfig.FOREVER);
         Path directory = metadataLogDir.resolve(DIRECTORY_NAME);
+        var snapshots =
+                new SnapshotRecovery(
+                        environment.disk(), directory, policy, environment.clock().wallMs());
+        var check = new MetadataLogCheck(environment.disk(), directory, policy, snapshots.begin());
         var opened =
                 new PartitionMetadataLog(
-                        recover(environment, directory, config, isController),
-                        environment.handles());
+                        recover(environment, directory, config, check), environment.handles());
+        snapshots.finish(new OffsetAndEpoch(opened.endOffset(), opened.log.latestEpoch()));
         boolean hadMark = environment.disk().exists(directory.resolve(FlushMark.FILE_NAME));
         opened.markFlushed(opened.endOffset(), true);
         if (!hadMark) {
@@ -82,9 +86,8 @@ public final class PartitionMetadataLog implements MetadataLog {
     }
 
     private static PartitionLog recover(
-            LogEnvironment environment, Path directory, LogConfig config, boolean isController)
+            LogEnvironment environment, Path directory, LogConfig config, MetadataLogCheck check)
             throws IOException {
-        var check = new MetadataLogCheck(environment.disk(), directory, isController);
         while (true) {
             try {
                 return StandaloneLog.open(
@@ -252,6 +255,18 @@ public final class PartitionMetadataLog implements MetadataLog {
                     log.highWatermark());
             log.maintenance().applyRetention();
         });
+    }
+
+    @Override
+    public void roll() throws IOException {
+        run(log::roll);
+    }
+
+    @Override
+    public @Nullable SegmentScrub scrub(long fromOffset) throws IOException {
+        return log.repair().scrub(fromOffset) instanceof SegmentCheck check
+                ? new SegmentScrub(check)
+                : null;
     }
 
     @Override

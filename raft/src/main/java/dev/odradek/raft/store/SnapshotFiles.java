@@ -2,6 +2,7 @@ package dev.odradek.raft.store;
 
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskFile;
+import dev.odradek.log.segment.BatchFileScan;
 import dev.odradek.raft.core.VoterSet;
 import dev.odradek.raft.record.OffsetAndEpoch;
 import dev.odradek.raft.record.VersionedRecord;
@@ -84,6 +85,26 @@ public final class SnapshotFiles {
 
     public SnapshotReader open(OffsetAndEpoch id) throws IOException {
         return SnapshotReader.open(disk, path(id));
+    }
+
+    /// Whether all batches of a snapshot have their checksums, up to its footer. Decodes no
+    /// records.
+    public boolean isIntact(OffsetAndEpoch id, Disk.Access access) throws IOException {
+        try (DiskFile file = disk.open(path(id), access)) {
+            if (file.sizeBytes() > Integer.MAX_VALUE) {
+                // Too large for a scan; SnapshotReader finds any damage.
+                return true;
+            }
+            try (var scan =
+                    new BatchFileScan(
+                            file, 0, (int) file.sizeBytes(), BatchFileScan.SCAN_CHUNK_BYTES)) {
+                boolean endsWithFooter = false;
+                while (scan.nextVerified()) {
+                    endsWithFooter = scan.position() > 0 && scan.batch().isControl();
+                }
+                return endsWithFooter && !scan.hasEndedEarly();
+            }
+        }
     }
 
     /// @return null if the snapshot does not exist

@@ -192,7 +192,8 @@ final class CoreCluster {
                     case Effect.Send e -> send(e);
                     case Effect.AppendVoters _, Effect.AppendKraftVersion _ ->
                             throw new AssertionError("Unexpected voter change: " + effect);
-                    case Effect.BeginDownload _,
+                    case Effect.MarkComplete _,
+                            Effect.BeginDownload _,
                             Effect.StoreDownload _,
                             Effect.FinishDownload _ -> {}
                 }

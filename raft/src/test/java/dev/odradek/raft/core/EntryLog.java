@@ -69,4 +69,9 @@ final class EntryLog implements LogView {
     public @Nullable OffsetAndEpoch latestSnapshot() {
         return snapshot;
     }
+
+    @Override
+    public boolean isIncomplete() {
+        return false;
+    }
 }

@@ -319,6 +319,10 @@ class Kip595Test {
 
         assertThat(script.all(Effect.FinishDownload.class))
                 .containsExactly(new Effect.FinishDownload(at(8, 3)));
+        assertThat(script.core.highWatermark()).isEqualTo(-1);
+
+        script.step(new RaftEvent.SnapshotInstalled(at(8, 3)));
+
         assertThat(script.core.highWatermark()).isEqualTo(8);
         assertThat(script.core.catchUpOffset()).isEqualTo(9);
     }

@@ -1,5 +1,8 @@
 package dev.odradek.raft.driver;
 
+import static dev.odradek.raft.store.DamagePolicy.ABSTAIN_AND_FETCH;
+import static dev.odradek.raft.store.DamagePolicy.FETCH;
+import static dev.odradek.raft.store.DamagePolicy.REFUSE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +13,7 @@ import dev.odradek.log.epoch.EpochEntry;
 import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.raft.record.OffsetAndEpoch;
 import dev.odradek.raft.store.BatchCodec;
+import dev.odradek.raft.store.DamagePolicy;
 import dev.odradek.raft.store.MetadataFileException;
 import dev.odradek.raft.store.MetadataStore;
 import dev.odradek.raft.store.PartitionMetadataLog;
@@ -53,9 +57,9 @@ final class DamagedMetadataLogTest {
     }
 
     /// @return the log end offset
-    private long open(boolean isController) throws IOException {
+    private long open(DamagePolicy policy) throws IOException {
         disk.kill();
-        store = TestQuorum.openStore(disk.mount(), clock, LOG_DIR, 4 * BATCH_BYTES, isController);
+        store = TestQuorum.openStore(disk.mount(), clock, LOG_DIR, 4 * BATCH_BYTES, policy);
         return store.log().endOffset();
     }
 
@@ -71,13 +75,22 @@ final class DamagedMetadataLogTest {
         }
     }
 
+    private Path writeSnapshot(long offset) throws IOException {
+        var id = new OffsetAndEpoch(offset, 3);
+        try (var snapshot = store.snapshotFiles().create(id, 0, 0, "test", (short) 0, null)) {
+            snapshot.finish();
+        }
+        store.onSnapshotWritten(id);
+        return store.snapshotFiles().path(id);
+    }
+
     private void assertControllerRefusesToStart() {
-        assertThatThrownBy(() -> open(true)).isInstanceOf(MetadataFileException.class);
+        assertThatThrownBy(() -> open(REFUSE)).isInstanceOf(MetadataFileException.class);
     }
 
     @BeforeEach
     void fill() throws IOException {
-        open(true);
+        open(REFUSE);
         append(12);
         store.log().flush();
     }
@@ -95,7 +108,7 @@ final class DamagedMetadataLogTest {
                 disk.flipBit(file, 8 * at + at % 8);
             }
         }
-        assertThat(open(true)).isEqualTo(12);
+        assertThat(open(REFUSE)).isEqualTo(12);
     }
 
     @ParameterizedTest
@@ -117,7 +130,7 @@ final class DamagedMetadataLogTest {
     @Test
     void brokerTruncatesAndKeepsTheBytes() throws IOException {
         disk.flipBit(segment(4), 8 * 30);
-        assertThat(open(false)).isEqualTo(4);
+        assertThat(open(FETCH)).isEqualTo(4);
         assertThat(disk.peekNames(DIRECTORY))
                 .filteredOn(name -> name.endsWith(".damaged"))
                 .hasSize(2);
@@ -128,7 +141,7 @@ final class DamagedMetadataLogTest {
         store.log().truncateTo(9);
         append(3);
         disk.flipBit(segment(8), 8L * (BATCH_BYTES + 30));
-        assertThat(open(true)).isEqualTo(9);
+        assertThat(open(REFUSE)).isEqualTo(9);
     }
 
     @Test
@@ -140,18 +153,55 @@ final class DamagedMetadataLogTest {
         }
         EpochCheckpoint.write(
                 disk.mount(), DIRECTORY, List.of(new EpochEntry(3, 0), new EpochEntry(4, 9)));
-        assertThat(open(true)).isEqualTo(10);
+        assertThat(open(REFUSE)).isEqualTo(10);
     }
 
     @Test
     void startsWithoutDamagedSegmentThatSnapshotCovers() throws IOException {
-        try (var snapshot =
-                store.snapshotFiles()
-                        .create(new OffsetAndEpoch(9, 3), 0, 0, "test", (short) 0, null)) {
-            snapshot.finish();
-        }
+        writeSnapshot(9);
         disk.flipBit(segment(4), 8 * 30);
-        assertThat(open(true)).isEqualTo(12);
+        assertThat(open(REFUSE)).isEqualTo(12);
         assertThat(store.startOffset()).isEqualTo(8);
+    }
+
+    @Test
+    void voterStaysIncompleteAcrossPowerFailureUntilItHasCaughtUp() throws IOException {
+        disk.flipBit(segment(4), 8 * 30);
+        assertThat(open(ABSTAIN_AND_FETCH)).isEqualTo(4);
+        disk.cutPower();
+
+        open(ABSTAIN_AND_FETCH);
+        assertThat(store.isIncomplete()).isTrue();
+
+        store.markComplete();
+        open(ABSTAIN_AND_FETCH);
+        assertThat(store.isIncomplete()).isFalse();
+    }
+
+    @Test
+    void soleVoterReplaysLogInsteadOfDamagedSnapshot() throws IOException {
+        disk.flipBit(writeSnapshot(9), 8 * 30);
+
+        assertThat(open(REFUSE)).isEqualTo(12);
+        assertThat(store.latestSnapshot()).isNull();
+        assertThat(store.isIncomplete()).isFalse();
+    }
+
+    @Test
+    void voterStartsOverIfOnlyDamagedSnapshotPrecedesLog() throws IOException {
+        Path snapshot = writeSnapshot(9);
+        for (SegmentFiles.Kind kind : SegmentFiles.Kind.values()) {
+            disk.mount().delete(SegmentFiles.path(DIRECTORY, 0, kind));
+        }
+        disk.flipBit(snapshot, 8 * 30);
+        assertThat(open(REFUSE)).isEqualTo(12);
+        assertThatThrownBy(() -> store.snapshotFiles().open(new OffsetAndEpoch(9, 3)))
+                .isInstanceOf(MetadataFileException.class);
+
+        assertThat(open(ABSTAIN_AND_FETCH)).isZero();
+        assertThat(store.isIncomplete()).isTrue();
+        assertThat(disk.peekNames(DIRECTORY))
+                .filteredOn(name -> name.endsWith(".damaged"))
+                .hasSize(3);
     }
 }

@@ -13,6 +13,7 @@ import dev.odradek.raft.core.ReplicaKey;
 import dev.odradek.raft.core.VoterNode;
 import dev.odradek.raft.core.VoterSet;
 import dev.odradek.raft.record.VersionedRecord;
+import dev.odradek.raft.store.DamagePolicy;
 import dev.odradek.raft.store.MetadataStore;
 import dev.odradek.raft.store.PartitionMetadataLog;
 import dev.odradek.sim.SimClock;
@@ -79,11 +80,11 @@ final class TestQuorum {
     /// thread, and delayed tasks are dropped.
     static MetadataStore openStore(Disk disk, Clock clock, Path logDir, int segmentBytes)
             throws IOException {
-        return openStore(disk, clock, logDir, segmentBytes, true);
+        return openStore(disk, clock, logDir, segmentBytes, DamagePolicy.REFUSE);
     }
 
     static MetadataStore openStore(
-            Disk disk, Clock clock, Path logDir, int segmentBytes, boolean isController)
+            Disk disk, Clock clock, Path logDir, int segmentBytes, DamagePolicy policy)
             throws IOException {
         var scheduler =
                 new LogScheduler() {
@@ -106,7 +107,7 @@ final class TestQuorum {
                 disk,
                 logDir.resolve(PartitionMetadataLog.DIRECTORY_NAME),
                 PartitionMetadataLog.open(
-                        environment, logDir, segmentBytes, Long.MAX_VALUE / 2, isController));
+                        environment, logDir, segmentBytes, Long.MAX_VALUE / 2, policy));
     }
 
     /// Opens the files, registers the cleared listener and starts the quorum.

@@ -79,7 +79,7 @@ final class PlantedQuorumBugs {
                             .plantedBy(
                                     dropCall("raft.store.SnapshotWriter", "finish", "force"),
                                     dropCall("raft.store.SnapshotDownload", "finish", "force"))
-                            .foundBy(QuorumWorld.FILES_INTACT, 6, LONG)
+                            .foundBy(QuorumWorld.FILES_INTACT, 10, LONG)
                             .missedByUnitTests(),
                     bug(17, "METADATA_SEGMENT_NAME_NOT_SYNCED")
                             .describedAs("KAFKA-3968: the name of a new segment is not synced")
@@ -213,7 +213,7 @@ final class PlantedQuorumBugs {
                                             "raft.store.MetadataStore",
                                             "open",
                                             "maybeTruncateToLatestSnapshot"))
-                            .foundBy(QuorumChecks.NO_TRUNCATION_BELOW_HIGH_WATERMARK, 59, LONG)
+                            .foundBy(CatchUpCheck.CAUGHT_UP_IS_CURRENT, 113, LONG)
                             .missedByUnitTests(),
                     bug(11, "DOWNLOADED_SNAPSHOT_TAKEN_FOR_CURRENT")
                             .describedAs(
@@ -236,6 +236,31 @@ final class PlantedQuorumBugs {
                             .plantedBy(dropCall("log.LogTrimmer", "truncateTo", "truncateTo"))
                             .foundBy(QuorumChecks.LEADER_COMPLETENESS, 132, SEARCH)
                             .missedByUnitTests());
+
+    /// For the seeds with [FileDamage].
+    static final List<PlantedBug> AFTER_DAMAGE =
+            List.of(
+                    bug(26, "DAMAGED_VOTER_VOTES")
+                            .describedAs(
+                                    "a voter truncates its damaged log, and votes as if it had never had more")
+                            .plantedBy(
+                                    dropCall(
+                                            "raft.core.QuorumState",
+                                            "isAbstaining",
+                                            "isIncomplete"))
+                            .foundBy(FileDamage.DAMAGED_VOTERS_ABSTAIN, 62, LONG),
+                    bug(26, "DAMAGED_METADATA_KEPT")
+                            .describedAs("the scrub writes a snapshot, but keeps the damaged files")
+                            .plantedBy(
+                                    dropCall(
+                                            "raft.driver.MetadataScrub",
+                                            "onReplaced",
+                                            "deleteAllBefore"))
+                            .foundBy(FileDamage.DAMAGE_IS_REPAIRED, 14, LONG),
+                    bug(26, "INTACT_SNAPSHOT_SET_ASIDE")
+                            .describedAs("startup takes every snapshot for damaged")
+                            .plantedBy(dropCall("raft.store.SnapshotRecovery", "begin", "isIntact"))
+                            .foundBy(FileDamage.NO_FALSE_DAMAGE, 14, LONG));
 
     /// For the seeds with [LateReads].
     static final List<PlantedBug> IN_LATE_READS =

@@ -17,6 +17,11 @@ class PlantedQuorumBugsTest extends PlantedBugSuite {
                         seed -> new QuorumWorld(seed).run(),
                         QuorumWorld::hasLateReads,
                         SEEDS_MAX,
-                        PlantedQuorumBugs.IN_LATE_READS));
+                        PlantedQuorumBugs.IN_LATE_READS),
+                new Simulation(
+                        seed -> new QuorumWorld(seed).run(),
+                        QuorumWorld::mayHaveDamage,
+                        SEEDS_MAX,
+                        PlantedQuorumBugs.AFTER_DAMAGE));
     }
 }

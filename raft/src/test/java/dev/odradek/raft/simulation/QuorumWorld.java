@@ -38,6 +38,7 @@ final class QuorumWorld {
     private static final long PROGRESS_MS_MAX = 30_000;
     private static final int SETTINGS = 60;
     private static final int RESIGNATIONS = 30;
+    private static final int DAMAGES = 30;
     // Pending records are written as one batch, which must fit in the smallest segment.
     private static final int MAX_UNWRITTEN_RECORDS = 20;
 
@@ -48,6 +49,8 @@ final class QuorumWorld {
     final QuorumChecks checks = new QuorumChecks(ledger);
     final CatchUpCheck catchUps = new CatchUpCheck();
     final LateReads lateReads;
+    final FileDamage damage;
+    final boolean hasDamage;
     final List<Replica> replicas = new ArrayList<>();
     final VoterSet voters;
     final int segmentBytes;
@@ -101,6 +104,13 @@ final class QuorumWorld {
                         root.split());
         this.lateReads = new LateReads(root.split());
         this.hasLateReads = hasLateReads(seed);
+        this.damage = new FileDamage(root.split());
+        this.hasDamage = mayHaveDamage(seed) && voterCount >= 3;
+    }
+
+    /// Whether this seed has [FileDamage], provided that it has enough voters.
+    static boolean mayHaveDamage(long seed) {
+        return seed % 8 == 6;
     }
 
     /// Whether the leaders of this seed have [LateReads], and resign at random times.
@@ -156,6 +166,9 @@ final class QuorumWorld {
             lateReads.begin();
             scheduleResignations();
         }
+        if (hasDamage) {
+            scheduleDamage();
+        }
         tasks.runUntil(this::checkInvariants, FAULTS_MS);
         faults.heal();
         lateReads.heal();
@@ -176,6 +189,8 @@ final class QuorumWorld {
                 PROGRESS,
                 "not all replicas received new records within %d ms after the last fault",
                 PROGRESS_MS_MAX);
+        tasks.runUntil(() -> checkInvariants() || damage.isRepaired(), PROGRESS_MS_MAX);
+        damage.checkRepaired();
     }
 
     /// Checks all invariants.
@@ -186,6 +201,7 @@ final class QuorumWorld {
             if (replica.isRunning()) {
                 checks.check(replica);
                 catchUps.check(replica);
+                damage.check(replica);
             }
         }
         return false;
@@ -226,6 +242,13 @@ final class QuorumWorld {
         for (int i = 0; i < RESIGNATIONS; i++) {
             clients.schedule(
                     workload.nextLong(FAULTS_MS), () -> replicas.forEach(Replica::resignIfLeader));
+        }
+    }
+
+    private void scheduleDamage() {
+        for (int i = 0; i < DAMAGES; i++) {
+            Replica replica = replicas.get(workload.nextInt(replicas.size()));
+            clients.schedule(workload.nextLong(FAULTS_MS), () -> damage.maybeDamage(replica));
         }
     }
 

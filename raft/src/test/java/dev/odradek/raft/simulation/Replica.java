@@ -15,6 +15,7 @@ import dev.odradek.raft.core.ReplicaKey;
 import dev.odradek.raft.core.VoterNode;
 import dev.odradek.raft.driver.MetadataQuorum;
 import dev.odradek.raft.driver.MetadataQuorumConfig;
+import dev.odradek.raft.store.DamagePolicy;
 import dev.odradek.raft.store.MetadataStore;
 import dev.odradek.raft.store.PartitionMetadataLog;
 import dev.odradek.raft.store.QuorumStateFile;
@@ -53,8 +54,9 @@ final class Replica {
 
     private static final int PORT = 9093;
     private static final Path LOG_DIR = Path.of("/data");
-    private static final Path ELECTION =
-            LOG_DIR.resolve(PartitionMetadataLog.DIRECTORY_NAME).resolve(QuorumStateFile.NAME);
+    static final Path DIRECTORY = LOG_DIR.resolve(PartitionMetadataLog.DIRECTORY_NAME);
+    private static final Path ELECTION = DIRECTORY.resolve(QuorumStateFile.NAME);
+    private static final long SCRUB_INTERVAL_MS = 3_000;
     private static final int HANDLES = 50;
 
     final int id;
@@ -127,6 +129,9 @@ final class Replica {
             started.register(state);
             machine.host().listen(process, PORT, new Server(loop, started));
             started.start();
+            if (world.hasDamage) {
+                started.scrub(SCRUB_INTERVAL_MS, 100_000_000);
+            }
             store = opened;
             quorum = started;
         } catch (IOException e) {
@@ -155,9 +160,15 @@ final class Replica {
                         ProducerSettings.defaults());
         return MetadataStore.open(
                 disk,
-                LOG_DIR.resolve(PartitionMetadataLog.DIRECTORY_NAME),
+                DIRECTORY,
                 PartitionMetadataLog.open(
-                        environment, LOG_DIR, world.segmentBytes, Long.MAX_VALUE / 2, true));
+                        environment,
+                        LOG_DIR,
+                        world.segmentBytes,
+                        Long.MAX_VALUE / 2,
+                        world.hasDamage
+                                ? DamagePolicy.of(votes, world.voters.size())
+                                : DamagePolicy.REFUSE));
     }
 
     private void failed(Throwable cause) {
@@ -251,8 +262,11 @@ final class Replica {
             return;
         }
         var candidate = voteRequest.topics().getFirst().partitions().getFirst();
-        if (candidate.preVote()
-                || !voteResponse.topics().getFirst().partitions().getFirst().voteGranted()) {
+        if (!voteResponse.topics().getFirst().partitions().getFirst().voteGranted()) {
+            return;
+        }
+        world.damage.checkVote(this);
+        if (candidate.preVote()) {
             return;
         }
         byte[] content = machine.disk().durable(ELECTION);

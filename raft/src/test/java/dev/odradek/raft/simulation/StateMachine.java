@@ -46,6 +46,9 @@ final class StateMachine implements QuorumListener {
         apply(batch);
         end = new OffsetAndEpoch(batch.lastOffset() + 1, batch.epoch());
         lastTimestampMs = batch.appendTimestampMs();
+        if (quorum != null && quorum.takeSnapshotRequest()) {
+            writeSnapshot();
+        }
     }
 
     @Override

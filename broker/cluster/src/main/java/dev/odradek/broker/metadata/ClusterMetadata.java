@@ -6,6 +6,7 @@ import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.NodeEnvironment;
+import dev.odradek.broker.config.table.OwnSettings;
 import dev.odradek.broker.config.table.QuorumSettings;
 import dev.odradek.controller.Controller;
 import dev.odradek.controller.spi.Quorum;
@@ -99,7 +100,9 @@ public final class ClusterMetadata implements AutoCloseable {
                             peers,
                             environment.random(),
                             onFailure);
-            boolean soleVoter = quorum.voters().isOnly(settings.core().local().key());
+            // The lost records may have added other voters.
+            boolean soleVoter =
+                    quorum.voters().isOnly(settings.core().local().key()) && !store.isIncomplete();
             check.run(config, store, soleVoter);
             var load = new QueueLoad(environment.clock());
             var metadata =
@@ -113,6 +116,10 @@ public final class ClusterMetadata implements AutoCloseable {
                             environment.clock());
             if (!config.isController()) {
                 metadata.publisher.snapshots(metadata.snapshots(config, environment));
+            }
+            long scrubBytesPerSecond = config.get(OwnSettings.SCRUB_BYTES_PER_SECOND);
+            if (scrubBytesPerSecond > 0) {
+                quorum.scrub(config.get(OwnSettings.SCRUB_INTERVAL_MS), scrubBytesPerSecond);
             }
             opened = true;
             return metadata;
@@ -132,7 +139,10 @@ public final class ClusterMetadata implements AutoCloseable {
                         config.get(QuorumSettings.METADATA_LOG_MAX_RECORD_BYTES_BETWEEN_SNAPSHOTS),
                         config.get(QuorumSettings.METADATA_LOG_MAX_SNAPSHOT_INTERVAL_MS));
         Quorum writer = Quorum.of(quorum);
-        return new ObserverSnapshots(trigger, image -> writer.writeSnapshot(image, _ -> {}));
+        return new ObserverSnapshots(
+                trigger,
+                quorum::takeSnapshotRequest,
+                image -> writer.writeSnapshot(image, _ -> {}));
     }
 
     /// Attaches this node's controller, which also follows the log. Must be called before

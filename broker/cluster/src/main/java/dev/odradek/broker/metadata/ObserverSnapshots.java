@@ -4,6 +4,7 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ImageLoader;
 import dev.odradek.metadata.SnapshotTrigger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,10 +17,14 @@ public final class ObserverSnapshots {
     private static final Logger log = LoggerFactory.getLogger(ObserverSnapshots.class);
 
     private final SnapshotTrigger trigger;
+    private final BooleanSupplier takeRequest;
     private final Consumer<ClusterImage> writer;
 
+    /// @param takeRequest whether a snapshot is needed before it is due
     /// @param writer writes a snapshot of a committed image asynchronously
-    public ObserverSnapshots(SnapshotTrigger trigger, Consumer<ClusterImage> writer) {
+    public ObserverSnapshots(
+            SnapshotTrigger trigger, BooleanSupplier takeRequest, Consumer<ClusterImage> writer) {
+        this.takeRequest = takeRequest;
         this.trigger = trigger;
         this.writer = writer;
     }
@@ -32,12 +37,13 @@ public final class ObserverSnapshots {
     /// Called when a batch has been replayed.
     void onBatch(ImageLoader loader, long sizeBytes) {
         ClusterImage image = loader.image();
+        boolean isDue = trigger.onRecords(sizeBytes);
         // Write no snapshot while the log is being replayed at startup, because it would already be
         // out of date.
-        if (trigger.onRecords(sizeBytes)
-                && !loader.isHeld()
+        if (!loader.isHeld()
                 && loader.transactionStartOffset() < 0
-                && image.features().metadataVersion().isPresent()) {
+                && image.features().metadataVersion().isPresent()
+                && (isDue || takeRequest.getAsBoolean())) {
             trigger.onSnapshot();
             log.debug("Starting a snapshot up to {}", image.provenance());
             writer.accept(image);

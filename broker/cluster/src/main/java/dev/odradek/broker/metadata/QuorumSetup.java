@@ -13,6 +13,7 @@ import dev.odradek.raft.core.ReplicaKey;
 import dev.odradek.raft.core.VoterNode;
 import dev.odradek.raft.core.VoterSet;
 import dev.odradek.raft.driver.MetadataQuorumConfig;
+import dev.odradek.raft.store.DamagePolicy;
 import dev.odradek.raft.store.MetadataStore;
 import dev.odradek.raft.store.PartitionMetadataLog;
 import dev.odradek.wire.codec.Uuid;
@@ -102,7 +103,9 @@ public final class QuorumSetup {
                 config.metadataLogDir(),
                 segmentBytes(config),
                 config.get(QuorumSettings.METADATA_LOG_SEGMENT_MS),
-                config.isController());
+                DamagePolicy.of(
+                        config.isController(),
+                        Math.max(config.voters().size(), config.bootstrapControllers().size())));
     }
 
     static MetadataStore openStore(

@@ -83,6 +83,7 @@ class MetadataPublisherTest {
         publisher.snapshots(
                 new ObserverSnapshots(
                         new SnapshotTrigger(new SimClock(), 250, 0),
+                        () -> false,
                         image -> written.add(image.provenance().offset())));
         var version = new FeatureLevelRecord().name("metadata.version").featureLevel((short) 25);
         publisher.onCommitted(
@@ -181,6 +182,7 @@ class MetadataPublisherTest {
         publisher.snapshots(
                 new ObserverSnapshots(
                         new SnapshotTrigger(new SimClock(), 1, 0),
+                        () -> false,
                         image -> written.add(image.provenance().offset())));
         var version = new FeatureLevelRecord().name("metadata.version").featureLevel((short) 25);
         var begin =
