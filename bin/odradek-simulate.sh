@@ -20,6 +20,7 @@
 #   bin/odradek-simulate.sh --pipeline FROM COUNT   small clusters with quotas, greedy clients and late responses
 #   bin/odradek-simulate.sh --compaction FROM COUNT small clusters with a compacted topic
 #   bin/odradek-simulate.sh --losses FROM COUNT     short runs with frequent faults, lost disks and damage
+#   bin/odradek-simulate.sh --damage FROM COUNT     damage to running brokers, which the scrub must find and repair
 #   bin/odradek-simulate.sh --tiering FROM COUNT    small clusters with tiered topics and a faulty object store
 #   bin/odradek-simulate.sh --impairments FROM COUNT
 #                                                   one lasting fault that the balancer must handle in time
@@ -63,7 +64,7 @@ case ${1:-} in
         bugs=PlantedQuorumBugsTest
         shift
         ;;
-    --all | --transactions | --groups | --shares | --coordinators | --upgrades | --slow | --pipeline | --compaction | --losses | --tiering | --balancer | --impairments)
+    --all | --transactions | --groups | --shares | --coordinators | --upgrades | --slow | --pipeline | --compaction | --losses | --damage | --tiering | --balancer | --impairments)
         SIMULATE_OPTS="-Dpreset=${1#--} ${SIMULATE_OPTS:-}"
         shift
         ;;

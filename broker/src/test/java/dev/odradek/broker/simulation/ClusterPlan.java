@@ -80,6 +80,8 @@ record ClusterPlan(
         values.put("log.dirs", "/data");
         // A full HandleCache evicts at random, so the seed would not replay.
         values.put("odradek.open.files.max", "100000");
+        // Trait.SCRUB enables it.
+        values.put("odradek.scrub.bytes.per.second", "0");
         values.put("default.replication.factor", Integer.toString(replicas));
         values.put("min.insync.replicas", Integer.toString(minIsr));
         values.put("offsets.topic.num.partitions", "1");

@@ -7,11 +7,12 @@ import dev.odradek.base.disk.DiskFile;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.record.BatchLayout;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
 
-/// A segment with damage that a broker keeps until an operator acts, and its backup.
+/// A segment with damage that a broker keeps until it or an operator repairs it, and its backup.
 final class DamagedSegment {
     final ClusterNode node;
     final TopicPartition partition;
@@ -53,6 +54,19 @@ final class DamagedSegment {
         } else {
             disk.delete(batch.file());
         }
+    }
+
+    /// Inflicts [Kind#WRONG_CHECKSUM] without a disk call, which could fail or block.
+    void flipChecksum() {
+        try {
+            node.machine.disk().flipBit(batch.file(), 8L * (batch.position() + BatchLayout.CRC_AT));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    long baseOffset() {
+        return batch.baseOffset();
     }
 
     /// Whether the damage has outlasted recovery, truncations and deletions. The broker must have

@@ -1,5 +1,7 @@
 package dev.odradek.broker.simulation;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.remote.PartitionId;
@@ -13,6 +15,7 @@ import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /// A topic that is tiered at the end of a run, for one of two faults that the checks of the shared
@@ -72,15 +75,23 @@ final class LateTopic {
         SimDisk disk = leader.machine.disk();
         StoredBatch batch = StoredBatch.between(disk, log.directory(), 0, 1).getFirst();
         long bit = random.nextInt(Byte.SIZE * BatchLayout.HEADER_BYTES, Byte.SIZE * batch.end());
+        int at = (int) (bit / Byte.SIZE);
+        byte original = requireNonNull(disk.peek(batch.file()))[at];
         try {
             disk.flipBit(batch.file(), bit);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+        var isRepaired = new AtomicBoolean();
+        cluster.timeline.afterEachStep(() -> {
+            if (stored.copies(id) == 0 && disk.peek(batch.file()) instanceof byte[] content) {
+                isRepaired.set(content[at] == original);
+            }
+        });
         enableTiering(log);
         cluster.timeline.runFor(REACTION_MS);
         ViolationException.check(
-                stored.copies(id) == 0,
+                stored.copies(id) == 0 || isRepaired.get(),
                 ObservedPartition.COMMITTED_READABLE,
                 "%s has uploaded %s with a flipped bit",
                 leader,

@@ -9,11 +9,15 @@ import dev.odradek.log.PartitionLog;
 import dev.odradek.log.checkpoint.EpochCheckpoint;
 import dev.odradek.log.checkpoint.OffsetCheckpoint;
 import dev.odradek.log.segment.SegmentFiles;
+import dev.odradek.wire.TopicPartition;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 
 /// Damages the files of replicas in the ways for which `docs/reference/damage.md` and
@@ -24,6 +28,7 @@ final class LogDamage {
     private final SimCluster cluster;
     private final SplittableRandom random;
     private final List<DamagedSegment> segments = new ArrayList<>();
+    private final Set<Map.Entry<Integer, TopicPartition>> hit = new HashSet<>();
 
     /// A replica on a stopped broker.
     ///
@@ -68,17 +73,7 @@ final class LogDamage {
     ///
     /// @return false if it has no undamaged replica with committed records
     boolean inject(ClusterNode node) {
-        List<Partition> candidates =
-                node.partitions().stream()
-                        .filter(each -> each.log().highWatermark() > 0)
-                        .filter(each ->
-                                segments.stream()
-                                        .noneMatch(known ->
-                                                known.node.equals(node)
-                                                        && known.partition.equals(
-                                                                each.topicPartition())))
-                        .sorted(Comparator.comparing(Partition::topicPartition))
-                        .toList();
+        List<Partition> candidates = undamagedReplicas(node);
         if (candidates.isEmpty()) {
             return false;
         }
@@ -108,12 +103,62 @@ final class LogDamage {
         return true;
     }
 
+    private List<Partition> undamagedReplicas(ClusterNode node) {
+        return node.partitions().stream()
+                .filter(each -> each.log().highWatermark() > 0)
+                .filter(each ->
+                        segments.stream()
+                                .noneMatch(known ->
+                                        known.node.equals(node)
+                                                && known.partition.equals(each.topicPartition())))
+                .sorted(Comparator.comparing(Partition::topicPartition))
+                .toList();
+    }
+
+    /// Changes the checksum of a committed batch behind the back of a running broker.
+    void injectWhileRunning(ClusterNode node) {
+        List<Partition> candidates =
+                undamagedReplicas(node).stream()
+                        .filter(each -> isLocal(each.topicPartition()))
+                        .toList();
+        if (candidates.isEmpty()) {
+            return;
+        }
+        Partition replica = any(candidates);
+        PartitionLog log = replica.log();
+        List<StoredBatch> batches =
+                StoredBatch.between(
+                        node.machine.disk(),
+                        log.directory(),
+                        log.logStartOffset(),
+                        log.highWatermark());
+        if (!batches.isEmpty()) {
+            var target = new Target(node, cluster.durability.of(replica), log.directory(), batches);
+            var segment =
+                    new DamagedSegment(
+                            node,
+                            log.topicPartition(),
+                            any(batches),
+                            DamagedSegment.Kind.WRONG_CHECKSUM);
+            segment.flipChecksum();
+            onDamaged(target, segment);
+        }
+    }
+
+    /// Whether a file of this replica has been changed or deleted at any time.
+    boolean hasEverHit(ClusterNode node, TopicPartition partition) {
+        return hit.contains(Map.entry(node.id, partition));
+    }
+
+    /// The checks of tiered topics read the segments themselves.
+    private boolean isLocal(TopicPartition partition) {
+        return !cluster.setup.topicConfigs.containsKey("remote.storage.enable")
+                && Topics.NAMES.contains(partition.topic());
+    }
+
     private void damage(Disk disk, Target target, LogConfig config) throws IOException {
         boolean isClean = disk.exists(target.logDir().resolve(CLEAN_SHUTDOWN));
-        // The checks of tiered topics read the segments themselves.
-        boolean isLocal =
-                !cluster.setup.topicConfigs.containsKey("remote.storage.enable")
-                        && Topics.NAMES.contains(target.partition.name.topic());
+        boolean isLocal = isLocal(target.partition.name);
         int choice = random.nextInt(8);
         if (choice < 2) {
             damageAuxiliaryFile(disk, target, isLocal);
@@ -191,8 +236,12 @@ final class LogDamage {
         }
         var segment = new DamagedSegment(target.node, target.partition.name, batch, any(kinds));
         segment.inflict(disk);
+        onDamaged(target, segment);
+    }
+
+    private void onDamaged(Target target, DamagedSegment segment) {
         segments.add(segment);
-        target.partition.exposure.onDamaged(target.node.id, batch.baseOffset());
+        target.partition.exposure.onDamaged(target.node.id, segment.baseOffset());
         note(RecoveryEvent.SEGMENT_DAMAGED, target, segment);
     }
 
@@ -213,6 +262,7 @@ final class LogDamage {
     }
 
     private void note(RecoveryEvent event, Target target, Object detail) {
+        hit.add(Map.entry(target.node.id, target.partition.name));
         cluster.events.count(event);
         cluster.note("%s in %s of %s: %s".formatted(event, target.directory, target.node, detail));
     }

@@ -21,6 +21,7 @@ class PlantedClusterBugsTest extends PlantedBugSuite {
                         PlantedClusterBugs.AFTER_UNCLEAN_ELECTIONS,
                         Trait.UNCLEAN_ELECTIONS),
                 cluster(Preset.LOSSES, PlantedLossBugs.ALL),
+                cluster(Preset.DAMAGE, PlantedLossBugs.IN_REPAIRS),
                 cluster(Preset.TRANSACTIONS, PlantedTransactionBugs.ALL),
                 cluster(
                         Preset.COORDINATORS,

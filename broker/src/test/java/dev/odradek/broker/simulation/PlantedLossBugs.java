@@ -2,7 +2,6 @@ package dev.odradek.broker.simulation;
 
 import static dev.odradek.sim.planted.CodeEdit.dropCall;
 import static dev.odradek.sim.planted.CodeEdit.dropLoad;
-import static dev.odradek.sim.planted.CodeEdit.dropStore;
 import static dev.odradek.sim.planted.CodeEdit.replaceCall;
 import static dev.odradek.sim.planted.PlantedBug.Tier.LONG;
 import static dev.odradek.sim.planted.PlantedBug.Tier.SEARCH;
@@ -11,8 +10,19 @@ import static dev.odradek.sim.planted.PlantedBug.bug;
 import dev.odradek.sim.planted.PlantedBug;
 import java.util.List;
 
-/// Bugs that lose or revive records, all of which a release of Odradek had.
+/// Bugs that lose or revive records. A release of Odradek had each of [#ALL].
 final class PlantedLossBugs {
+    static final List<PlantedBug> IN_REPAIRS =
+            List.of(
+                    bug(26, "SCRUB_FINDS_NOTHING")
+                            .describedAs("damage stays until a client reads it")
+                            .plantedBy(dropCall("log.SegmentCheck", "step", "record"))
+                            .foundBy(ScrubWorkload.DAMAGE_IS_REPAIRED, 1, LONG),
+                    bug(26, "INTACT_INDEX_TAKEN_FOR_SHORTENED")
+                            .describedAs("the scrub reports damage in intact logs")
+                            .plantedBy(dropCall("log.SegmentCheck", "result", "sizeBytes"))
+                            .foundBy(ScrubWorkload.NO_FALSE_DAMAGE, 1, LONG));
+
     static final List<PlantedBug> ALL =
             List.of(
                     bug(8, "SHORTENED_LOG_STAYS_ELIGIBLE")
@@ -45,10 +55,8 @@ final class PlantedLossBugs {
                     bug(26, "METADATA_DAMAGE_TAKEN_FOR_A_TORN_WRITE")
                             .describedAs("one flipped bit erases all later metadata of a voter")
                             .plantedBy(
-                                    dropStore(
-                                            "raft.store.MetadataLogCheck",
-                                            "<init>",
-                                            "isController"))
+                                    dropCall("raft.store.MetadataLogCheck", "beforeCut", "onLoss"),
+                                    dropCall("raft.store.MetadataLogCheck", "atEnd", "onLoss"))
                             .foundBy(MetadataLosses.DAMAGED_VOTER_STOPS, 1, LONG),
                     bug(17, "DELETION_ACKNOWLEDGED_BEFORE_CHECKPOINT")
                             .describedAs("a crash after DeleteRecords brings the records back")

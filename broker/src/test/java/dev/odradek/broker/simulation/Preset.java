@@ -58,6 +58,17 @@ enum Preset {
                     entry(Trait.FLUSHES, 20),
                     entry(Trait.SMALL_SEGMENTS, 70),
                     entry(Trait.RECORD_DELETIONS, 35))),
+    DAMAGE(
+            15_000,
+            Map.ofEntries(
+                    entry(Trait.SCRUB, 100),
+                    entry(Trait.TRANSACTIONS, 50),
+                    entry(Trait.SMALL_SEGMENTS, 80),
+                    entry(Trait.SHORT_TIMEOUTS, 70),
+                    entry(Trait.ONE_CONTROLLER, 100),
+                    entry(Trait.DATA_LOSS, 10),
+                    entry(Trait.TOPIC_CHANGES, 50),
+                    entry(Trait.CALM, 30))),
     TIERING(
             12_000,
             Map.ofEntries(
@@ -89,6 +100,7 @@ enum Preset {
                     entry(Trait.COMPACTION, 30),
                     entry(Trait.BALANCER, 30),
                     entry(Trait.TIERING, 30),
+                    entry(Trait.SCRUB, 50),
                     entry(Trait.QUOTAS, 20),
                     entry(Trait.STALE_FOLLOWERS, 25),
                     entry(Trait.SLOWDOWN, 4),

@@ -21,7 +21,7 @@ final class RecoveryWorkload implements Workload {
     private boolean hasLost;
 
     RecoveryWorkload(SimCluster cluster, Topics topics, Scenario scenario) {
-        var damage = new LogDamage(cluster);
+        LogDamage damage = cluster.damage();
         this.cluster = cluster;
         this.topics = topics;
 

@@ -142,6 +142,12 @@ final class Runbooks {
     private void replace(DamagedSegment segment, PartitionRegistration partition) {
         ClusterNode node = segment.node;
         Exposure exposure = cluster.durability.of(segment.partition).orElseThrow().exposure;
+        if (ScrubWorkload.findsAllDamage(cluster.setup)
+                && !cluster.durability.of(segment.partition).orElseThrow().isCompacted()
+                && partition.isr().stream().anyMatch(id -> !exposure.isImpaired(id))) {
+            // The broker repairs it.
+            return;
+        }
         int round = damagedRounds.merge(segment, 1, Integer::sum);
         if (round > REASSIGNMENT_ROUNDS) {
             node.beforeStart(disk -> {

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// The machines, the network and the virtual time of one simulation. A [ClusterRun] puts random
 /// workloads and faults on it, and scripted tests drive it themselves.
@@ -41,6 +42,7 @@ final class SimCluster implements AutoCloseable {
     private final SplittableRandom random;
     private final List<SimMachine> clientMachines = new ArrayList<>();
     private Consumer<String> lines = _ -> {};
+    private @Nullable LogDamage damage;
     private boolean isHealed;
 
     SimCluster(ClusterSetup setup, SplittableRandom random) {
@@ -98,6 +100,13 @@ final class SimCluster implements AutoCloseable {
 
     ClusterNode node(int id) {
         return fleet.node(id);
+    }
+
+    LogDamage damage() {
+        if (damage == null) {
+            damage = new LogDamage(this);
+        }
+        return damage;
     }
 
     /// Returns an independent sequence of random numbers.

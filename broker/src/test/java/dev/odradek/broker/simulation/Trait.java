@@ -49,6 +49,9 @@ enum Trait {
     QUOTAS(0),
     /// A follower misses a leader change, and gets a late response from the old leader.
     STALE_FOLLOWERS(0),
+    /// Brokers scrub their logs, mostly every few seconds, and verify repeated fetches. Segments
+    /// are also damaged while their broker runs.
+    SCRUB(0),
     /// A slow disk, follower or client in an otherwise undisturbed cluster.
     SLOWDOWN(0),
     /// One lasting fault that the balancer must handle in time, in an otherwise undisturbed

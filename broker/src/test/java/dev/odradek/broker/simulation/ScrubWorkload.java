@@ -1,0 +1,93 @@
+package dev.odradek.broker.simulation;
+
+import dev.odradek.broker.partition.Partition;
+import dev.odradek.sim.NamedInvariant;
+import dev.odradek.sim.ViolationException;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/// Runs the scrub, and damages the segments of running brokers for it to find. [Runbooks] leaves
+/// such damage alone while another replica is intact.
+final class ScrubWorkload implements Workload {
+    static final NamedInvariant NO_FALSE_DAMAGE = NamedInvariant.of("NoFalseDamage");
+    static final NamedInvariant DAMAGE_IS_REPAIRED = NamedInvariant.of("DamageIsRepaired");
+
+    private static final String INTERVAL = "odradek.scrub.interval.ms";
+    private static final long CHECK_MS = 50;
+    private static final int GAP_MS_MAX = 4_000;
+
+    private final SimCluster cluster;
+    private final SplittableRandom random;
+    private final boolean damages;
+
+    private ScrubWorkload(SimCluster cluster, boolean damages) {
+        this.cluster = cluster;
+        this.random = cluster.newRandom();
+        this.damages = damages;
+    }
+
+    /// A tenth of the seeds keep the default interval.
+    static Factory plan(Scenario scenario, ClusterSetup setup, SplittableRandom random) {
+        setup.settings.put("odradek.scrub.bytes.per.second", "16777216");
+        if (random.nextInt(10) > 0) {
+            setup.settings.put(INTERVAL, Integer.toString(random.nextInt(1_000, 5_000)));
+            setup.settings.putIfAbsent("log.initial.task.delay.ms", "500");
+        }
+        // These two have deadlines that hold only while no leader changes.
+        boolean damages =
+                findsAllDamage(setup) && !scenario.hasAny(Trait.SLOWDOWN, Trait.IMPAIRMENT);
+        return (cluster, _) -> new ScrubWorkload(cluster, damages);
+    }
+
+    /// Whether the brokers scrub often enough to find damage that no client reads.
+    static boolean findsAllDamage(ClusterSetup setup) {
+        return setup.settings.containsKey(INTERVAL);
+    }
+
+    @Override
+    public void begin() {
+        checkNoFalseDamage();
+        if (damages) {
+            damageLater();
+        }
+    }
+
+    private void damageLater() {
+        cluster.scheduleUnlessHealed(
+                random.nextInt(GAP_MS_MAX),
+                () -> {
+                    List<ClusterNode> brokers = cluster.fleet.presentBrokers();
+                    ClusterNode node = brokers.get(random.nextInt(brokers.size()));
+                    if (node.isServing()
+                            && cluster.durability.isRedundant(node.id)
+                            && !cluster.fleet.hasBrokenDirectory(node)
+                            && cluster.state.nodes().stream()
+                                    .noneMatch(ClusterNode::awaitsMaintenance)) {
+                        cluster.damage().injectWhileRunning(node);
+                    }
+                    damageLater();
+                });
+    }
+
+    private void checkNoFalseDamage() {
+        for (ClusterNode node : cluster.state.nodes()) {
+            for (Partition replica : node.partitions()) {
+                ViolationException.check(
+                        !replica.log().isDamaged()
+                                || cluster.damage().hasEverHit(node, replica.topicPartition()),
+                        NO_FALSE_DAMAGE,
+                        "%s on %s counts as damaged, with the unavailable ranges %s",
+                        replica.log(),
+                        node,
+                        replica.log().repair().unavailable());
+            }
+        }
+        cluster.operator.schedule(CHECK_MS, this::checkNoFalseDamage);
+    }
+
+    @Override
+    public void explainTimeout() {
+        List<DamagedSegment> damaged = cluster.damage().segments();
+        ViolationException.check(damaged.isEmpty(), DAMAGE_IS_REPAIRED, "%s remains", damaged);
+    }
+}
