@@ -1,31 +1,24 @@
 package dev.odradek.compat.cluster;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.Figures;
 import dev.odradek.compat.harness.Member;
 import dev.odradek.compat.harness.Node;
+import dev.odradek.compat.harness.ReplicaContent;
 import dev.odradek.compat.harness.Shape;
 import dev.odradek.compat.traffic.Topics;
 import dev.odradek.compat.traffic.Traffic;
 import dev.odradek.compat.traffic.Writer;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.zip.CRC32;
-import java.util.zip.CheckedOutputStream;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -87,7 +80,7 @@ class OverlappingFaultsIT {
                 awaitRecovery(topics, traffic);
                 traffic.finish().addTo(new Figures(counts + ", seed " + SEED, name)).print();
             }
-            assertReplicasMatch(cluster);
+            ReplicaContent.assertSame(cluster, PLAN.topic(), PLAN.partitions());
         }
     }
 
@@ -143,36 +136,5 @@ class OverlappingFaultsIT {
         var copy = new ArrayList<>(items);
         Collections.shuffle(copy, random);
         return copy;
-    }
-
-    private static void assertReplicasMatch(Cluster cluster) throws IOException {
-        for (int index = 0; index < PLAN.partitions(); index++) {
-            String partition = PLAN.topic() + "-" + index;
-            var contents = new HashSet<Content>();
-            for (Member member : cluster.members()) {
-                contents.add(content(member.node().dataDirectory().resolve(partition)));
-            }
-            assertThat(contents)
-                    .as("the replicas of %s", partition)
-                    .hasSize(1)
-                    .allMatch(each -> each.sizeBytes() > 0);
-        }
-    }
-
-    private record Content(long sizeBytes, long checksum) {}
-
-    /// Segment boundaries may differ between replicas. The checksum is not CRC-32C, which the
-    /// batches contain themselves.
-    private static Content content(Path directory) throws IOException {
-        var checksum = new CRC32();
-        long sizeBytes = 0;
-        try (var files = Files.list(directory);
-                var out = new CheckedOutputStream(OutputStream.nullOutputStream(), checksum)) {
-            for (Path segment :
-                    files.filter(file -> file.toString().endsWith(".log")).sorted().toList()) {
-                sizeBytes += Files.copy(segment, out);
-            }
-        }
-        return new Content(sizeBytes, checksum.getValue());
     }
 }
