@@ -14,7 +14,7 @@
   <!-- No dependency on Odradek's modules: the tests use only the broker's scripts, sockets and files. The harness that starts
        and monitors broker processes is in src/main, because the benchmarks use it too. -->
   <properties>
-    <!-- Process tests that are selected with -Dtest= share a work directory. -->
+    <!-- The unit tests, and process tests that are selected with -Dtest=, share a work directory. -->
     <test.forks>1</test.forks>
   </properties>
   <dependencies>
@@ -183,7 +183,6 @@
     <profile>
       <id>after-the-product</id>
       <activation><property><name>!test</name></property></activation>
-      <properties><test.forks>2</test.forks></properties>
       <dependencies>
         <dependency>
           <groupId>dev.odradek</groupId><artifactId>odradek-package</artifactId><version>${project.version}</version>
