@@ -1,6 +1,7 @@
 package dev.odradek.compat.balance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -19,6 +20,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.URLConnection;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
 import java.util.Map;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
@@ -44,7 +47,7 @@ class KafkaLoadFiguresIT {
 
     @ParameterizedTest
     @MethodSource("releases")
-    void pollsKafkaBrokerAndToleratesKafkaController(KafkaRelease release) {
+    void pollsKafkaBrokerAndToleratesKafkaController(KafkaRelease release) throws Exception {
         try (Cluster cluster =
                 Cluster.create(
                         "kafka-load",
@@ -87,7 +90,7 @@ class KafkaLoadFiguresIT {
     }
 
     /// Both brokers have all replicas, so the polled figures must agree with the counted ones.
-    private void checkFiguresUnderWrites(Cluster cluster) {
+    private void checkFiguresUnderWrites(Cluster cluster) throws Exception {
         try (var traffic =
                 Traffic.startWithoutGroups(cluster, Traffic.Plan.batched(TOPIC), 1, 30_000)) {
             JsonNode polled =
@@ -110,9 +113,13 @@ class KafkaLoadFiguresIT {
             assertThat(polled.at("/directories/0/path").asText())
                     .isEqualTo(cluster.member(KAFKA).node().dataDirectory().toString());
             // Only Kafka includes the reserved blocks.
+            FileStore store = Files.getFileStore(cluster.member(KAFKA).node().dataDirectory());
+            long reservedBytes = store.getUnallocatedSpace() - store.getUsableSpace();
+            assertThat(polled.at("/directories/0/capacityBytes").asLong())
+                    .isEqualTo(store.getTotalSpace());
+            // Other processes write between the two measurements of the free space.
             assertThat(counted.at("/directories/0/capacityBytes").asLong())
-                    .isPositive()
-                    .isLessThanOrEqualTo(polled.at("/directories/0/capacityBytes").asLong());
+                    .isCloseTo(store.getTotalSpace() - reservedBytes, within(64L << 20));
             var _ = traffic.finish();
         }
     }
