@@ -8,6 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,6 +20,10 @@ import org.slf4j.LoggerFactory;
 final class DirectFile implements ReadOnlyFile {
     private static final Logger log = LoggerFactory.getLogger(DirectFile.class);
     private static final int TRANSFER_BYTES = 256 * 1024;
+    private static final @Nullable OpenOption DIRECT = directOption();
+
+    /// By device number. Finding the file system of a path reads the whole mount table.
+    private static final Map<Object, Long> BLOCK_BYTES = new ConcurrentHashMap<>();
 
     private final DiskFile cached;
     private final FileChannel direct;
@@ -37,21 +44,38 @@ final class DirectFile implements ReadOnlyFile {
     static DiskFile around(DiskFile cached) {
         Path path = cached.path();
         try {
-            long blockBytes = Files.getFileStore(path).getBlockSize();
-            if (Long.bitCount(blockBytes) == 1 && blockBytes <= Integer.MAX_VALUE / 4) {
-                var direct = FileChannel.open(path, StandardOpenOption.READ, directOption());
+            long blockBytes = blockBytes(path);
+            if (DIRECT != null
+                    && Long.bitCount(blockBytes) == 1
+                    && blockBytes <= Integer.MAX_VALUE / 4) {
+                var direct = FileChannel.open(path, StandardOpenOption.READ, DIRECT);
                 return new DirectFile(cached, direct, (int) blockBytes);
             }
-        } catch (IOException | UnsupportedOperationException | ReflectiveOperationException e) {
+        } catch (IOException | UnsupportedOperationException e) {
             log.debug("Reading {} through the page cache: {}", path, e.toString());
         }
         return cached;
     }
 
+    private static long blockBytes(Path path) throws IOException {
+        Object device = Files.getAttribute(path, "unix:dev");
+        Long known = BLOCK_BYTES.get(device);
+        if (known == null) {
+            known = Files.getFileStore(path).getBlockSize();
+            BLOCK_BYTES.put(device, known);
+        }
+        return known;
+    }
+
     /// The option is in `jdk.unsupported`, which the compiler rejects and a runtime may lack.
-    private static OpenOption directOption() throws ReflectiveOperationException {
-        return (OpenOption)
-                Class.forName("com.sun.nio.file.ExtendedOpenOption").getField("DIRECT").get(null);
+    private static @Nullable OpenOption directOption() {
+        try {
+            Class<?> options = Class.forName("com.sun.nio.file.ExtendedOpenOption");
+            return (OpenOption) options.getField("DIRECT").get(null);
+        } catch (ReflectiveOperationException e) {
+            log.debug("Direct I/O is not available: {}", e.toString());
+            return null;
+        }
     }
 
     @Override
