@@ -3,7 +3,7 @@ package dev.odradek.broker.verify;
 import dev.odradek.log.recover.LogSummary;
 import org.jspecify.annotations.Nullable;
 
-/// What a log directory has recorded about one of its logs.
+/// The entries of one log in its directory's checkpoints and manifest.
 ///
 /// @param isClean whether the node has shut down cleanly, so that all files are complete
 /// @param flushedOffset the offset below which records were flushed

@@ -1,7 +1,7 @@
 package dev.odradek.raft.store;
 
-/// What a node does at startup if its metadata directory has lost flushed records. The remaining
-/// bytes are kept in every case.
+/// The behavior of a node at startup if its metadata directory has lost flushed records. The
+/// remaining bytes are kept in every case.
 public enum DamagePolicy {
     /// Fetches them again. For a node that never votes.
     FETCH,

@@ -87,9 +87,9 @@ final class StreamingReader implements RemoteReader {
                 : new RemoteRead.Empty();
     }
 
-    /// @param localStartOffset the first offset that is not read from remote storage
+    /// @param remoteEnd the first offset that is not read from remote storage
     private RemoteRead readBelow(
-            long localStartOffset,
+            long remoteEnd,
             Partition partition,
             long offset,
             int bytesMax,
@@ -98,7 +98,7 @@ final class StreamingReader implements RemoteReader {
         PartitionLog local = partition.log();
         var id = new PartitionId(local.topicId(), local.topicPartition());
         RemoteSegments segments = catalog.segments(id);
-        if (segments == null || offset >= localStartOffset) {
+        if (segments == null || offset >= remoteEnd) {
             // In the second case, the log has just been restarted at a lower offset.
             return waiting(nextMetadataCheck(), ErrorCode.REPLICA_NOT_AVAILABLE);
         }
@@ -107,19 +107,19 @@ final class StreamingReader implements RemoteReader {
                 new RemoteLog(
                         id,
                         offsets,
-                        localStartOffset,
+                        remoteEnd,
                         segments,
                         context.gaps().result(id),
                         local.epochs(),
                         partition.meters());
-        long untilOffset = Math.min(localStartOffset, bound.offset(offsets));
+        long untilOffset = Math.min(remoteEnd, bound.offset(offsets));
         return switch (streams.read(log, offset, untilOffset, bytesMax, atLeastOneBatch)) {
             case ReadStreams.Hit hit when hit.batches().slices().isEmpty() ->
                     new RemoteRead.Empty();
             case ReadStreams.Hit hit -> serve(partition, log, offset, bound, hit);
             case ReadStreams.Miss(RemoteWait arrival, ErrorCode error) -> waiting(arrival, error);
             case ReadStreams.Nothing.NO_ROOM -> new RemoteRead.Empty();
-            case ReadStreams.Nothing.LOCAL -> new RemoteRead.Local(localStartOffset);
+            case ReadStreams.Nothing.LOCAL -> new RemoteRead.Local(remoteEnd);
             case ReadStreams.NoSegment(long missing) -> noSegment(log, missing);
         };
     }
