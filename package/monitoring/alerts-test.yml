@@ -452,16 +452,19 @@ tests:
     input_series:
       - *a1
       - series: odradek_log_logmanager_damagedlogcount{job="kafka", instance="a1"}
-        values: 0 1 0
+        values: 0 1 0 0
+      - series: odradek_server_quorum_isdamaged{job="kafka", instance="a1"}
+        values: 0 0 0 1
     alert_rule_test:
       - eval_time: 1m
         alertname: OdradekLogDamaged
-        exp_alerts:
+        exp_alerts: &damaged
           - exp_labels: {severity: critical, cluster_id: a, node_id: "1", job: kafka, instance: a1}
             exp_annotations:
               summary: Node 1 has a damaged log segment.
               runbook_url: docs/operating/runbook-disks.md#replace-a-damaged-replica
       - {eval_time: 2m, alertname: OdradekLogDamaged, exp_alerts: []}
+      - {eval_time: 3m, alertname: OdradekLogDamaged, exp_alerts: *damaged}
 
   - name: a disk is stalled
     interval: 1m

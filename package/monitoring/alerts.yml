@@ -210,9 +210,8 @@ groups:
 
       - alert: OdradekLogDamaged
         expr: |
-          odradek_log_logmanager_damagedlogcount
+          (odradek_log_logmanager_damagedlogcount > 0 or odradek_server_quorum_isdamaged > 0)
           * on (job, instance) group_left (cluster_id, node_id) odradek_node_info
-          > 0
         labels:
           severity: critical
         annotations:

@@ -6,6 +6,7 @@ import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.LiveThreadCounts;
 import dev.odradek.broker.config.NodeEnvironment;
 import dev.odradek.broker.config.ThreadCounts;
+import dev.odradek.broker.config.table.OwnSettings;
 import dev.odradek.broker.config.table.QuorumSettings;
 import dev.odradek.broker.dispatch.RequestDispatcher;
 import dev.odradek.broker.forward.ControllerChannel;
@@ -88,8 +89,8 @@ final class NodeCore {
         connections.settingListeners().forEach(live::onChange);
         live.onChange(plugins::settings);
         this.metadata = openMetadata(config, environment, directories, onStorageLost);
-        applyFastFailover(config);
-        live.onChange(this::applyFastFailover);
+        configureQuorum(config);
+        live.onChange(this::configureQuorum);
         this.metadataSpace =
                 new DirectorySpace(
                         environment.clock(),
@@ -145,9 +146,13 @@ final class NodeCore {
                 cause -> onStorageLost.accept(StorageLostException.ofMetadata(directory, cause)));
     }
 
-    /// The broker of a frozen active controller can be fenced early only after an election.
-    private void applyFastFailover(BrokerConfig config) {
+    private void configureQuorum(BrokerConfig config) {
+        // The broker of a frozen active controller can be fenced early only after an election.
         metadata.quorum().setFastFailover(config.balancer().fencesEarly());
+        metadata.quorum()
+                .scrub(
+                        config.get(OwnSettings.SCRUB_INTERVAL_MS),
+                        config.get(OwnSettings.SCRUB_BYTES_PER_SECOND));
     }
 
     private LiveConfig liveConfig(BrokerConfig config, Plugins plugins) {

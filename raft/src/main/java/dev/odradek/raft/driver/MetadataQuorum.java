@@ -118,11 +118,11 @@ public final class MetadataQuorum implements MetadataAppender, AutoCloseable {
         });
     }
 
-    /// Starts the [MetadataScrub]. Called at most once, from any thread.
+    /// Sets the pace of the [MetadataScrub]. May be called from any thread.
     ///
-    /// @param bytesPerSecond positive
+    /// @param bytesPerSecond 0, as initially, stops it
     public void scrub(long intervalMs, long bytesPerSecond) {
-        loop.execute(() -> scrub.start(intervalMs, bytesPerSecond));
+        loop.execute(() -> scrub.configure(intervalMs, bytesPerSecond));
     }
 
     /// Whether the scrub needs a snapshot, which the caller must then write. May be called from any
@@ -155,7 +155,11 @@ public final class MetadataQuorum implements MetadataAppender, AutoCloseable {
     public CompletableFuture<QuorumStatus> status() {
         var status = new CompletableFuture<QuorumStatus>();
         loop.offer(
-                () -> status.complete(QuorumStatus.of(core, store.end(), clock.monotonicMs())),
+                () -> {
+                    boolean isDamaged = store.isIncomplete() || scrub.hasDamage();
+                    status.complete(
+                            QuorumStatus.of(core, store.end(), isDamaged, clock.monotonicMs()));
+                },
                 () -> status.cancel(false));
         return status;
     }

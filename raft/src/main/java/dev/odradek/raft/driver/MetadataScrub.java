@@ -35,7 +35,9 @@ final class MetadataScrub {
     private final WorkerPool pool;
     private final AtomicBoolean wantsSnapshot = new AtomicBoolean();
     private long intervalMs;
-    private long pauseMs;
+    private long bytesPerSecond;
+    private boolean isScheduled;
+    private boolean hasDamage;
 
     @FunctionalInterface
     private interface Read {
@@ -51,10 +53,18 @@ final class MetadataScrub {
     }
 
     /// Startup has just verified the files, so the first scrub is one interval later.
-    void start(long newIntervalMs, long bytesPerSecond) {
+    void configure(long newIntervalMs, long newBytesPerSecond) {
         intervalMs = Math.min(newIntervalMs, INTERVAL_MS_MAX);
-        pauseMs = 1000L * STEP_BYTES / bytesPerSecond;
-        scrubLater();
+        bytesPerSecond = newBytesPerSecond;
+        if (!isScheduled && bytesPerSecond > 0) {
+            isScheduled = true;
+            scrubLater();
+        }
+    }
+
+    /// Whether damage was found and is not replaced yet.
+    boolean hasDamage() {
+        return hasDamage;
     }
 
     /// May be called from any thread.
@@ -90,7 +100,12 @@ final class MetadataScrub {
         read(() ->
                 store.log().scrub(offset) instanceof SegmentScrub check
                         ? step(check)
-                        : this::scrubLater);
+                        : this::onIntact);
+    }
+
+    private void onIntact() {
+        hasDamage = false;
+        scrubLater();
     }
 
     private QuorumLoop.Action step(SegmentScrub check) throws IOException {
@@ -109,6 +124,7 @@ final class MetadataScrub {
 
     private void onDamage(String where) throws IOException {
         log.error("The scrub has found damage in {}. Replacing it with a new snapshot", where);
+        hasDamage = true;
         store.log().roll();
         replaceUpTo(store.end().offset());
         // Another leader has intact files. The record of its election also lets an idle quorum
@@ -131,6 +147,7 @@ final class MetadataScrub {
         if (store.hasSnapshot(snapshot)) {
             store.deleteAllBefore(snapshot);
         }
+        hasDamage = false;
         log.warn(
                 "Repaired the metadata in {} with snapshot {}. Check the disk, which may be failing",
                 store.directory(),
@@ -139,9 +156,13 @@ final class MetadataScrub {
     }
 
     private void read(Read read) {
+        if (bytesPerSecond == 0) {
+            isScheduled = false;
+            return;
+        }
         // The pool closes before the queue.
         after(
-                pauseMs,
+                1000L * STEP_BYTES / bytesPerSecond,
                 () -> {
                     boolean _ = pool.tryExecute(() -> loop.execute(resultOf(read)));
                 });

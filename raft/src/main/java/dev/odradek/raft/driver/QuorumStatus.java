@@ -14,6 +14,7 @@ import dev.odradek.raft.record.OffsetAndEpoch;
 /// @param highWatermark -1 until it is known
 /// @param observers the number of observers that the leader knows; 0 on other replicas
 /// @param isChangingVoters whether this replica leads and has an uncommitted voter change
+/// @param isDamaged whether the files have damage, or a voter has yet to fetch what it lost
 public record QuorumStatus(
         String role,
         int epoch,
@@ -24,9 +25,10 @@ public record QuorumStatus(
         OffsetAndEpoch logEnd,
         int voters,
         int observers,
-        boolean isChangingVoters) {
+        boolean isChangingVoters,
+        boolean isDamaged) {
     /// Must be called on the quorum's task queue.
-    static QuorumStatus of(RaftCore core, OffsetAndEpoch logEnd, long nowMs) {
+    static QuorumStatus of(RaftCore core, OffsetAndEpoch logEnd, boolean isDamaged, long nowMs) {
         ReplicaKey voted = core.voted();
         return new QuorumStatus(
                 core.roleName(),
@@ -38,6 +40,7 @@ public record QuorumStatus(
                 logEnd,
                 core.voters().last().size(),
                 core.observerStates(nowMs).size(),
-                core.isChangingVoters());
+                core.isChangingVoters(),
+                isDamaged);
     }
 }

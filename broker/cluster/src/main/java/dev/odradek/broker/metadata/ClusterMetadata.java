@@ -6,7 +6,6 @@ import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.NodeEnvironment;
-import dev.odradek.broker.config.table.OwnSettings;
 import dev.odradek.broker.config.table.QuorumSettings;
 import dev.odradek.controller.Controller;
 import dev.odradek.controller.spi.Quorum;
@@ -116,10 +115,6 @@ public final class ClusterMetadata implements AutoCloseable {
                             environment.clock());
             if (!config.isController()) {
                 metadata.publisher.snapshots(metadata.snapshots(config, environment));
-            }
-            long scrubBytesPerSecond = config.get(OwnSettings.SCRUB_BYTES_PER_SECOND);
-            if (scrubBytesPerSecond > 0) {
-                quorum.scrub(config.get(OwnSettings.SCRUB_INTERVAL_MS), scrubBytesPerSecond);
             }
             opened = true;
             return metadata;

@@ -29,6 +29,7 @@ public final class QuorumMetrics {
                     new OffsetAndEpoch(0, 0),
                     0,
                     0,
+                    false,
                     false);
 
     private QuorumMetrics() {}
@@ -66,6 +67,9 @@ public final class QuorumMetrics {
         metrics.gauge(
                 "odradek.server:type=Quorum,name=HasLeader",
                 () -> status.get().hasLiveLeader() ? 1 : 0);
+        metrics.gauge(
+                "odradek.server:type=Quorum,name=IsDamaged",
+                () -> status.get().isDamaged() ? 1 : 0);
 
         String snapshots = "kafka.server:type=SnapshotEmitter,name=LatestSnapshotGenerated";
         metrics.gauge(snapshots + "Bytes", meters::snapshotBytes);
