@@ -59,6 +59,14 @@ final class BoundarySnapshots {
         return true;
     }
 
+    /// Writes a snapshot again, from the page cache if that still has it intact.
+    ///
+    /// @return false if the disk is full
+    boolean rewrite(long offset) throws IOException {
+        byte[] content = read(offset);
+        return write(offset, content != null ? content : rebuild(offset));
+    }
+
     private void force(long offset) throws IOException {
         disk.force(path(offset));
         disk.syncDirectory(state.directory);
@@ -76,13 +84,18 @@ final class BoundarySnapshots {
         }
     }
 
-    /// Replays the local records from the latest valid snapshot before `offset`.
     private byte[] rebuild(long offset) throws IOException {
         log.info("Rebuilding the missing or corrupt producer snapshot {}", path(offset));
+        return ProducerSnapshot.encode(stateAt(offset).entries());
+    }
+
+    /// Returns a new producer state as of `offset`, from the latest valid snapshot at a base offset
+    /// and the local records after it.
+    ProducerStates stateAt(long offset) throws IOException {
         LogEnvironment environment = state.environment;
         SegmentList segments = state.segments;
         var producers = new ProducerStates(disk, state.directory, environment.producers());
-        for (int i = segments.floor(offset - 1); i >= 0; i--) {
+        for (int i = segments.floor(offset); i >= 0; i--) {
             long baseOffset = segments.get(i).baseOffset();
             byte[] earlier = read(baseOffset);
             if (earlier != null) {
@@ -91,11 +104,11 @@ final class BoundarySnapshots {
             }
         }
         new ProducerReplay(environment.handles(), producers).replayTo(segments.all(), offset);
-        return ProducerSnapshot.encode(producers.entries());
+        return producers;
     }
 
     /// @return false if the disk is full
-    private boolean write(long offset, byte[] content) throws IOException {
+    boolean write(long offset, byte[] content) throws IOException {
         state.lock.lock();
         try {
             state.producers.addSnapshot(offset, content);

@@ -1,9 +1,13 @@
 package dev.odradek.log;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.odradek.base.disk.Disk;
 import dev.odradek.log.checkpoint.EpochCheckpoint;
 import dev.odradek.log.epoch.EpochEntry;
+import dev.odradek.log.epoch.LeaderEpochs;
+import dev.odradek.log.verify.StateFile;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -89,6 +93,31 @@ final class EpochFile {
         EpochCheckpoint.commit(state.environment.disk(), state.directory);
         written = entries;
         return true;
+    }
+
+    /// Rewrites the file if the device has other epochs for the offsets of the log than were
+    /// written.
+    ///
+    /// @return the number of repaired files
+    synchronized int scrub() throws IOException {
+        List<EpochEntry> expected = written;
+        Disk disk = state.environment.disk();
+        Path file = state.directory.resolve(EpochCheckpoint.FILE_NAME);
+        if (closed || expected == null || (expected.isEmpty() && !disk.exists(file))) {
+            return 0;
+        }
+        return new StateFile(disk, file, read -> covers(EpochCheckpoint.decode(read), expected))
+                .repair(() -> write(epochsWithRecords()));
+    }
+
+    /// The file of an earlier process may have more entries at either end.
+    private static boolean covers(List<EpochEntry> found, List<EpochEntry> expected) {
+        return expected.isEmpty()
+                || LeaderEpochs.of(found)
+                        .truncateFromStart(expected.getFirst().startOffset())
+                        .truncateFromEnd(expected.getLast().startOffset() + 1)
+                        .entries()
+                        .equals(expected);
     }
 
     /// Disables all further writes.

@@ -136,6 +136,22 @@ public final class LogMaintenance {
         flush.fromEarlierProcess();
     }
 
+    /// Logs a warning if the log has lost records since it reached `offset`.
+    ///
+    /// @return false if so
+    public boolean checkReaches(long offset) {
+        long endOffset = state.end.offset();
+        if (endOffset < offset) {
+            log.warn(
+                    "Log {} ends at offset {}, but had reached offset {}. The missing records will be"
+                            + " fetched again if another replica has them",
+                    state.directory,
+                    endOffset,
+                    offset);
+        }
+        return endOffset >= offset;
+    }
+
     /// Whether some unflushed data was written by an earlier process.
     public boolean hasUnflushedFromEarlierProcess() {
         return flush.hasUnflushedFromEarlierProcess();
@@ -249,8 +265,7 @@ public final class LogMaintenance {
 
     /// Whether this is a future log: a copy that will replace a log in another log directory.
     public boolean isFuture() {
-        var name = PartitionDirectoryName.parse(String.valueOf(state.directory.getFileName()));
-        return name != null && name.purpose() == PartitionDirectoryName.Purpose.FUTURE;
+        return PartitionDirectoryName.isFuture(state.directory);
     }
 
     /// Returns a counter that changes with every truncation since the log was opened.
@@ -470,10 +485,10 @@ public final class LogMaintenance {
         for (Segment segment : state.segments.all()) {
             segments.add(SegmentRecovery.summarize(segment));
         }
-        // The next startup must list a directory with files to delete. It still needs the summary,
-        // to notice lost records.
+        // The next startup must list a directory with files to delete, or with a ReplayMark. It
+        // still needs the summary, to notice lost records.
         FileStamp directory =
-                state.segmentsPendingDeletion.get() == 0
+                state.segmentsPendingDeletion.get() == 0 && !state.segments.hasDamage()
                         ? state.environment.disk().stamp(state.directory)
                         : NEVER_MATCHES;
         return new LogSummary(

@@ -21,15 +21,21 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Reads of a located range fail, and all other offsets are served. A log with a suspect or located
 /// segment is not compacted, and that segment is not copied to remote storage. This state is not
-/// stored: after a restart, the damage is found again.
+/// stored, except for a [ReplayMark]: after a restart, the damage is found again.
 ///
 /// Thread-safe.
 public final class LogRepair {
     private final PartitionLog log;
     private final LogState state;
+    private final EpochFile epochFile;
     private final PartitionLog.Checkpoints checkpoints;
 
-    LogRepair(PartitionLog log, LogState state, PartitionLog.Checkpoints checkpoints) {
+    LogRepair(
+            PartitionLog log,
+            LogState state,
+            EpochFile epochFile,
+            PartitionLog.Checkpoints checkpoints) {
+        this.epochFile = epochFile;
         this.checkpoints = checkpoints;
         this.log = log;
         this.state = state;
@@ -43,6 +49,16 @@ public final class LogRepair {
         SegmentList segments = state.segments;
         Segment segment = segments.after(segments.floor(fromOffset - 1));
         return segment == null ? null : new SegmentCheck(state, segment, Disk.Access.READ_DEVICE);
+    }
+
+    /// Verifies and repairs the producer snapshots of a scrubbed segment. With the active segment,
+    /// does the same for the leader epochs and the topic ID. Blocking.
+    ///
+    /// @return the number of repaired files
+    public int scrubStateFiles(long baseOffset) throws IOException {
+        SegmentList segments = state.segments;
+        int index = segments.floor(baseOffset);
+        return index < 0 ? 0 : new StateFileScrub(state, epochFile).run(segments.get(index));
     }
 
     /// Verifies the batches that a read at `offset` returns. Blocking.

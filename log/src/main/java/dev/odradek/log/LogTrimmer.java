@@ -9,6 +9,7 @@ import dev.odradek.log.producer.ProducerStates;
 import dev.odradek.log.recover.ProducerReplay;
 import dev.odradek.log.retain.Retention;
 import dev.odradek.log.retain.RetentionConfig;
+import dev.odradek.log.segment.ReplayMark;
 import dev.odradek.log.segment.Segment;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -214,6 +215,11 @@ final class LogTrimmer {
         long replayableFrom = Math.max(state.startOffset, before.first().baseOffset() - 1);
         producers.reload(replayableFrom, offset, environment.clock().wallMs());
         new ProducerReplay(environment.handles(), producers).replayTo(state.segments.all(), offset);
+        if (segment.replayMark() != null && segment.sizeBytes() == 0) {
+            ReplayMark.clear(segment);
+        } else if (segment.isDamaged()) {
+            state.health.suspect(segment, "the replay after a truncation has found damage");
+        }
         producers.highWatermark(state.highWatermark);
         producers.snapshot(true);
         // Flush the earlier records first, so that the log has no gap once the truncation is

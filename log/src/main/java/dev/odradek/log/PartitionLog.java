@@ -44,6 +44,7 @@ public final class PartitionLog {
     private final LogState state;
     private final LogReader reader;
     private final TimestampLookup timestamps;
+    private final EpochFile epochFile;
     private final LogFlush flush;
     private final LogAppender appender;
     private final LogTrimmer trimmer;
@@ -112,7 +113,7 @@ public final class PartitionLog {
                         recovered);
         this.reader = new LogReader(this, state);
         this.timestamps = new TimestampLookup(state);
-        var epochFile = new EpochFile(state);
+        this.epochFile = new EpochFile(state);
         this.flush = new LogFlush(this, state, epochFile, recovered);
         this.appender = new LogAppender(state, flush);
         this.trimmer = new LogTrimmer(state, epochFile, flush, appender);
@@ -168,7 +169,7 @@ public final class PartitionLog {
 
     /// Returns the operations that find and repair damaged segments.
     public LogRepair repair() {
-        return new LogRepair(this, state, checkpoints);
+        return new LogRepair(this, state, epochFile, checkpoints);
     }
 
     /// Returns the threads and the health of the log directory. A [StandaloneLog] has none.

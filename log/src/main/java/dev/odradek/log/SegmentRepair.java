@@ -38,7 +38,7 @@ public final class SegmentRepair {
 
     /// Whether the segment may have other damage than its [#ranges].
     public boolean needsInspection() {
-        return damage.suspicion() != null;
+        return damage.suspicion() != null || damage.isEmpty();
     }
 
     /// Locates the damage. Bytes that are still intact in the page cache need no patch.
@@ -61,7 +61,7 @@ public final class SegmentRepair {
             return false;
         }
         damage = found;
-        return !found.isEmpty();
+        return segment.isDamaged();
     }
 
     /// @return damage without ranges if only the device has wrong bytes

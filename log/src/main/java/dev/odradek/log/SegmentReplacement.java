@@ -86,7 +86,15 @@ final class SegmentReplacement implements AutoCloseable {
             // If the swap fails partway, the copies may be the only ones.
             List<Segment> handedOver = List.copyOf(copies);
             copies.clear();
+            for (int i = 0; i < originals.size(); i++) {
+                handedOver.get(i).replayMark(originals.get(i).replayMark());
+            }
             swap.replace(originals, handedOver);
+            for (Segment installed : handedOver) {
+                if (installed.replayMark() != null) {
+                    new ProducerRepair(state, installed).run();
+                }
+            }
             return true;
         } finally {
             state.segmentsLock.unlock();

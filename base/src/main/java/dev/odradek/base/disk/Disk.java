@@ -5,6 +5,7 @@ import java.io.SyncFailedException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -107,6 +108,15 @@ public interface Disk {
 
     /// @return the whole content of a small file
     byte[] read(Path file) throws IOException;
+
+    /// Like [#read], with [Access#READ_DEVICE].
+    default byte[] readDevice(Path file) throws IOException {
+        try (DiskFile opened = open(file, Access.READ_DEVICE)) {
+            var content = ByteBuffer.allocate(Math.toIntExact(opened.sizeBytes()));
+            opened.read(content, 0);
+            return Arrays.copyOf(content.array(), content.position());
+        }
+    }
 
     /// Flushes a file, regardless of which process wrote it. If the flush reports a write-back
     /// error, the content is rewritten.

@@ -35,9 +35,15 @@ public enum OffsetCheckpoint {
     /// @throws CorruptCheckpointException if the file is malformed
     public Map<TopicPartition, Long> read(Disk disk, Path logDirectory) throws IOException {
         Path file = logDirectory.resolve(fileName);
+        return parse(file, disk.exists(file) ? disk.read(file) : new byte[0]);
+    }
+
+    /// Like [#read], for content that has already been read from `file`.
+    public static Map<TopicPartition, Long> parse(Path file, byte[] content)
+            throws CorruptCheckpointException {
         var offsets = new HashMap<TopicPartition, Long>();
         int line = 2;
-        for (String[] fields : CheckpointText.read(disk, file, 3)) {
+        for (String[] fields : CheckpointText.parse(file, content, 3)) {
             line++;
             long partition = CheckpointText.number(file, line, fields[1]);
             long offset = CheckpointText.number(file, line, fields[2]);

@@ -27,10 +27,12 @@ public final class PartitionMetadata {
     /// @throws CorruptCheckpointException if the file is malformed
     public static @Nullable Uuid read(Disk disk, Path directory) throws IOException {
         Path file = directory.resolve(FILE_NAME);
-        if (!disk.exists(file)) {
-            return null;
-        }
-        String text = new String(disk.read(file), StandardCharsets.UTF_8);
+        return disk.exists(file) ? parse(file, disk.read(file)) : null;
+    }
+
+    /// Like [#read], for content that has already been read from `file`.
+    public static Uuid parse(Path file, byte[] content) throws CorruptCheckpointException {
+        String text = new String(content, StandardCharsets.UTF_8);
         String[] lines = text.split("\n", -1);
         if (lines.length < 2) {
             throw new CorruptCheckpointException(file, 1, "two lines", text);

@@ -165,10 +165,17 @@ public final class TransactionIndex extends IndexFile {
         }
     }
 
-    /// Removes all entries.
-    public void clear() throws IOException {
+    /// Removes all entries. Their bytes stay in the file until they are overwritten, or until
+    /// [#releaseReserved].
+    public void rewind() {
         entriesInFile(0);
-        releaseReserved();
+    }
+
+    /// Returns all entries.
+    public List<AbortedTransaction> entries() throws IOException {
+        var entries = new ArrayList<AbortedTransaction>();
+        collect(0, Long.MAX_VALUE, entries);
+        return entries;
     }
 
     @Override

@@ -376,6 +376,14 @@ public final class LogDirectories {
         return checkpoints;
     }
 
+    /// Verifies and repairs the checkpoint files of one of the [#paths]. Blocking.
+    ///
+    /// @return the number of repaired files
+    public int scrubCheckpoints(Path path) throws IOException {
+        LogDirectory directory = placement.online(path);
+        return directory == null ? 0 : directory.scrubCheckpoints();
+    }
+
     /// Returns the manager of replica moves between directories.
     public LogMoves moves() {
         return moves;

@@ -17,6 +17,7 @@ import dev.odradek.log.checkpoint.RegisteredEpoch;
 import dev.odradek.log.recover.LogManifest;
 import dev.odradek.log.recover.LogSummary;
 import dev.odradek.log.recover.RecoveryRequest.Trust;
+import dev.odradek.log.verify.StateFile;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import java.io.IOException;
@@ -374,6 +375,25 @@ final class LogDirectory implements PartitionLog.Checkpoints {
             OffsetCheckpoint checkpoint, Supplier<Map<TopicPartition, Long>> offsets)
             throws IOException {
         write(checkpoint, offsets.get());
+    }
+
+    /// Compares the checkpoint files on the device with what was last written, and rewrites those
+    /// that differ.
+    ///
+    /// @return their number
+    synchronized int scrubCheckpoints() throws IOException {
+        int repaired = 0;
+        for (var each : written.entrySet()) {
+            Path file = path.resolve(each.getKey().fileName());
+            Map<TopicPartition, Long> offsets = each.getValue();
+            repaired +=
+                    new StateFile(
+                                    disk,
+                                    file,
+                                    read -> OffsetCheckpoint.parse(file, read).equals(offsets))
+                            .repair(() -> each.getKey().write(disk, path, offsets));
+        }
+        return repaired;
     }
 
     /// Sets the implementation of [#writeLogStart], which needs all logs of the directory.

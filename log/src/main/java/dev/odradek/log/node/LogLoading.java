@@ -252,7 +252,11 @@ final class LogLoading {
             Trust trust,
             @Nullable Long startOffset,
             long recoveryPoint,
-            @Nullable LogSummary summary) {}
+            @Nullable LogSummary summary) {
+        boolean isFuture() {
+            return PartitionDirectoryName.isFuture(path);
+        }
+    }
 
     /// @param target receives the loaded log
     private void loadOne(
@@ -407,7 +411,9 @@ final class LogLoading {
                     "Log {} has changed since the last shutdown; loading it from its files",
                     at.path());
         }
-        RecoveredLog recovered = LogRecovery.open(request, summary, RecoveryCheck.NONE);
+        // A future log copies the records again from its source.
+        RecoveryCheck check = at.isFuture() ? RecoveryCheck.NONE : RecoveryCheck.REPAIRABLE;
+        RecoveredLog recovered = LogRecovery.open(request, summary, check);
         scannedBytes.addAndGet(recovered.scannedBytes());
         truncatedBytes.addAndGet(recovered.truncatedBytes());
         if (recovered.truncatedBytes() > 0 && at.trust() != Trust.FLUSHED) {

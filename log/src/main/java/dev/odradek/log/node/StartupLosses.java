@@ -15,9 +15,6 @@ import org.slf4j.LoggerFactory;
 final class StartupLosses {
     private static final Logger log = LoggerFactory.getLogger(StartupLosses.class);
 
-    /// `odradek-check.sh` reads no segments, and so ignores the loggers outside this package.
-    private static final Logger aboutOneLog = LoggerFactory.getLogger(PartitionLog.class);
-
     private final Set<TopicPartition> expected = ConcurrentHashMap.newKeySet();
     private final Set<TopicPartition> found = ConcurrentHashMap.newKeySet();
     private final Set<TopicPartition> incomplete = ConcurrentHashMap.newKeySet();
@@ -43,13 +40,7 @@ final class StartupLosses {
 
     /// @param checkpointed an offset that the log had reached
     void onLoaded(PartitionLog loaded, long checkpointed) {
-        if (loaded.logEndOffset() < checkpointed) {
-            aboutOneLog.warn(
-                    "Log {} ends at offset {}, but had reached offset {}. The missing records will be"
-                            + " fetched again if another replica has them",
-                    loaded.directory(),
-                    loaded.logEndOffset(),
-                    checkpointed);
+        if (!loaded.maintenance().checkReaches(checkpointed)) {
             incomplete.add(loaded.topicPartition());
         }
     }

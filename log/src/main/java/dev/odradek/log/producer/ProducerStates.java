@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.odradek.base.check.Invariant;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskFile;
+import dev.odradek.log.index.AbortedTransaction;
 import dev.odradek.log.producer.ProducerUpdate.TransactionalBatch;
 import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.log.segment.SegmentFiles.Kind;
@@ -265,6 +266,10 @@ public final class ProducerStates {
         return known != null && known.transactionFirstOffset() >= 0 && known.epoch() == epoch;
     }
 
+    public synchronized boolean hasOpenTransactions() {
+        return !openTransactions.isEmpty();
+    }
+
     /// Starts the verification of a transaction.
     ///
     /// @param sequence the sequence number of the first record to be appended
@@ -298,6 +303,15 @@ public final class ProducerStates {
             }
         }
         return completed.lastOffset() + 1;
+    }
+
+    /// Returns the entry of the transaction index for a transaction that is still open.
+    public AbortedTransaction indexEntry(CompletedTransaction aborted) {
+        return new AbortedTransaction(
+                aborted.producerId(),
+                aborted.firstOffset(),
+                aborted.lastOffset(),
+                lastStableOffset(aborted));
     }
 
     /// Marks the transaction as no longer open. Readers see it as decided once the high watermark
@@ -473,6 +487,11 @@ public final class ProducerStates {
     /// Returns the offsets of the snapshot files.
     public List<Long> snapshots() {
         return List.copyOf(snapshots);
+    }
+
+    /// Like [#snapshots()], for the offsets in `[from, until)`.
+    public List<Long> snapshots(long from, long until) {
+        return List.copyOf(snapshots.subSet(from, until));
     }
 
     private synchronized void load(List<ProducerEntry> entries, long nowMs) {

@@ -2,7 +2,6 @@ package dev.odradek.log.recover;
 
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskFile;
-import dev.odradek.log.checkpoint.LogStartMark;
 import dev.odradek.log.segment.BatchFileScan;
 import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.log.segment.SegmentFiles.Kind;
@@ -50,9 +49,12 @@ final class LeftoverFiles {
     /// @param segments the base offsets of the segments
     /// @param snapshots the offsets of the producer state snapshots
     /// @param orphans the indexes without a segment, for [#deleteOrphans]
-    /// @param markedStart the offset of the [LogStartMark], or 0
+    /// @param fileNames the names of all files, which include the marks
     record RemainingFiles(
-            TreeSet<Long> segments, TreeSet<Long> snapshots, List<Name> orphans, long markedStart) {
+            TreeSet<Long> segments,
+            TreeSet<Long> snapshots,
+            List<Name> orphans,
+            List<String> fileNames) {
         Set<Long> orphanOffsets() {
             return orphans.stream().map(Name::offset).collect(Collectors.toSet());
         }
@@ -71,7 +73,7 @@ final class LeftoverFiles {
         List<Name> found = parse(fileNames);
         boolean tidy = found.stream().allMatch(name -> name.suffix() == Suffix.NONE);
         if (!tidy) {
-            completeDeletions(found, collectRemaining(fileNames).orphans());
+            completeDeletions(found, collectRemaining(fileNames));
         }
         for (Name name : found) {
             switch (name.suffix()) {
@@ -116,10 +118,16 @@ final class LeftoverFiles {
 
     /// Deletes the indexes of `.deleted` segments first, because without those files they would
     /// look like the remains of lost segments.
-    private void completeDeletions(List<Name> names, List<Name> orphans) throws IOException {
+    private void completeDeletions(List<Name> names, RemainingFiles files) throws IOException {
         boolean deletedAny = false;
-        for (Name orphan : orphans) {
-            if (names.contains(new Name(orphan.offset(), Kind.LOG, Suffix.DELETED))
+        for (Name orphan : files.orphans()) {
+            // A repair or the cleaner leaves the deleted files of the segment's predecessor.
+            boolean wasReplaced =
+                    files.segments().lower(orphan.offset()) != null
+                            && names.contains(
+                                    new Name(orphan.offset(), orphan.kind(), Suffix.DELETED));
+            if (!wasReplaced
+                    && names.contains(new Name(orphan.offset(), Kind.LOG, Suffix.DELETED))
                     && !names.contains(new Name(orphan.offset(), Kind.LOG, Suffix.SWAP))) {
                 delete(orphan);
                 deletedAny = true;
@@ -163,7 +171,7 @@ final class LeftoverFiles {
                 orphans.add(name);
             }
         }
-        return new RemainingFiles(segments, snapshots, orphans, LogStartMark.offsetIn(fileNames));
+        return new RemainingFiles(segments, snapshots, orphans, fileNames);
     }
 
     /// Deletes the segments that the swap file replaces.

@@ -5,6 +5,7 @@ import dev.odradek.base.disk.DiskFailureKind;
 import dev.odradek.base.disk.FileLease;
 import dev.odradek.log.checkpoint.CorruptCheckpointException;
 import dev.odradek.log.checkpoint.EpochCheckpoint;
+import dev.odradek.log.checkpoint.LogStartMark;
 import dev.odradek.log.checkpoint.PartitionMetadata;
 import dev.odradek.log.checkpoint.TruncationMark;
 import dev.odradek.log.epoch.EpochEntry;
@@ -15,6 +16,9 @@ import dev.odradek.log.producer.CompletedTransaction;
 import dev.odradek.log.producer.ProducerStates;
 import dev.odradek.log.recover.RecoveryRequest.Trust;
 import dev.odradek.log.segment.BatchFileScan;
+import dev.odradek.log.segment.BatchFileScan.Header;
+import dev.odradek.log.segment.DamagedSegmentException;
+import dev.odradek.log.segment.ReplayMark;
 import dev.odradek.log.segment.Segment;
 import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.log.segment.SegmentFiles.Kind;
@@ -36,9 +40,9 @@ import org.slf4j.LoggerFactory;
 /// After a clean shutdown all files are trusted, and only missing or invalid indexes are rebuilt.
 /// After an unclean shutdown, the segment that contains the recovery point and all later segments
 /// are scanned from their first byte. Every CRC is verified; the indexes, producer state and leader
-/// epochs are rebuilt; and the log is truncated at the first invalid byte. Earlier segments are not
-/// truncated: damage there stays in place, and reads of it fail; see also [LostRecords]. Truncated
-/// bytes that may be more than a torn write are kept as [DamagedFiles].
+/// epochs are rebuilt; and the log is truncated at the first invalid byte that may be a torn write;
+/// see [TailRemoval]. Other damage stays in place for a repair, and reads of it fail; see also
+/// [LostRecords].
 ///
 /// If only the process crashed and the kernel kept running, only the last segment is scanned, and
 /// only its batch headers except at the tail; see [Trust#PAGE_CACHE]. The leader epochs are read
@@ -112,7 +116,8 @@ public final class LogRecovery {
         }
         var leftovers = new LeftoverFiles(disk, directory);
         LeftoverFiles.RemainingFiles files = leftovers.cleanUp();
-        recordedStart = Math.max(request.logStartOffset(), files.markedStart());
+        long markedStart = LogStartMark.offsetIn(files.fileNames());
+        recordedStart = Math.max(request.logStartOffset(), markedStart);
         lost.markMissing(files.segments(), files.orphanOffsets(), recordedStart, trust);
         leftovers.deleteOrphans(files);
         producers.setSnapshots(files.snapshots());
@@ -164,10 +169,11 @@ public final class LogRecovery {
                 startRule()
                         .startOffset(checkpointedStart, segments.getFirst().baseOffset(), epochs);
         // The mark also applies to a log that the checkpoint does not list.
-        startOffset = Math.max(startOffset, Math.min(files.markedStart(), checkpointedStart));
+        startOffset = Math.max(startOffset, Math.min(markedStart, checkpointedStart));
         boolean scanned = firstUntrusted < found.size();
         finishEpochs(startOffset, endOffset);
         finishProducers(startOffset, endOffset, scanned);
+        ReplayMark.load(disk, directory, files.fileNames(), segments);
         for (Segment segment : segments.subList(0, segments.size() - 1)) {
             segment.seal();
         }
@@ -301,37 +307,21 @@ public final class LogRecovery {
         }
     }
 
-    /// Scans a segment, and ends the log at its first invalid byte or at a gap after it.
+    /// Scans a segment, and ends the log at invalid bytes or at a gap after it.
     ///
     /// @param later the following segments
     /// @return whether they were removed
     private boolean recover(Segment segment, List<Segment> later) throws IOException {
-        long nextBaseOffset = later.isEmpty() ? NO_NEXT : later.getFirst().baseOffset();
         startScan(segment);
         producers.snapshot(trust == Trust.FLUSHED);
         SegmentRecovery.startRebuild(segment, !later.isEmpty());
-        Cut cut = null;
+        Cut cut;
         long fileBytes;
         FileLease lease = request.handles().leaseExisting(segment.logFile());
         try {
             fileBytes = lease.file().sizeBytes();
             try (var scan = scan(segment, lease, fileBytes)) {
-                String reason = index(segment, scan, fileBytes, NO_NEXT);
-                boolean isWhole = segment.sizeBytes() == fileBytes;
-                if (!isWhole || (!later.isEmpty() && hasGapBefore(segment, later.getFirst()))) {
-                    long offset = producers.endOffset();
-                    cut =
-                            new Cut(
-                                    segment.logFile(),
-                                    segment.sizeBytes(),
-                                    offset,
-                                    isWhole
-                                            ? "the next segment starts at offset " + nextBaseOffset
-                                            : reason,
-                                    nextBaseOffset,
-                                    lastWithRecords(later) < later.size()
-                                            || scan.skipDamage(offset, offset + Integer.MAX_VALUE));
-                }
+                cut = indexUntilCut(segment, scan, fileBytes, later);
             }
         } finally {
             lease.release();
@@ -339,8 +329,10 @@ public final class LogRecovery {
         scannedBytes += segment.sizeBytes();
         if (cut != null) {
             check.beforeCut(cut);
-            truncate(segment, cut, fileBytes - cut.position());
+            truncatedBytes += fileBytes - cut.position();
+            new TailRemoval(request, trust, damagedFiles, cut).apply(segment, fileBytes);
         }
+        segment.transactionIndex().releaseReserved();
         if (!later.isEmpty()) {
             SegmentRecovery.commitRebuild(segment);
         }
@@ -350,72 +342,57 @@ public final class LogRecovery {
         return cut != null;
     }
 
-    private void truncate(Segment segment, Cut cut, long invalidBytes) throws IOException {
-        if (invalidBytes == 0) {
-            log.error(
-                    "Segment {} ends at offset {}, but the next segment starts at {}; truncating"
-                            + " the log at the gap",
-                    cut.file(),
-                    cut.offset(),
-                    cut.nextBaseOffset());
-            return;
+    /// @return null if the log continues after the segment, or ends with its last byte
+    private @Nullable Cut indexUntilCut(
+            Segment segment, BatchFileScan scan, long fileBytes, List<Segment> later)
+            throws IOException {
+        List<AbortedTransaction> oldAborted = null;
+        boolean hasLaterBatch = false;
+        String reason = index(segment, scan, fileBytes, NO_NEXT);
+        while (segment.sizeBytes() < fileBytes) {
+            DamagedSegmentException damage = scan.damage();
+            // A crash of the process alone leaves at most the beginning of a batch.
+            boolean mayBeTorn = trust == Trust.FLUSHED || scan.end() == BatchFileScan.End.CUT_OFF;
+            long offset = producers.endOffset();
+            hasLaterBatch = scan.skipDamage(offset, offset + Integer.MAX_VALUE);
+            Header next = hasLaterBatch ? scan.headerAt(scan.nextPosition()) : null;
+            if (next == null || !isRepairableUpTo(next, mayBeTorn)) {
+                break;
+            }
+            oldAborted = oldAborted != null ? oldAborted : SegmentRecovery.readOldAborted(segment);
+            ProducerReplay.skip(damage, producers);
+            skipTo(segment, scan.nextPosition());
+            producers.endOffset(next.baseOffset());
+            reason = index(segment, scan, fileBytes, NO_NEXT);
         }
-        boolean wasFlushed = cut.offset() < request.recoveryPoint();
-        // A crash of the process alone leaves at most the beginning of a batch, or space that Kafka
-        // has preallocated.
-        boolean mayBeTorn =
-                trust == Trust.FLUSHED
-                        || invalidBytes > BatchFileScan.DAMAGE_BYTES_MAX
-                        || cut.reason().equals(BatchFileScan.End.CUT_OFF.toString());
-        if (wasFlushed || !mayBeTorn || cut.hasLaterRecords()) {
-            keepTail(cut, wasFlushed);
+        if (oldAborted != null) {
+            SegmentRecovery.keepAborted(segment, oldAborted, producers.endOffset());
         }
-        if (wasFlushed) {
-            log.error(
-                    "Segment {} is corrupt at byte {} ({}). Truncating the log to offset"
-                            + " {}, which is below the recovery point {}, so flushed"
-                            + " records are lost",
-                    cut.file(),
-                    cut.position(),
-                    cut.reason(),
-                    cut.offset(),
-                    request.recoveryPoint());
-        } else {
-            log.info(
-                    "Truncating {} invalid bytes from segment {} at byte {} ({}); the log"
-                            + " end offset is now {}",
-                    invalidBytes,
-                    cut.file(),
-                    cut.position(),
-                    cut.reason(),
-                    cut.offset());
+        boolean isWhole = segment.sizeBytes() == fileBytes;
+        if (isWhole && (later.isEmpty() || !hasGapBefore(segment, later.getFirst()))) {
+            return null;
         }
-        truncatedBytes += invalidBytes;
-        SegmentRecovery.truncateUnindexed(segment);
+        long nextBaseOffset = later.isEmpty() ? NO_NEXT : later.getFirst().baseOffset();
+        return new Cut(
+                segment.logFile(),
+                segment.sizeBytes(),
+                producers.endOffset(),
+                isWhole ? "the next segment starts at offset " + nextBaseOffset : reason,
+                nextBaseOffset,
+                lastWithRecords(later) < later.size() || (hasLaterBatch && !isWhole));
     }
 
-    /// @param isRequired whether a full disk fails the recovery
-    private void keepTail(Cut cut, boolean isRequired) throws IOException {
-        try {
-            damagedFiles.copyTail(cut.file(), cut.position());
-        } catch (IOException e) {
-            if (DiskFailureKind.of(e) != DiskFailureKind.FULL) {
-                throw e;
-            }
-            if (isRequired) {
-                log.error(
-                        "Segment {} is corrupt at byte {} ({}). Recovery needs {} free bytes to keep a copy of the rest",
-                        cut.file(),
-                        cut.position(),
-                        cut.reason(),
-                        disk.sizeBytes(cut.file()) - cut.position());
-                throw e;
-            }
-            log.warn(
-                    "Failed to keep the unflushed tail of {} because the disk is full, discarding it: {}",
-                    cut.file(),
-                    e.toString());
-        }
+    /// Whether the invalid bytes before a valid batch stay in the log. The batches after them may
+    /// be the only intact copies. A repair needs the leader epochs of the lost batches.
+    private boolean isRepairableUpTo(Header next, boolean mayBeTorn) {
+        return check.keepsDamage()
+                && (!mayBeTorn || next.baseOffset() <= request.recoveryPoint())
+                && epochs.epochForOffset(next.baseOffset()) == next.leaderEpoch();
+    }
+
+    private void skipTo(Segment segment, int position) {
+        truncatedBytes += position - segment.sizeBytes();
+        SegmentRecovery.skipDamage(segment, position);
     }
 
     /// Rebuilds the indexes of a flushed, closed segment around any damage.
@@ -430,13 +407,13 @@ public final class LogRecovery {
             index(segment, scan, fileBytes, nextBaseOffset);
             // Invalid bytes after the last offset, such as preallocated space, hide nothing.
             while (segment.sizeBytes() < fileBytes && producers.endOffset() < nextBaseOffset) {
-                scan.damage().report();
-                int resumeAt =
-                        scan.skipDamage(producers.endOffset(), nextBaseOffset)
-                                ? scan.nextPosition()
-                                : fileBytes;
-                truncatedBytes += resumeAt - segment.sizeBytes();
-                SegmentRecovery.skipDamage(segment, resumeAt);
+                if (laterSnapshots.isEmpty()) {
+                    ProducerReplay.skip(scan.damage(), producers);
+                } else {
+                    scan.damage().report();
+                }
+                boolean hasLaterBatch = scan.skipDamage(producers.endOffset(), nextBaseOffset);
+                skipTo(segment, hasLaterBatch ? scan.nextPosition() : fileBytes);
                 index(segment, scan, fileBytes, nextBaseOffset);
             }
         } finally {
@@ -444,7 +421,8 @@ public final class LogRecovery {
         }
         scannedBytes += segment.sizeBytes();
         if (segment.isDamaged()) {
-            SegmentRecovery.keepAbortedTransactions(segment, nextBaseOffset);
+            SegmentRecovery.keepAborted(
+                    segment, SegmentRecovery.readOldAborted(segment), nextBaseOffset);
         }
         SegmentRecovery.commitRebuild(segment);
         if (!laterSnapshots.isEmpty()) {
@@ -497,7 +475,9 @@ public final class LogRecovery {
             segment.indexed(batch, request.segments().indexIntervalBytes());
             writeIndexBlocks(segment);
             if (batch.magic() == BatchLayout.MAGIC) {
-                recordEpoch(batch);
+                if (!hasDamagedEpoch(scan)) {
+                    recordEpoch(batch);
+                }
                 if (scan.isWhole()) {
                     replayBatch(batch, segment);
                 }
@@ -505,6 +485,18 @@ public final class LogRecovery {
             producers.endOffset(batch.nextOffset());
         }
         return scan.end().toString();
+    }
+
+    /// Whether the epoch of the current batch is out of order, while the checkpoint agrees with the
+    /// next batch. It must not replace the entries that the scrub needs to find and repair it.
+    private boolean hasDamagedEpoch(BatchFileScan scan) throws IOException {
+        long offset = scan.batch().baseOffset();
+        int epoch = scan.batch().partitionLeaderEpoch();
+        return offset < request.recoveryPoint()
+                && epoch != epochs.epochForOffset(offset)
+                && scan.headerAt(scan.nextPosition()) instanceof Header next
+                && next.leaderEpoch() == epochs.epochForOffset(next.baseOffset())
+                && (epoch < epochs.epochForOffset(offset - 1) || epoch > next.leaderEpoch());
     }
 
     /// Writes the pending index blocks. A full disk does not stop recovery: the entries then stay
@@ -569,13 +561,7 @@ public final class LogRecovery {
         CompletedTransaction completed = producers.replay(batch);
         if (completed != null) {
             if (completed.aborted()) {
-                segment.transactionIndex()
-                        .append(
-                                new AbortedTransaction(
-                                        completed.producerId(),
-                                        completed.firstOffset(),
-                                        completed.lastOffset(),
-                                        producers.lastStableOffset(completed)));
+                segment.transactionIndex().append(producers.indexEntry(completed));
             }
             producers.complete(completed);
         }
@@ -686,7 +672,8 @@ public final class LogRecovery {
     private void finishProducers(long startOffset, long endOffset, boolean scanned)
             throws IOException {
         // A scan deletes snapshots, and leaves the state at the end of its segment.
-        if (trust == Trust.CLEAN_STOP && !producers.hasSnapshots() && lastScanned == null) {
+        boolean hadSnapshots = producers.hasSnapshots() || lost.hadSnapshots();
+        if (trust == Trust.CLEAN_STOP && !hadSnapshots && lastScanned == null) {
             // A clean shutdown leaves a snapshot unless there was no producer state.
             producers.endOffset(endOffset);
         } else {

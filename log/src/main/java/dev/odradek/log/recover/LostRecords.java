@@ -35,14 +35,21 @@ final class LostRecords {
     private final RecoveryRequest request;
     private final Disk disk;
     private final Map<Long, SegmentSummary> summaries = new HashMap<>();
+    private final boolean hadSnapshots;
 
     /// @param summary the log at the last clean shutdown, or null
     LostRecords(RecoveryRequest request, @Nullable LogSummary summary) {
         this.request = request;
         this.disk = request.handles().disk();
+        this.hadSnapshots = summary != null && !summary.snapshots().isEmpty();
         if (summary != null) {
             summary.segments().forEach(each -> summaries.put(each.baseOffset(), each));
         }
+    }
+
+    /// Whether the last shutdown is known to have left producer snapshots.
+    boolean hadSnapshots() {
+        return hadSnapshots;
     }
 
     /// Creates a placeholder for each lost segment.
@@ -99,13 +106,20 @@ final class LostRecords {
     void checkIndexes(Segment segment) throws CorruptIndexException {
         SegmentSummary summary = summaries.get(segment.baseOffset());
         if (summary != null
-                && (segment.sizeBytes() != Math.max(0, summary.log().sizeBytes())
+                && (isShortened(segment)
+                        || hasOutgrownIndexes(segment, summary)
                         || segment.transactionIndex().count() < summary.abortedTransactions()
                         || segment.timeIndex().count() < summary.timeEntries())) {
             throw new CorruptIndexException(
                     segment.logFile(),
                     "or an index of it has changed its size since the last shutdown");
         }
+    }
+
+    /// An operator may restore a `.log` file alone.
+    private static boolean hasOutgrownIndexes(Segment segment, SegmentSummary summary) {
+        return segment.sizeBytes() > Math.max(0, summary.log().sizeBytes())
+                && segment.offsetIndex().count() <= summary.offsetEntries();
     }
 
     /// Records the loss of a closed segment's last batches, before its indexes are rebuilt.

@@ -2,26 +2,44 @@ package dev.odradek.log.recover;
 
 import dev.odradek.base.disk.FileLease;
 import dev.odradek.base.disk.HandleCache;
+import dev.odradek.log.index.AbortedTransaction;
 import dev.odradek.log.producer.CompletedTransaction;
 import dev.odradek.log.producer.ProducerStates;
 import dev.odradek.log.segment.BatchFileScan;
 import dev.odradek.log.segment.DamagedSegmentException;
+import dev.odradek.log.segment.ReplayMark;
 import dev.odradek.log.segment.Segment;
 import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.RecordBatchView;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Consumer;
 
 /// Rebuilds the producer state up to an offset by replaying the log. Reads only batch headers and
-/// the records of markers. Reports a damaged range, and continues after it.
+/// the records of markers. Reports a damaged range, sets the [ReplayMark], and continues.
 public final class ProducerReplay {
     private final HandleCache handles;
     private final ProducerStates producers;
+    private final Consumer<AbortedTransaction> onAborted;
     private long readBytes;
 
     public ProducerReplay(HandleCache handles, ProducerStates producers) {
+        this(handles, producers, _ -> {});
+    }
+
+    /// @param onAborted receives the entries that the transaction indexes should have
+    public ProducerReplay(
+            HandleCache handles, ProducerStates producers, Consumer<AbortedTransaction> onAborted) {
         this.handles = handles;
         this.producers = producers;
+        this.onAborted = onAborted;
+    }
+
+    /// Reports damage that a replay into `producers` is about to skip.
+    static void skip(DamagedSegmentException damage, ProducerStates producers) throws IOException {
+        damage.report();
+        (producers.hasOpenTransactions() ? ReplayMark.TRANSACTIONS : ReplayMark.PRODUCERS)
+                .set(damage.segment());
     }
 
     /// Replays the log from the current end offset of the producer state.
@@ -53,7 +71,7 @@ public final class ProducerReplay {
                     replayBatch(segment, scan);
                 }
                 if (scan.hasEndedEarly()) {
-                    scan.damage().report();
+                    skip(scan.damage(), producers);
                 }
             } while (scan.hasEndedEarly() && scan.skipDamage(producers.endOffset(), untilOffset));
             readBytes += scan.nextPosition() - from;
@@ -68,14 +86,16 @@ public final class ProducerReplay {
             if (batch.isControl()) {
                 scan.loadWhole();
                 if (!batch.isCrcValid()) {
-                    new DamagedSegmentException(
-                                    segment, scan.position(), "invalid transaction marker")
-                            .report();
+                    String problem = "invalid transaction marker";
+                    skip(new DamagedSegmentException(segment, scan.position(), problem), producers);
                     return;
                 }
             }
             CompletedTransaction completed = producers.replay(batch);
             if (completed != null) {
+                if (completed.aborted()) {
+                    onAborted.accept(producers.indexEntry(completed));
+                }
                 producers.complete(completed);
             }
         }

@@ -9,6 +9,20 @@ import org.jspecify.annotations.Nullable;
 public interface RecoveryCheck {
     RecoveryCheck NONE = new RecoveryCheck() {};
 
+    /// For a log whose damage is repaired from other replicas.
+    RecoveryCheck REPAIRABLE =
+            new RecoveryCheck() {
+                @Override
+                public boolean keepsDamage() {
+                    return true;
+                }
+            };
+
+    /// Whether damage between valid batches stays in the log, instead of ending it.
+    default boolean keepsDamage() {
+        return false;
+    }
+
     /// Returns why a scanned batch is invalid despite its CRC, or null if it is valid.
     ///
     /// @param expectedOffset the offset after the previous batch

@@ -1,6 +1,7 @@
 package dev.odradek.log.segment;
 
 import dev.odradek.wire.TopicPartition;
+import java.nio.file.Path;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -91,5 +92,11 @@ public record PartitionDirectoryName(TopicPartition partition, Purpose purpose) 
         } catch (NumberFormatException e) {
             return null;
         }
+    }
+
+    /// Whether a directory holds a future log.
+    public static boolean isFuture(Path directory) {
+        PartitionDirectoryName name = parse(String.valueOf(directory.getFileName()));
+        return name != null && name.purpose == Purpose.FUTURE;
     }
 }

@@ -34,6 +34,7 @@ public final class Segment {
     private volatile int sizeBytes;
     private volatile boolean retired;
     private volatile SegmentDamage damage = SegmentDamage.NONE;
+    private volatile @Nullable ReplayMark replayMark;
     // Whether `maxTimestamp` was read from an index file, which has no checksum.
     private volatile boolean isTimestampUnconfirmed;
     private volatile TimeIndex.Entry maxTimestamp;
@@ -273,9 +274,8 @@ public final class Segment {
     ///
     /// @param endOffset the base offset of the next segment
     public void checkEnd(long endOffset) throws IOException {
-        SegmentDamage known = damage;
-        if (!known.isEmpty()) {
-            throw DamagedSegmentException.known(this, known);
+        if (isDamaged()) {
+            throw DamagedSegmentException.known(this, damage);
         }
         FileLease lease = file.lease();
         try {
@@ -403,9 +403,18 @@ public final class Segment {
         }
     }
 
-    /// Whether this process has found damage in the segment.
+    /// Whether this process has found damage in the segment, or its [ReplayMark].
     public boolean isDamaged() {
-        return !damage.isEmpty();
+        return !damage.isEmpty() || replayMark != null;
+    }
+
+    public @Nullable ReplayMark replayMark() {
+        return replayMark;
+    }
+
+    /// Changes no file.
+    public void replayMark(@Nullable ReplayMark mark) {
+        replayMark = mark;
     }
 
     public SegmentDamage damage() {
@@ -441,7 +450,8 @@ public final class Segment {
     /// Like [#transactionIndex], for a reader that would expose aborted records if it were wrong.
     public TransactionIndex intactTransactionIndex() throws DamagedSegmentException {
         SegmentDamage known = damage;
-        if (known.indexes().containsKey(SegmentFiles.Kind.TRANSACTION_INDEX)) {
+        if (known.indexes().containsKey(SegmentFiles.Kind.TRANSACTION_INDEX)
+                || replayMark == ReplayMark.TRANSACTIONS) {
             throw DamagedSegmentException.known(this, known);
         }
         return indexes.transactions;

@@ -60,7 +60,7 @@ public final class SegmentIndexes {
     void clear() throws IOException {
         offsets.clear();
         times.clear();
-        transactions.clear();
+        transactions.rewind();
     }
 
     /// Removes the entries at or above `offset`.

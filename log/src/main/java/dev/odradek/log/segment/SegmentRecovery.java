@@ -9,6 +9,7 @@ import dev.odradek.log.index.TransactionIndex;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 
 /// Restores a [Segment] from its files at startup, in one of three ways: from the summary of a
 /// clean shutdown ([#resume]), from the ends of its indexes ([#open]), or by rebuilding the indexes
@@ -92,29 +93,41 @@ public final class SegmentRecovery {
         segment.extendTo(position);
     }
 
-    /// Keeps the old transaction index in a staged rebuild if it is valid, because damage may hide
-    /// markers or the first records of transactions.
+    /// Reads the transaction index from before a rebuild. An index that is rebuilt in place keeps
+    /// its old entries after the new ones, which are equal up to the first damage.
     ///
-    /// @param endOffset the base offset of the next segment
-    public static void keepAbortedTransactions(Segment segment, long endOffset) throws IOException {
+    /// @return no entries if the file is invalid
+    public static List<AbortedTransaction> readOldAborted(Segment segment) throws IOException {
         Disk disk = segment.file().disk();
         Path file =
                 SegmentFiles.path(
                         segment.file().paths().directory(),
                         segment.baseOffset(),
                         SegmentFiles.Kind.TRANSACTION_INDEX);
-        List<AbortedTransaction> old =
-                disk.exists(file)
-                        ? TransactionIndex.parse(
-                                disk.read(file), segment.baseOffset(), endOffset - 1)
-                        : null;
-        TransactionIndex rebuilt = segment.transactionIndex();
-        if (old != null && old.size() >= rebuilt.count()) {
-            rebuilt.clear();
-            for (AbortedTransaction aborted : old) {
-                rebuilt.append(aborted);
+        byte[] content = disk.exists(file) ? disk.read(file) : new byte[0];
+        return Objects.requireNonNullElse(
+                TransactionIndex.parse(content, segment.baseOffset(), Long.MAX_VALUE), List.of());
+    }
+
+    /// Prefers the entries from [#readOldAborted] to the rebuilt ones, because damage may hide
+    /// markers or the first records of transactions.
+    ///
+    /// @param endOffset the offset after the segment
+    public static void keepAborted(Segment segment, List<AbortedTransaction> old, long endOffset)
+            throws IOException {
+        TransactionIndex index = segment.transactionIndex();
+        List<AbortedTransaction> rebuilt = index.entries();
+        index.rewind();
+        long markerOffset = -1;
+        for (List<AbortedTransaction> entries : List.of(old, rebuilt)) {
+            for (AbortedTransaction each : entries) {
+                if (each.lastOffset() > markerOffset && each.lastOffset() < endOffset) {
+                    index.append(each);
+                    markerOffset = each.lastOffset();
+                }
             }
         }
+        index.releaseReserved();
     }
 
     /// Ends a staged rebuild: the new indexes, once durable, replace the old ones.

@@ -245,6 +245,19 @@ final class DamagedLogTest {
     }
 
     @Test
+    void noticesLostSegmentBesideTheFilesThatItReplaced() throws IOException {
+        node.kill();
+        for (Kind kind : List.of(Kind.LOG, Kind.OFFSET_INDEX, Kind.TIME_INDEX)) {
+            Files.copy(file(10, kind), Path.of(file(10, kind) + ".deleted"));
+        }
+        Files.delete(file(10, Kind.LOG));
+
+        log = node.start();
+
+        assertOnlyDamagedRangeFails();
+    }
+
+    @Test
     void gapsCopiedFromCompactedLeaderAreNoDamage() throws IOException {
         for (int offset = 45; offset < 120; offset += 3) {
             log.appendAsFollower(batch().offset(offset).epoch(0).ofSize(1, 100));
@@ -261,8 +274,68 @@ final class DamagedLogTest {
     @ParameterizedTest
     @EnumSource(
             names = {"ZEROED_MIDDLE", "LENGTH_BIT", "MAGIC_BIT", "HIGHER_OFFSET", "LOWER_OFFSET"})
-    void keepsBytesCutFromActiveSegment(Damage damage) throws IOException {
+    void servesBatchesAfterDamageInActiveSegment(Damage damage) throws IOException {
         node.kill();
+        damage.apply(file(30, Kind.LOG));
+
+        log = node.start();
+
+        assertThat(node.directories.incompleteAtStartup()).containsExactly(log.topicPartition());
+        for (int starts = 1; starts <= 2; starts++) {
+            assertThat(log.isDamaged()).isTrue();
+            assertThat(countFrom(37)).isEqualTo(3);
+            assertThatThrownBy(() -> consume(1)).isInstanceOf(LogFailureException.class);
+            log = node.restart();
+        }
+        assertThat(keptFiles()).isEmpty();
+    }
+
+    @Test
+    void truncationOfTheWholeDamagedSegmentEndsTheDamage() throws IOException {
+        node.kill();
+        Damage.MAGIC_BIT.apply(file(30, Kind.LOG));
+        log = node.start();
+
+        log.truncateTo(30);
+
+        assertThat(log.isDamaged()).isFalse();
+        assertThat(node.restart().isDamaged()).isFalse();
+    }
+
+    @Test
+    void loweredEpochOfOneBatchDoesNotChangeTheEpochs() throws IOException {
+        for (int i = 0; i < 4; i++) {
+            log.appendAsLeader(batch().ofSize(1, 100), 5, AppendOrigin.CLIENT);
+        }
+        log.maintenance().flush();
+        node.directories.checkpoints().writeRecoveryPoints();
+        var epochs = log.epochs().entries();
+        node.kill();
+        byte[] bytes = Files.readAllBytes(file(40, Kind.LOG));
+        bytes[BATCH_BYTES + 15] ^= 1;
+        Files.write(file(40, Kind.LOG), bytes);
+
+        assertThat(node.start().epochs().entries()).isEqualTo(epochs);
+    }
+
+    @Test
+    void replaysProducersIfTheOnlySnapshotIsLost() throws IOException {
+        appendAsProducer(7);
+        node.stop();
+        for (long offset : List.of(10L, 20L, 30L, 40L, 41L)) {
+            Files.delete(file(offset, Kind.PRODUCER_SNAPSHOT));
+        }
+
+        assertThat(node.start().hasProducer(7)).isTrue();
+    }
+
+    @ParameterizedTest
+    @EnumSource(
+            names = {"ZEROED_MIDDLE", "LENGTH_BIT", "MAGIC_BIT", "HIGHER_OFFSET", "LOWER_OFFSET"})
+    void keepsBytesCutAtWhatMayBeATornWrite(Damage damage) throws IOException {
+        node.kill();
+        node.trustsPageCache = false;
+        Files.writeString(path.resolve("recovery-point-offset-checkpoint"), "0\n1\norders 0 32\n");
         damage.apply(file(30, Kind.LOG));
         byte[] before = Files.readAllBytes(file(30, Kind.LOG));
         assertThat(node.start().logEndOffset()).isEqualTo(34);

@@ -95,7 +95,7 @@ final class PlantedTieredLogBugs {
                     bug(30, "SNAPSHOT_REBUILT_FROM_LOCAL_RECORDS_ONLY")
                             .describedAs(
                                     "like Aiven issue 649: a rebuilt snapshot lacks the producers of remote records")
-                            .plantedBy(dropCall("log.BoundarySnapshots", "rebuild", "resume"))
+                            .plantedBy(dropCall("log.BoundarySnapshots", "stateAt", "resume"))
                             .foundBy(PRODUCERS_MATCH, 2188, LONG));
 
     private PlantedTieredLogBugs() {}

@@ -4,6 +4,7 @@ import dev.odradek.log.DamageListener;
 import dev.odradek.log.DirectoryIo;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.wire.TopicPartition;
+import java.nio.file.Path;
 
 /// Connects one log directory to its scrub, the verification of its repeated reads, and its
 /// repairs. Thread-safe.
@@ -40,8 +41,16 @@ final class DirectoryGuard implements DamageListener {
         scrubber.start(scrubDelayMs);
     }
 
+    Path path() {
+        return io.path();
+    }
+
+    long lastScrubAgeMs() {
+        return scrubber.lastScrubAgeMs();
+    }
+
     DirectoryStatus status() {
-        return new DirectoryStatus(io.path(), repairs.damagedLogs(), scrubber.lastScrubAgeMs());
+        return new DirectoryStatus(path(), repairs.damagedLogs(), lastScrubAgeMs());
     }
 
     @Override

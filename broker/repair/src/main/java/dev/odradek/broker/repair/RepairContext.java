@@ -7,6 +7,7 @@ import dev.odradek.log.DirectoryIo;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.node.LogDirectories;
 import dev.odradek.wire.TopicPartition;
+import java.io.IOException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,10 @@ final class RepairContext {
     @Nullable PartitionLog logIn(DirectoryIo directory, TopicPartition partition) {
         PartitionLog log = logs.get(partition);
         return log != null && log.io().equals(directory) ? log : null;
+    }
+
+    void scrubCheckpoints(DirectoryIo directory) throws IOException {
+        repairs.mark(logs.scrubCheckpoints(directory.path()));
     }
 
     /// Makes work in progress end within a few megabytes.

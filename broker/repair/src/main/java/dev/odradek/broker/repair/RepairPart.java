@@ -66,8 +66,8 @@ public final class RepairPart implements NodePart {
                 visitor ->
                         directories.forEach(each ->
                                 visitor.metric(
-                                        new Metric.Gauge(() -> each.status().lastScrubAgeMs()),
-                                        each.status().path().toString())));
+                                        new Metric.Gauge(each::lastScrubAgeMs),
+                                        each.path().toString())));
     }
 
     private long unavailableOffsets() {

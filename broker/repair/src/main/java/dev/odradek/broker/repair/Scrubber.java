@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads all segments of one log directory from the device, once per interval, to find damage
-/// before a second copy has it too. Each broker takes the logs in another order, so the copies of a
-/// record are verified at different times.
+/// Reads all files of one log directory from the device, once per interval, to find damage before a
+/// second copy has it too. Each broker takes the logs in another order, so the copies of a record
+/// are verified at different times.
 @OwnedBy("its steps, which run one at a time on the directory's workers")
 final class Scrubber {
     private static final Logger log = LoggerFactory.getLogger(Scrubber.class);
@@ -109,6 +109,7 @@ final class Scrubber {
         TopicPartition partition = remaining.peek();
         if (partition == null) {
             remaining = null;
+            scrubCheckpoints();
             save(now.completedAt(nowMs));
             log.debug("Scrubbed {} in {} ms", io.path(), nowMs - now.startMs());
             return 1;
@@ -122,10 +123,14 @@ final class Scrubber {
         long readBefore = current == null ? 0 : current.readBytes();
         check = null;
         try {
-            if (current == null && context.logIn(io, partition) instanceof PartitionLog scrubbed) {
+            PartitionLog scrubbed = context.logIn(io, partition);
+            if (current == null && scrubbed != null) {
                 current = scrubbed.repair().scrub(now.offset());
             }
             check = current != null && current.step(stepBytes()) ? current : null;
+            if (current != null && check == null && scrubbed != null) {
+                context.repairs.mark(scrubbed.repair().scrubStateFiles(current.baseOffset()));
+            }
         } catch (IOException e) {
             failures.warn(
                     io.path(),
@@ -145,6 +150,18 @@ final class Scrubber {
         long readBytes = current == null ? 0 : current.readBytes() - readBefore;
         context.scrubbedBytes.mark(readBytes);
         return current == null ? 0 : budget.spend(readBytes, startNanos);
+    }
+
+    private void scrubCheckpoints() {
+        try {
+            context.scrubCheckpoints(io);
+        } catch (IOException e) {
+            failures.warn(
+                    io.path(),
+                    () ->
+                            "Failed to scrub the checkpoints of %s, skipping them: %s"
+                                    .formatted(io.path(), e));
+        }
     }
 
     /// Keeps the bursts of a low rate below a second's worth.

@@ -48,6 +48,18 @@ class PlantedRepairBugsTest extends PlantedBugSuite {
                                     dropCall("log.verify.AbortIndexAudit", "onBatch", "check"),
                                     dropCall("log.verify.AbortIndexAudit", "finish", "check"))
                             .foundBy(RepairInvariant.NO_DAMAGED_STATE, 10, LONG),
+                    bug(26, "RECOVERY_TRUNCATES_AT_DAMAGE")
+                            .describedAs("a crash removes the intact batches after a damaged one")
+                            .plantedBy(
+                                    dropCall(
+                                            "log.recover.LogRecovery",
+                                            "isRepairableUpTo",
+                                            "keepsDamage"))
+                            .foundBy(RepairInvariant.REPAIR_LOSES_NOTHING, 1, LONG),
+                    bug(26, "PRODUCERS_NOT_REPLAYED")
+                            .describedAs("the producer state lacks the batches of a repair")
+                            .plantedBy(dropCall("log.ProducerRepair", "run", "adopt"))
+                            .foundBy(RepairInvariant.NO_DAMAGED_STATE, 1, LONG),
                     bug(26, "SCRUB_NOT_THROTTLED")
                             .describedAs("the scrub reads as fast as the disk can")
                             .plantedBy(dropCall("broker.repair.ReadBudget", "spend", "transferred"))

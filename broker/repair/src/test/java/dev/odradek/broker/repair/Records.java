@@ -102,6 +102,11 @@ final class Records {
         return batches;
     }
 
+    /// Returns the next sequence number of each producer.
+    Map<Long, Integer> nextSequences() {
+        return sequences;
+    }
+
     /// Returns the base offsets of the batches that a `read_committed` consumer must get.
     Set<Long> committed() {
         return committed;

@@ -15,7 +15,8 @@ enum RepairInvariant implements NamedInvariant {
     REPAIR_LOSES_NOTHING,
     /// Once the faults end, every replica has the original bytes within two scrubs.
     DAMAGE_IS_REPAIRED,
-    /// After the repairs, a `read_committed` consumer gets exactly the committed batches.
+    /// After the repairs, a `read_committed` consumer gets exactly the committed batches, and the
+    /// producers continue with their next sequence numbers.
     NO_DAMAGED_STATE,
     /// A compacted log that can be read yields the latest value of every key.
     REPAIR_REVIVES_NO_KEY,

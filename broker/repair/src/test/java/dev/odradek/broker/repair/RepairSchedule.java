@@ -41,7 +41,7 @@ final class RepairSchedule {
     private final Records records;
     private final Map<Replica, Ledger> ledgers = new HashMap<>();
 
-    /// What has happened to one replica.
+    /// The history of one replica.
     private static final class Ledger {
         // The offsets of all batches that were ever damaged.
         final NavigableSet<Long> damaged = new TreeSet<>();
@@ -139,7 +139,9 @@ final class RepairSchedule {
 
     private void damage(Replica replica, boolean isStopped) throws IOException {
         replica.machine.disk().cancelCrash();
-        if (isStopped) {
+        if (isStopped && hasCrashes && random.nextBoolean()) {
+            replica.machine.kill();
+        } else if (isStopped) {
             replica.stop();
         }
         NavigableMap<Long, byte[]> segments = replica.segments();
@@ -151,18 +153,22 @@ final class RepairSchedule {
         List<Batch> batches = Damage.batchesIn(content);
         Damage damage = isCompacted ? Damage.PAYLOAD_BIT : any(List.of(Damage.values()));
         Long next = segments.higherKey(baseOffset);
-        // Recovery truncates the log at damage in the segments that it scans.
-        boolean isTrusted =
-                next != null
-                        ? next < replica.checkpointedOffset()
-                        : !hasCrashes && !isStopped && damage == Damage.PAYLOAD_BIT;
         // A missing first segment after a power failure looks like an interrupted deletion.
         boolean isNoticed = damage != Damage.DELETED || baseOffset > 0;
-        if (!isTrusted || !isNoticed || batches.size() < 2 || !isOriginal(content, next)) {
+        if (!isNoticed || batches.size() < 2 || !isOriginal(content, next)) {
             return;
         }
         Batch first = any(batches);
         List<Batch> victims = damage.victims(batches, first);
+        // In the segments that it scans, recovery keeps only damage before a flushed batch.
+        long flushedOffset = replica.checkpointedOffset();
+        boolean isTrusted = next != null && next < flushedOffset;
+        if (!isTrusted
+                && (victims.isEmpty()
+                        || victims.contains(batches.getLast())
+                        || victims.getLast().nextOffset() > flushedOffset)) {
+            return;
+        }
         // A compacted log may need a replica that is intact as a whole.
         if (isCompacted
                 ? replica.id > 1
@@ -263,10 +269,12 @@ final class RepairSchedule {
         if (!isCompacted) {
             DAMAGE_IS_REPAIRED.check(
                     isRepaired(replica),
-                    "%s is still damaged: %s",
+                    "%s is still damaged: %s, in the segments %s",
                     replica,
-                    replica.log().repair().unavailable());
+                    replica.log().repair().unavailable(),
+                    replica.segments().keySet());
             checks.checkReadCommitted();
+            checks.checkProducers();
         } else {
             List<ByteBuf> batches = checks.readAll();
             DAMAGE_IS_REPAIRED.check(

@@ -102,6 +102,19 @@ record ReplicaChecks(Replica replica, Records records) {
                 records.committed());
     }
 
+    void checkProducers() {
+        Map<Long, Integer> sequences = new TreeMap<>();
+        replica.log()
+                .activeProducers()
+                .forEach(each -> sequences.put(each.producerId(), each.lastSequence() + 1));
+        NO_DAMAGED_STATE.check(
+                sequences.equals(records.nextSequences()),
+                "%s expects the sequence numbers %s instead of %s",
+                replica,
+                sequences,
+                records.nextSequences());
+    }
+
     /// Returns all batches, or null if a read fails.
     @Nullable List<ByteBuf> readAll() {
         var batches = new ArrayList<ByteBuf>();

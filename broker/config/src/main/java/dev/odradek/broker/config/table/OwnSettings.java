@@ -51,7 +51,7 @@ public final class OwnSettings {
                     .internal()
                     .doc(
                             "The time between the starts of two scrubs, each of which verifies all"
-                                    + " segments and indexes of a log directory.");
+                                    + " files of a log directory.");
 
     public static final Setting<Long> SCRUB_BYTES_PER_SECOND =
             TABLE.longOf("odradek.scrub.bytes.per.second", 16 * 1024 * 1024)

@@ -1,0 +1,171 @@
+package dev.odradek.broker.repair;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.broker.config.setting.PartitionRange;
+import dev.odradek.broker.repair.Damage.Batch;
+import dev.odradek.broker.repair.Replicas.Fetched;
+import dev.odradek.log.ReadBound;
+import dev.odradek.log.verify.AbortIndexAudit;
+import dev.odradek.sim.Seeds;
+import dev.odradek.wire.record.RecordBatchView;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+/// Damage in the active segment, which recovery scans and takes the producer state from.
+class DamageAfterCrashTest {
+    private static final int SEEDS = 30;
+    private static final ScrubSettings SCRUB = new ScrubSettings(Long.MAX_VALUE, 16 * 1024 * 1024);
+
+    /// Returns replicas whose active segments have 12 flushed batches or more.
+    private static Replicas replicas(long seed, int count) {
+        var replicas = new Replicas(new SplittableRandom(seed), count, false, SCRUB, 1_000);
+        while (replicas.all.stream().anyMatch(each -> activeBatches(each).size() < 12)) {
+            replicas.records.append(replicas.clock.wallMs(), true);
+            replicas.all.forEach(each -> each.catchUp(replicas.records));
+        }
+        replicas.tasks.runForMs(2_000);
+        return replicas;
+    }
+
+    private static List<Batch> activeBatches(Replica replica) {
+        var active = replica.segments().lastEntry();
+        return active == null ? List.of() : Damage.batchesIn(active.getValue());
+    }
+
+    /// @param fromEnd the number of batches after the damaged one
+    private static Batch crashAndDamage(Replica replica, int fromEnd) {
+        if (replica.isRunning()) {
+            replica.machine.cutPower();
+        }
+        Batch batch = activeBatches(replica).reversed().get(fromEnd);
+        try {
+            Damage.PAYLOAD_BIT.inflict(
+                    replica, replica.segments().lastKey(), batch, new SplittableRandom(fromEnd));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return batch;
+    }
+
+    private static void assertIntact(Replicas replicas, Replica replica) {
+        var checks = new ReplicaChecks(replica, replicas.records);
+        assertThat(replica.log().isDamaged()).isFalse();
+        assertThat(checks.hasOriginalBytes()).isTrue();
+        checks.checkReadCommitted();
+        checks.checkProducers();
+        assertThat(replica.machine.disk().peekNames(Replica.DIRECTORY))
+                .noneMatch(name -> name.contains("replay"));
+    }
+
+    @Test
+    void replicasThatAllCrashWithDifferentDamageLoseNothing() {
+        Seeds.forEach(
+                SEEDS,
+                seed -> {
+                    Replicas replicas = replicas(seed, 3);
+                    replicas.all.forEach(each -> crashAndDamage(each, 3 * each.id));
+
+                    replicas.all.forEach(replicas::start);
+
+                    assertThat(replicas.all)
+                            .allMatch(each ->
+                                    each.log().logEndOffset() == replicas.records.endOffset());
+                    replicas.tasks.runForMs(10_000);
+                    replicas.append(0);
+                    replicas.all.forEach(each -> assertIntact(replicas, each));
+                });
+    }
+
+    @Test
+    void lateRepairCorrectsTheSegmentsThatWereWrittenMeanwhile() {
+        Seeds.forEach(
+                SEEDS,
+                seed -> {
+                    Replicas replicas = replicas(seed, 2);
+                    Replica damaged = replicas.get(1);
+                    crashAndDamage(damaged, 1 + (int) (seed % 5));
+                    replicas.start(damaged);
+                    damaged.log().roll();
+                    replicas.append(80);
+                    assertNoWrongOutcomeIsServed(replicas, damaged);
+                    damaged.stop();
+                    replicas.start(damaged);
+                    assertNoWrongOutcomeIsServed(replicas, damaged);
+
+                    replicas.tasks.runForMs(10_000);
+
+                    assertIntact(replicas, damaged);
+                    damaged.machine.cutPower();
+                    replicas.start(damaged);
+                    assertIntact(replicas, damaged);
+                });
+    }
+
+    private static void assertNoWrongOutcomeIsServed(Replicas replicas, Replica replica) {
+        replicas.records
+                .batches()
+                .forEach((offset, bytes) -> {
+                    var batch = new RecordBatchView().wrap(bytes, 0);
+                    if (!batch.isControl()
+                            && Replicas.fetch(replica.log(), offset, ReadBound.LAST_STABLE)
+                                    instanceof Fetched fetched
+                            && fetched.batches().isReadable()
+                            && new RecordBatchView().wrap(fetched.batches(), 0).isCrcValid()) {
+                        boolean isAborted =
+                                fetched.aborted().stream()
+                                        .anyMatch(each ->
+                                                each.producerId() == batch.producerId()
+                                                        && each.firstOffset() <= offset);
+                        assertThat(isAborted)
+                                .as("offset %d counts as aborted", offset)
+                                .isNotEqualTo(replicas.records.committed().contains(offset));
+                    }
+                });
+    }
+
+    @Test
+    void soleReplicaServesTheLaterBatchesAndCanGiveUpTheDamagedOne() {
+        Seeds.forEach(
+                SEEDS,
+                seed -> {
+                    Replicas replicas = replicas(seed, 1);
+                    Replica replica = replicas.get(1);
+                    // The transaction index of the active segment is not flushed.
+                    replica.machine.kill();
+                    Batch batch = crashAndDamage(replica, lastBeforeTheEndButNoCommit(replicas));
+                    replicas.start(replica);
+                    replicas.tasks.runForMs(5_000);
+
+                    assertThat(replicas.records.batches().keySet())
+                            .filteredOn(each ->
+                                    Replicas.fetch(replica.log(), each, ReadBound.LOG_END) == null)
+                            .containsExactly(batch.baseOffset());
+
+                    replicas.givenUp.add(
+                            new PartitionRange(
+                                    ClusterReplicas.idOf(replica.log()),
+                                    batch.baseOffset(),
+                                    batch.nextOffset() - 1));
+                    replicas.tasks.runForMs(40_000);
+                    replicas.append(0);
+
+                    replicas.records.committed().remove(batch.baseOffset());
+                    new ReplicaChecks(replica, replicas.records).checkReadCommitted();
+                });
+    }
+
+    /// Only an abort leaves a trace outside its marker.
+    private static int lastBeforeTheEndButNoCommit(Replicas replicas) {
+        var batches = List.copyOf(replicas.records.batches().descendingMap().values());
+        for (int fromEnd = 2; ; fromEnd++) {
+            var batch = new RecordBatchView().wrap(batches.get(fromEnd), 0);
+            if (!batch.isControl() || AbortIndexAudit.isAbort(batch)) {
+                return fromEnd;
+            }
+        }
+    }
+}

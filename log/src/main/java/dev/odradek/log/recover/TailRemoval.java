@@ -1,0 +1,84 @@
+package dev.odradek.log.recover;
+
+import dev.odradek.base.disk.DiskFailureKind;
+import dev.odradek.log.recover.RecoveryRequest.Trust;
+import dev.odradek.log.segment.BatchFileScan;
+import dev.odradek.log.segment.Segment;
+import dev.odradek.log.segment.SegmentRecovery;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Truncates a segment at a [Cut]. Bytes that may be more than a torn write are kept as
+/// [DamagedFiles].
+record TailRemoval(RecoveryRequest request, Trust trust, DamagedFiles damagedFiles, Cut cut) {
+    private static final Logger log = LoggerFactory.getLogger(LogRecovery.class);
+
+    void apply(Segment segment, long fileBytes) throws IOException {
+        long invalidBytes = fileBytes - cut.position();
+        if (invalidBytes == 0) {
+            log.error(
+                    "Segment {} ends at offset {}, but the next segment starts at {}; truncating"
+                            + " the log at the gap",
+                    cut.file(),
+                    cut.offset(),
+                    cut.nextBaseOffset());
+            return;
+        }
+        boolean wasFlushed = cut.offset() < request.recoveryPoint();
+        // A crash of the process alone leaves at most the beginning of a batch, or space that Kafka
+        // has preallocated.
+        boolean mayBeTorn =
+                trust == Trust.FLUSHED
+                        || invalidBytes > BatchFileScan.DAMAGE_BYTES_MAX
+                        || cut.reason().equals(BatchFileScan.End.CUT_OFF.toString());
+        if (wasFlushed || !mayBeTorn || cut.hasLaterRecords()) {
+            keepTail(invalidBytes, wasFlushed);
+        }
+        if (wasFlushed) {
+            log.error(
+                    "Segment {} is corrupt at byte {} ({}). Truncating the log to offset"
+                            + " {}, which is below the recovery point {}, so flushed"
+                            + " records are lost",
+                    cut.file(),
+                    cut.position(),
+                    cut.reason(),
+                    cut.offset(),
+                    request.recoveryPoint());
+        } else {
+            log.info(
+                    "Truncating {} invalid bytes from segment {} at byte {} ({}); the log"
+                            + " end offset is now {}",
+                    invalidBytes,
+                    cut.file(),
+                    cut.position(),
+                    cut.reason(),
+                    cut.offset());
+        }
+        SegmentRecovery.truncateUnindexed(segment);
+    }
+
+    /// @param isRequired whether a full disk fails the recovery
+    private void keepTail(long invalidBytes, boolean isRequired) throws IOException {
+        try {
+            damagedFiles.copyTail(cut.file(), cut.position());
+        } catch (IOException e) {
+            if (DiskFailureKind.of(e) != DiskFailureKind.FULL) {
+                throw e;
+            }
+            if (isRequired) {
+                log.error(
+                        "Segment {} is corrupt at byte {} ({}). Recovery needs {} free bytes to keep a copy of the rest",
+                        cut.file(),
+                        cut.position(),
+                        cut.reason(),
+                        invalidBytes);
+                throw e;
+            }
+            log.warn(
+                    "Failed to keep the unflushed tail of {} because the disk is full, discarding it: {}",
+                    cut.file(),
+                    e.toString());
+        }
+    }
+}
