@@ -130,9 +130,9 @@ final class CatchUpRead {
                 });
     }
 
-    /// Whether all records have been read.
+    /// Whether all records have been read, except from replicas that a reassignment has removed.
     boolean isComplete() {
-        return cursors.isEmpty();
+        return cursors.stream().noneMatch(cursor -> cursor.replica.isCurrent());
     }
 
     private FetchRequest request() {

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskFile;
+import dev.odradek.sim.SimVolume;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.record.BatchLayout;
 import java.io.IOException;
@@ -93,6 +94,14 @@ final class DamagedSegment {
 
     boolean isAccessible() {
         return !node.machine.disk().volumeOf(batch.file()).isBroken();
+    }
+
+    /// Whether the disk can hold the patch and the repaired segment, and keep 1 % free.
+    boolean hasSpaceForCopy() {
+        SimVolume volume = node.machine.disk().volumeOf(batch.file());
+        byte[] content = node.machine.disk().peek(batch.file());
+        long sizeBytes = Math.max(backup.length, content == null ? 0 : content.length);
+        return volume.freeBytes() >= 2 * sizeBytes + volume.capacityBytes() / 100;
     }
 
     void restore(Disk disk) throws IOException {

@@ -28,6 +28,7 @@ final class LogDamage {
     private final SimCluster cluster;
     private final SplittableRandom random;
     private final List<DamagedSegment> segments = new ArrayList<>();
+    private final List<DamagedStateFile> stateFiles = new ArrayList<>();
     private final Set<Map.Entry<Integer, TopicPartition>> hit = new HashSet<>();
 
     /// A replica on a stopped broker.
@@ -44,6 +45,19 @@ final class LogDamage {
 
         List<Path> segments() {
             return ReplicaFiles.segments(node.machine.disk(), directory);
+        }
+
+        /// Returns the first and the last file of a kind, if there are any.
+        List<Path> filesOf(SegmentFiles.Kind kind) {
+            List<Path> all =
+                    node.machine.disk().peekNames(directory).stream()
+                            .filter(name ->
+                                    SegmentFiles.parse(name) instanceof SegmentFiles.Name parsed
+                                            && name.equals(
+                                                    SegmentFiles.name(parsed.offset(), kind)))
+                            .map(directory::resolve)
+                            .toList();
+            return all.isEmpty() ? all : List.of(all.getFirst(), all.getLast());
         }
     }
 
@@ -67,6 +81,10 @@ final class LogDamage {
             }
         }
         return segments.stream().filter(DamagedSegment::isAccessible).toList();
+    }
+
+    List<DamagedStateFile> stateFiles() {
+        return stateFiles.stream().filter(DamagedStateFile::remains).toList();
     }
 
     /// Stops a broker, mostly cleanly, and damages one of its replicas before it starts again.
@@ -115,13 +133,11 @@ final class LogDamage {
                 .toList();
     }
 
-    /// Changes the checksum of a committed batch behind the back of a running broker.
+    /// Changes the checksum of a committed batch, or a state file, behind the back of a running
+    /// broker.
     void injectWhileRunning(ClusterNode node) {
-        List<Partition> candidates =
-                undamagedReplicas(node).stream()
-                        .filter(each -> isLocal(each.topicPartition()))
-                        .toList();
-        if (candidates.isEmpty()) {
+        List<Partition> candidates = undamagedReplicas(node);
+        if (candidates.isEmpty() || isTiered()) {
             return;
         }
         Partition replica = any(candidates);
@@ -132,8 +148,13 @@ final class LogDamage {
                         log.directory(),
                         log.logStartOffset(),
                         log.highWatermark());
-        if (!batches.isEmpty()) {
-            var target = new Target(node, cluster.durability.of(replica), log.directory(), batches);
+        if (batches.isEmpty()) {
+            return;
+        }
+        var target = new Target(node, cluster.durability.of(replica), log.directory(), batches);
+        if (random.nextInt(3) == 0) {
+            damageStateFile(target);
+        } else {
             var segment =
                     new DamagedSegment(
                             node,
@@ -145,23 +166,41 @@ final class LogDamage {
         }
     }
 
+    private void damageStateFile(Target target) {
+        List<Path> files = new ArrayList<>();
+        files.add(target.logDir().resolve(OffsetCheckpoint.RECOVERY_POINT.fileName()));
+        files.add(target.logDir().resolve(OffsetCheckpoint.HIGH_WATERMARK.fileName()));
+        files.add(target.directory.resolve(EpochCheckpoint.FILE_NAME));
+        files.addAll(target.filesOf(SegmentFiles.Kind.PRODUCER_SNAPSHOT));
+        Path file = any(files);
+        if (target.node.machine.disk().peek(file) instanceof byte[] content
+                && content.length > 0
+                && stateFiles.stream().noneMatch(each -> each.is(target.node, file))) {
+            stateFiles.add(new DamagedStateFile(target.node, file, content, random));
+            note(RecoveryEvent.AUXILIARY_FILE_DAMAGED, target, file);
+        }
+    }
+
+    void onHit(ClusterNode node, TopicPartition partition) {
+        hit.add(Map.entry(node.id, partition));
+    }
+
     /// Whether a file of this replica has been changed or deleted at any time.
     boolean hasEverHit(ClusterNode node, TopicPartition partition) {
         return hit.contains(Map.entry(node.id, partition));
     }
 
     /// The checks of tiered topics read the segments themselves.
-    private boolean isLocal(TopicPartition partition) {
-        return !cluster.setup.topicConfigs.containsKey("remote.storage.enable")
-                && Topics.NAMES.contains(partition.topic());
+    private boolean isTiered() {
+        return cluster.setup.topicConfigs.containsKey("remote.storage.enable");
     }
 
     private void damage(Disk disk, Target target, LogConfig config) throws IOException {
         boolean isClean = disk.exists(target.logDir().resolve(CLEAN_SHUTDOWN));
-        boolean isLocal = isLocal(target.partition.name);
+        boolean isLocal = !isTiered() && Topics.NAMES.contains(target.partition.name.topic());
         int choice = random.nextInt(8);
         if (choice < 2) {
-            damageAuxiliaryFile(disk, target, isLocal);
+            damageAuxiliaryFile(disk, target, isLocal, isClean);
         } else if (choice < 4 || !isLocal) {
             shortenLog(disk, target, isClean);
         } else if (choice < 7 || config.compaction().enabled()) {
@@ -171,8 +210,9 @@ final class LogDamage {
         }
     }
 
-    /// Deletes or shortens a checkpoint or an index, which loses no record.
-    private void damageAuxiliaryFile(Disk disk, Target target, boolean isLocal) throws IOException {
+    /// Deletes or shortens a checkpoint, an index or a producer snapshot, which loses no record.
+    private void damageAuxiliaryFile(Disk disk, Target target, boolean isLocal, boolean isClean)
+            throws IOException {
         long baseOffset = ReplicaFiles.baseOffset(any(target.segments()));
         List<Path> files =
                 new ArrayList<>(
@@ -189,6 +229,11 @@ final class LogDamage {
         Path logStarts = target.logDir().resolve(OffsetCheckpoint.LOG_START.fileName());
         if (isLocal) {
             files.addAll(List.of(logStarts, target.directory.resolve(EpochCheckpoint.FILE_NAME)));
+            files.addAll(target.filesOf(SegmentFiles.Kind.PRODUCER_SNAPSHOT));
+        }
+        // After a crash, a shortened transaction index exposes aborted records until the scrub.
+        if (isLocal && isClean) {
+            files.addAll(target.filesOf(SegmentFiles.Kind.TRANSACTION_INDEX));
         }
         Path file = any(files);
         if (!disk.exists(file)) {
@@ -262,7 +307,8 @@ final class LogDamage {
     }
 
     private void note(RecoveryEvent event, Target target, Object detail) {
-        hit.add(Map.entry(target.node.id, target.partition.name));
+        onHit(target.node, target.partition.name);
+        target.partition.onDamaged(target.node.id);
         cluster.events.count(event);
         cluster.note("%s in %s of %s: %s".formatted(event, target.directory, target.node, detail));
     }

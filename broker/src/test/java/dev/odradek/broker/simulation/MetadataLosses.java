@@ -109,11 +109,15 @@ final class MetadataLosses {
         }
     }
 
-    /// Kills a serving node, and flips a bit in a batch that it has committed.
+    /// Kills a serving node, and flips a bit in its latest snapshot or in a batch that it has
+    /// committed.
     ///
     /// @return false if it has no such batch, or another voter is recovering
     boolean damage(ClusterNode node) {
         Path directory = node.metadataLogDir().resolve(LOG);
+        if (isReplaceable(node) && random.nextBoolean() && damageSnapshot(node, directory)) {
+            return true;
+        }
         List<StoredBatch> batches =
                 StoredBatch.between(node.machine.disk(), directory, 0, offsetOf(node));
         // A follower may apply the latest batches before it has flushed them.
@@ -145,6 +149,43 @@ final class MetadataLosses {
         return true;
     }
 
+    /// @return false if the node has only the snapshot that formatting wrote
+    private boolean damageSnapshot(ClusterNode node, Path directory) {
+        SimDisk disk = node.machine.disk();
+        Path latest =
+                disk.peekNames(directory).reversed().stream()
+                        .filter(name -> name.endsWith(".checkpoint") && endOffsetOf(name) > 0)
+                        .map(directory::resolve)
+                        .findFirst()
+                        .orElse(null);
+        if (latest == null) {
+            return false;
+        }
+        if (isVoter(node)) {
+            recovering = node;
+            recoveredOffset = offsetOf(node);
+        }
+        node.machine.kill();
+        node.beforeStart(mounted -> {
+            if (!mounted.fileSystemFlush(directory).flush()) {
+                return false;
+            }
+            if (disk.peek(latest) instanceof byte[] content) {
+                disk.flipBit(
+                        latest, random.nextLong(8L * content.length - 64, 8L * content.length));
+            }
+            return true;
+        });
+        node.start();
+        cluster.note("flipped a bit in " + latest + " of " + node);
+        cluster.events.count(RecoveryEvent.METADATA_LOG_DAMAGED);
+        return true;
+    }
+
+    private static long endOffsetOf(String snapshot) {
+        return Long.parseLong(snapshot, 0, snapshot.indexOf('-'), 10);
+    }
+
     private static boolean isCoveredBySnapshot(SimDisk disk, Path directory, StoredBatch batch) {
         long segmentEnd =
                 ReplicaFiles.segments(disk, directory).stream()
@@ -154,7 +195,7 @@ final class MetadataLosses {
                         .orElse(Long.MAX_VALUE);
         return disk.peekNames(directory).stream()
                 .filter(name -> name.endsWith(".checkpoint"))
-                .anyMatch(name -> Long.parseLong(name, 0, name.indexOf('-'), 10) >= segmentEnd);
+                .anyMatch(name -> endOffsetOf(name) >= segmentEnd);
     }
 
     /// @param restore restores the file, which is the remedy without a majority

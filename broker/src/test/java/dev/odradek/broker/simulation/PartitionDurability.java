@@ -13,6 +13,7 @@ import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.LeaderRecoveryState;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.sim.Exemption;
+import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.TopicPartition;
@@ -25,6 +26,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The part of [Durability] that follows one partition through its elections.
 final class PartitionDurability {
+    /// A replica with a damaged file leads only with all committed records that the others have,
+    /// because they would truncate or delete theirs to match.
+    static final NamedInvariant DAMAGE_NEVER_SPREADS = NamedInvariant.of("DamageNeverSpreads");
+
     // The limit of a handover before a shutdown, from docs/reference/planned-moves.md.
     private static final long HANDOVER_MS = 5_000;
     // Half of the timeout of the simulated operator's requests.
@@ -44,6 +49,7 @@ final class PartitionDurability {
     private final TreeSet<Integer> uncleanEpochs = new TreeSet<>();
     private final TreeSet<Integer> failoverEpochs = new TreeSet<>();
     private final TreeSet<Long> electionRequestsMs = new TreeSet<>();
+    private final TreeSet<Integer> everDamaged = new TreeSet<>();
     private ClusterImage image = ClusterImage.EMPTY;
     private @Nullable PartitionRegistration registration;
     private @Nullable PartitionLog leaderLog;
@@ -171,6 +177,10 @@ final class PartitionDurability {
         }
     }
 
+    void onDamaged(int brokerId) {
+        everDamaged.add(brokerId);
+    }
+
     private boolean isReplica(ClusterNode node) {
         return registration != null && registration.replicas().contains(node.id);
     }
@@ -187,6 +197,13 @@ final class PartitionDurability {
         term.logEnd = Math.max(term.logEnd, log.logEndOffset());
         judge(lineage.commit(term, log.highWatermark()), node, leading);
         deleted.onLogStart(term.logStart, mayExpire(log.config()));
+        ViolationException.check(
+                !everDamaged.contains(node.id) || term.logStart <= deleted.retainedFrom(),
+                DAMAGE_NEVER_SPREADS,
+                "%s leads %s, although no record from offset %d on was deleted",
+                node,
+                log,
+                deleted.retainedFrom());
         // docs/reference/remote-log-metadata.md promises flushes, whatever the configuration is.
         flushesEachRecord &=
                 log.config().flush().messages() == 1
@@ -234,7 +251,9 @@ final class PartitionDurability {
         if (loss != null) {
             ViolationException.check(
                     Exemption.PERMITTED_LOSS.appliesIf(loss.isPermitted()),
-                    ReplicationLedger.LEADER_COMPLETENESS,
+                    everDamaged.contains(node.id)
+                            ? DAMAGE_NEVER_SPREADS
+                            : ReplicationLedger.LEADER_COMPLETENESS,
                     "the newest leader of %s lacks the committed offsets %d to %d, with %s; %s is %s",
                     name,
                     loss.from(),

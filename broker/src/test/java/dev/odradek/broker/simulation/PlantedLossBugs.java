@@ -32,7 +32,7 @@ final class PlantedLossBugs {
                                     dropCall("log.node.StartupLosses", "onTruncated", "add"),
                                     dropCall("log.node.StartupLosses", "onLoaded", "add"),
                                     dropCall("log.node.StartupLosses", "finish", "addAll"))
-                            .foundBy(ReplicationLedger.LEADER_COMPLETENESS, 10, LONG),
+                            .foundBy(PartitionDurability.DAMAGE_NEVER_SPREADS, 10, LONG),
                     bug(8, "LAST_LEADER_ELECTED_UNCOMPARED")
                             .describedAs(
                                     "the last leader is elected after a power loss, although the others have only crashed")

@@ -143,6 +143,7 @@ final class Runbooks {
         ClusterNode node = segment.node;
         Exposure exposure = cluster.durability.of(segment.partition).orElseThrow().exposure;
         if (ScrubWorkload.findsAllDamage(cluster.setup)
+                && segment.hasSpaceForCopy()
                 && !cluster.durability.of(segment.partition).orElseThrow().isCompacted()
                 && partition.isr().stream().anyMatch(id -> !exposure.isImpaired(id))) {
             // The broker repairs it.

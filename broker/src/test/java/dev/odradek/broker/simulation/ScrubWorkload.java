@@ -6,8 +6,8 @@ import dev.odradek.sim.ViolationException;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/// Runs the scrub, and damages the segments of running brokers for it to find. [Runbooks] leaves
-/// such damage alone while another replica is intact.
+/// Runs the scrub, and damages the files of running brokers for it to find. [Runbooks] leaves such
+/// damage alone while another replica is intact.
 final class ScrubWorkload implements Workload {
     static final NamedInvariant NO_FALSE_DAMAGE = NamedInvariant.of("NoFalseDamage");
     static final NamedInvariant DAMAGE_IS_REPAIRED = NamedInvariant.of("DamageIsRepaired");
@@ -83,6 +83,12 @@ final class ScrubWorkload implements Workload {
             }
         }
         cluster.operator.schedule(CHECK_MS, this::checkNoFalseDamage);
+    }
+
+    @Override
+    public void checkRecovered() {
+        List<DamagedStateFile> damaged = cluster.damage().stateFiles();
+        ViolationException.check(damaged.isEmpty(), DAMAGE_IS_REPAIRED, "%s remains", damaged);
     }
 
     @Override
