@@ -89,6 +89,18 @@ record FileDamage(Kind kind, Path file, byte[] content, List<Long> offsets) {
                         .toList());
     }
 
+    /// Flips the last bit of one batch.
+    static FileDamage inPayloadOf(int batchIndex, Path segment) throws IOException {
+        byte[] content = Files.readAllBytes(segment);
+        Batch batch = batchesIn(content).get(batchIndex);
+        content[batch.until() - 1] ^= 1;
+        return new FileDamage(Kind.PAYLOAD_BIT, segment, content, List.of(batch.offset()));
+    }
+
+    static int countBatches(Path segment) throws IOException {
+        return batchesIn(Files.readAllBytes(segment)).size();
+    }
+
     private static List<Batch> batchesIn(byte[] content) {
         var batches = new ArrayList<Batch>();
         int position = 0;
@@ -121,7 +133,11 @@ record FileDamage(Kind kind, Path file, byte[] content, List<Long> offsets) {
 
     boolean remains() throws IOException {
         try {
-            return Arrays.equals(Files.readAllBytes(file), content);
+            byte[] now = Files.readAllBytes(file);
+            // An active segment grows.
+            int bytes =
+                    kind == Kind.PAYLOAD_BIT ? Math.min(now.length, content.length) : now.length;
+            return Arrays.equals(now, 0, bytes, content, 0, content.length);
         } catch (NoSuchFileException _) {
             return content.length == 0;
         }

@@ -27,8 +27,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Damages the segments and indexes of three nodes under transactional load, some of them while
-/// their node is stopped. No operator steps in. Afterwards a stock client reads exactly the
-/// committed records, the replicas have the same bytes, and `odradek-verify.sh` finds nothing.
+/// their node is stopped, and the active segments after a crash of all nodes. No operator steps in.
+/// Afterwards a stock client reads exactly the committed records, the replicas have the same bytes,
+/// and `odradek-verify.sh` finds nothing.
 ///
 /// Use `-Dodradek.damages=200` for a longer run, and `-Dseed=` to repeat the choices.
 @Tag("long")
@@ -77,6 +78,11 @@ class RandomDamageIT {
                     transactor.awaitCommit();
                     topics.awaitInSync(TOPIC, TIMEOUT);
                 }
+                if (others == Node.Kind.ODRADEK) {
+                    crashAndDamageActiveSegments(cluster);
+                    transactor.awaitCommit();
+                    topics.awaitInSync(TOPIC, TIMEOUT);
+                }
                 System.out.println(
                         name + ": " + counts + ", " + transactor.finish() + " transactions");
             }
@@ -110,12 +116,39 @@ class RandomDamageIT {
         if (stopsOne) {
             chosen.getFirst().start();
         }
+        awaitRepair(cluster, damages);
+        return damages;
+    }
+
+    /// A truncation at the damage would lose the later batches on every replica.
+    private void crashAndDamageActiveSegments(Cluster cluster) throws IOException {
+        Path leading = cluster.member(1).node().dataDirectory().resolve(TOPIC + "-0");
+        Await.until(
+                "a new segment with some batches",
+                () -> FileDamage.countBatches(ReplicaContent.segments(leading).getLast()),
+                count -> count >= 8 && count < 40);
+        cluster.members().forEach(Member::kill);
+        var damages = new ArrayList<FileDamage>();
+        for (Member member : cluster.members()) {
+            Path directory = member.node().dataDirectory().resolve(TOPIC + "-0");
+            Path segment = ReplicaContent.segments(directory).getLast();
+            // Another node may have just rolled its segment.
+            if (FileDamage.countBatches(segment) > damages.size() + 2) {
+                damages.add(FileDamage.inPayloadOf(damages.size() + 1, segment));
+                damages.getLast().inflict();
+            }
+        }
+        assertThat(damages).isNotEmpty();
+        cluster.start();
+        awaitRepair(cluster, damages);
+    }
+
+    private static void awaitRepair(Cluster cluster, List<FileDamage> damages) {
         for (FileDamage damage : damages) {
             Await.within(TIMEOUT)
                     .showing(cluster::printed)
                     .until("the repair of " + damage, () -> !damage.remains());
         }
-        return damages;
     }
 
     /// Takes the same closed segment of each replica, so that their repairs depend on each other.
