@@ -27,6 +27,7 @@ import dev.odradek.benchmarks.work.Producers;
 import dev.odradek.benchmarks.work.Rate;
 import dev.odradek.benchmarks.work.Replicated;
 import dev.odradek.benchmarks.work.Scrapes;
+import dev.odradek.benchmarks.work.Scrub;
 import dev.odradek.benchmarks.work.Secured;
 import dev.odradek.benchmarks.work.Serving;
 import dev.odradek.benchmarks.work.ShareConsumers;
@@ -97,6 +98,7 @@ final class BenchmarkPlan {
                 new ConsoleSearch("console-search", 1000, Duration.ofSeconds(20)),
                 BALANCER_MOVES,
                 new Backlog("backlog", BULK, 4, 6 * GB, oneRecord("cold-reader", 1)),
+                new Scrub("scrub", BULK, GB, oneRecord("scrub", 1)),
                 new Tiering("tiering", BULK, 4, 3 * GB, oneRecord("tiering", 1)),
                 new Tiering(
                         "tiering-100",
@@ -324,6 +326,8 @@ final class BenchmarkPlan {
                         "one of two disks stalls: times the broker is fenced",
                         "stalled-disk/fenced",
                         0),
+                Goal.atMost("scrub: broker CPU per GB", "scrub/cpu", 0.5),
+                Goal.atMost("scrub: produce p99, relative to normal", "scrub/p99-factor", 1.1),
                 new Goal("20 ms per flush, rolling segments: p99", "slow-flush-rolls/p99", 0.5),
                 new Goal(
                         "20 ms per flush, flush.messages=1: request rate",

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
@@ -31,15 +33,26 @@ record Scrape(double millis, long sizeBytes) {
         Scrape scrape() throws MeasurementRejectedException {
             var sizeBytes = new AtomicLong();
             long start = System.nanoTime();
-            int status;
+            send(
+                    BodyHandlers.ofByteArrayConsumer(
+                            part -> part.ifPresent(bytes -> sizeBytes.addAndGet(bytes.length))));
+            return new Scrape((System.nanoTime() - start) / 1e6, sizeBytes.get());
+        }
+
+        /// Returns the value of a series without labels.
+        double value(String series) throws MeasurementRejectedException {
+            return send(BodyHandlers.ofString())
+                    .lines()
+                    .filter(line -> line.startsWith(series + " "))
+                    .map(line -> Double.parseDouble(line.substring(series.length())))
+                    .findFirst()
+                    .orElseThrow(() -> new MeasurementRejectedException("no metric " + series));
+        }
+
+        private <T> T send(BodyHandler<T> body) throws MeasurementRejectedException {
+            HttpResponse<T> response;
             try {
-                status =
-                        http.send(
-                                        request,
-                                        BodyHandlers.ofByteArrayConsumer(part ->
-                                                part.ifPresent(bytes ->
-                                                        sizeBytes.addAndGet(bytes.length))))
-                                .statusCode();
+                response = http.send(request, body);
             } catch (IOException e) {
                 throw new MeasurementRejectedException(
                         "no response from " + request.uri() + ": " + e);
@@ -47,11 +60,11 @@ record Scrape(double millis, long sizeBytes) {
                 Thread.currentThread().interrupt();
                 throw new MeasurementRejectedException("interrupted");
             }
-            if (status != 200) {
+            if (response.statusCode() != 200) {
                 throw new MeasurementRejectedException(
-                        request.uri() + " returned HTTP status " + status);
+                        request.uri() + " returned HTTP status " + response.statusCode());
             }
-            return new Scrape((System.nanoTime() - start) / 1e6, sizeBytes.get());
+            return response.body();
         }
 
         @Override
