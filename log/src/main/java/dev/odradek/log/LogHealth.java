@@ -206,8 +206,12 @@ final class LogHealth {
         onDamage.run();
     }
 
-    /// Has a segment inspected, on evidence that may have another cause.
+    /// Has a segment inspected, on evidence that may have another cause. A retired segment lacks
+    /// its files on purpose, and stays listed if the log has failed while removing it.
     void suspect(Segment segment, String problem) {
+        if (segment.isRetired()) {
+            return;
+        }
         if (!segment.isDamaged()) {
             segment.suspect(problem);
         }

@@ -188,6 +188,26 @@ final class DiskFailureTest {
     }
 
     @Test
+    void failedFullTruncationIsNoDamage() throws IOException {
+        SimDisk disk = disk();
+        try (var node = new TestNode(path, disk.mount())) {
+            PartitionLog log = node.start();
+            append(log, "a");
+            disk.fail(
+                    DiskCall.OPEN,
+                    file -> file.toString().endsWith("40.log"),
+                    1,
+                    DiskError.NO_SPACE);
+
+            assertThatThrownBy(() -> log.truncateFullyAndStartAt(40))
+                    .isInstanceOf(LogFailureException.class);
+
+            assertThatThrownBy(() -> TestNode.values(log)).isInstanceOf(LogFailureException.class);
+            assertThat(log.isDamaged()).isFalse();
+        }
+    }
+
+    @Test
     void writesLeaderEpochCheckpointOnceSpaceIsFreed() throws IOException {
         SimDisk disk = disk();
         try (var node = new TestNode(path, disk.mount())) {
