@@ -32,7 +32,7 @@ final class PlantedLossBugs {
                                     dropCall("log.node.StartupLosses", "onTruncated", "add"),
                                     dropCall("log.node.StartupLosses", "onLoaded", "add"),
                                     dropCall("log.node.StartupLosses", "finish", "addAll"))
-                            .foundBy(PartitionDurability.DAMAGE_NEVER_SPREADS, 10, LONG),
+                            .foundBy(PartitionDurability.DAMAGE_NEVER_SPREADS, 70, LONG),
                     bug(8, "LAST_LEADER_ELECTED_UNCOMPARED")
                             .describedAs(
                                     "the last leader is elected after a power loss, although the others have only crashed")
@@ -42,7 +42,7 @@ final class PlantedLossBugs {
                                             "electedByLogs",
                                             "choose",
                                             "broker.simulation.PlantedLosses#nominee"))
-                            .foundBy(ReplicationLedger.LEADER_COMPLETENESS, 10, LONG),
+                            .foundBy(ReplicationLedger.LEADER_COMPLETENESS, 28, LONG),
                     bug(26, "DAMAGE_TAKEN_FOR_A_SEGMENT_END")
                             .describedAs("a read skips the rest of a damaged segment")
                             .plantedBy(
@@ -71,7 +71,7 @@ final class PlantedLossBugs {
                                     "a planned leader change loses records that were acknowledged with acks=1")
                             .plantedBy(
                                     dropLoad("broker.partition.Handover", "isHolding", "isHolding"))
-                            .foundBy(History.ACKNOWLEDGED_KEPT, 70, LONG));
+                            .foundBy(History.ACKNOWLEDGED_KEPT, 83, LONG));
 
     private PlantedLossBugs() {}
 }

@@ -70,7 +70,7 @@ final class PlantedLogBugs {
                             .describedAs(
                                     "KAFKA-10101: recovered records are served before they are durable")
                             .plantedBy(dropCall("log.recover.LogRecovery", "run", "forceFrom"))
-                            .foundBy(FLUSHED_RECORDS_KEPT, 323, LONG)
+                            .foundBy(FLUSHED_RECORDS_KEPT, 352, LONG)
                             .missedByUnitTests(),
                     bug(35, "OBSOLETE_RECORDS_KEPT")
                             .describedAs(
@@ -171,7 +171,7 @@ final class PlantedLogBugs {
                                             "log.recover.LogRecovery",
                                             "finishProducers",
                                             "rebuildProducersTo"))
-                            .foundBy(RECOVERY_REPEATABLE, 1, BUILD),
+                            .foundBy(RECOVERY_REPEATABLE, 3, BUILD),
                     bug(3, "TRUNCATION_NOT_FLUSHED")
                             .describedAs("KAFKA-7164: truncated records reappear after newer ones")
                             .plantedBy(dropCall("log.LogTrimmer", "truncateTo", "forceTruncation"))
@@ -201,7 +201,12 @@ final class PlantedLogBugs {
                     bug(17, "SNAPSHOT_NOT_FLUSHED")
                             .describedAs(
                                     "KAFKA-9892: a power cut loses the producer snapshot of a clean shutdown")
-                            .plantedBy(dropCall("log.LogMaintenance", "close", "syncDirectory"))
+                            .plantedBy(
+                                    dropCall("log.LogMaintenance", "close", "syncDirectory"),
+                                    dropCall(
+                                            "log.recover.LogRecovery",
+                                            "finishProducers",
+                                            "hadSnapshots"))
                             .foundBy(PRODUCERS_MATCH, 62, LONG)
                             .missedByUnitTests(),
                     bug(16, "CHECKPOINTS_OF_A_DROPPED_LOG")

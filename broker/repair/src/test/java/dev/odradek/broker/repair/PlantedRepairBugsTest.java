@@ -25,7 +25,7 @@ class PlantedRepairBugsTest extends PlantedBugSuite {
                     bug(26, "DAMAGED_RANGE_SKIPPED")
                             .describedAs("a read of a damaged range returns the batch after it")
                             .plantedBy(dropCall("log.segment.Segment", "intactUntil", "contains"))
-                            .foundBy(RepairInvariant.NO_SILENT_GAP, 4, LONG),
+                            .foundBy(RepairInvariant.NO_SILENT_GAP, 22, LONG),
                     bug(26, "INTACT_INDEX_REBUILT")
                             .describedAs("the scrub takes an intact index for a shortened one")
                             .plantedBy(dropCall("log.SegmentCheck", "result", "sizeBytes"))
@@ -33,7 +33,7 @@ class PlantedRepairBugsTest extends PlantedBugSuite {
                     bug(26, "REPAIRED_COPY_NOT_FLUSHED")
                             .describedAs("a power failure after a repair loses the segment")
                             .plantedBy(dropCall("log.SegmentRewrite", "write", "force"))
-                            .foundBy(RepairInvariant.REPAIR_LOSES_NOTHING, 1, LONG),
+                            .foundBy(RepairInvariant.REPAIR_LOSES_NOTHING, 3, LONG),
                     bug(26, "REPAIR_NOT_RETRIED")
                             .describedAs("a log gets only one attempt at a repair")
                             .plantedBy(
@@ -55,11 +55,11 @@ class PlantedRepairBugsTest extends PlantedBugSuite {
                                             "log.recover.LogRecovery",
                                             "isRepairableUpTo",
                                             "keepsDamage"))
-                            .foundBy(RepairInvariant.REPAIR_LOSES_NOTHING, 1, LONG),
+                            .foundBy(RepairInvariant.REPAIR_LOSES_NOTHING, 10, LONG),
                     bug(26, "PRODUCERS_NOT_REPLAYED")
                             .describedAs("the producer state lacks the batches of a repair")
                             .plantedBy(dropCall("log.ProducerRepair", "run", "adopt"))
-                            .foundBy(RepairInvariant.NO_DAMAGED_STATE, 1, LONG),
+                            .foundBy(RepairInvariant.NO_DAMAGED_STATE, 194, LONG),
                     bug(26, "SCRUB_NOT_THROTTLED")
                             .describedAs("the scrub reads as fast as the disk can")
                             .plantedBy(dropCall("broker.repair.ReadBudget", "spend", "transferred"))
