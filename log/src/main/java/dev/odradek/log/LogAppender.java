@@ -102,7 +102,14 @@ final class LogAppender {
                         append.maxTimestampMs(),
                         append.lastOffset(),
                         environment.clock().wallMs());
-        return full ? rollTo(append.firstOffset()) : active;
+        if (!full) {
+            return active;
+        }
+        // A gap that a leader's compaction has left goes inside the new segment. Recovery would
+        // take one between two segments for lost records.
+        long endOffset = state.end.offset();
+        boolean spansGap = append.lastOffset() - endOffset <= Integer.MAX_VALUE;
+        return rollTo(spansGap ? endOffset : append.firstOffset());
     }
 
     /// Writes the records after reserving transaction index space for the transactions that they

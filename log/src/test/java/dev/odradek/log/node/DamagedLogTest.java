@@ -258,6 +258,15 @@ final class DamagedLogTest {
     }
 
     @Test
+    void onlyGapFromCompactedLeaderAtARollIsNoLoss() throws IOException {
+        log.appendAsFollower(batch().offset(45).epoch(0).ofSize(1, 100));
+        node.kill();
+        node.trustsPageCache = false;
+
+        assertThat(node.start().logEndOffset()).isEqualTo(46);
+    }
+
+    @Test
     void gapsCopiedFromCompactedLeaderAreNoDamage() throws IOException {
         for (int offset = 45; offset < 120; offset += 3) {
             log.appendAsFollower(batch().offset(offset).epoch(0).ofSize(1, 100));
