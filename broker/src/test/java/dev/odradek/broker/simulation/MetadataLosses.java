@@ -112,7 +112,7 @@ final class MetadataLosses {
     /// Kills a serving node, and flips a bit in its latest snapshot or in a batch that it has
     /// committed.
     ///
-    /// @return false if it has no such batch, or another voter is recovering
+    /// @return false if it has no such batch, or another voter is recovering or lost
     boolean damage(ClusterNode node) {
         Path directory = node.metadataLogDir().resolve(LOG);
         if (isReplaceable(node) && random.nextBoolean() && damageSnapshot(node, directory)) {
@@ -121,7 +121,7 @@ final class MetadataLosses {
         List<StoredBatch> batches =
                 StoredBatch.between(node.machine.disk(), directory, 0, offsetOf(node));
         // A follower may apply the latest batches before it has flushed them.
-        if (batches.size() < 2 || !areVotersWhole()) {
+        if (batches.size() < 2 || !areVotersWhole() || wouldAbstainForGood(node)) {
             return false;
         }
         StoredBatch batch = batches.get(random.nextInt(batches.size() / 2));
@@ -147,6 +147,11 @@ final class MetadataLosses {
         cluster.note("flipped a bit in " + batch + " of " + node);
         cluster.events.count(RecoveryEvent.METADATA_LOG_DAMAGED);
         return true;
+    }
+
+    /// One of three voters starts after damage, but then needs both others for an election.
+    private boolean wouldAbstainForGood(ClusterNode node) {
+        return isVoter(node) && cluster.setup.layout.controllers() > 2 && !hasMajorityWithout(node);
     }
 
     /// @return false if the node has only the snapshot that formatting wrote
