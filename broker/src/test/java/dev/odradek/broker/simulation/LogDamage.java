@@ -7,6 +7,7 @@ import dev.odradek.broker.partition.Partition;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.checkpoint.EpochCheckpoint;
+import dev.odradek.log.checkpoint.LogStartCopy;
 import dev.odradek.log.checkpoint.OffsetCheckpoint;
 import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.wire.TopicPartition;
@@ -197,6 +198,10 @@ final class LogDamage {
 
     private void damage(Disk disk, Target target, LogConfig config) throws IOException {
         boolean isClean = disk.exists(target.logDir().resolve(CLEAN_SHUTDOWN));
+        if (LogStartCopy.read(disk, target.logDir()) != null && random.nextInt(4) == 0) {
+            changeLogStartDigit(disk, target);
+            return;
+        }
         boolean isLocal = !isTiered() && Topics.NAMES.contains(target.partition.name.topic());
         int choice = random.nextInt(8);
         if (choice < 2) {
@@ -208,6 +213,14 @@ final class LogDamage {
         } else {
             deleteOldestSegment(disk, target);
         }
+    }
+
+    /// Flips a bit in the last offset of the checkpoint, which mostly leaves a valid number.
+    private void changeLogStartDigit(Disk disk, Target target) throws IOException {
+        Path file = target.logDir().resolve(OffsetCheckpoint.LOG_START.fileName());
+        long position = disk.sizeBytes(file) - 2;
+        target.node.machine.disk().flipBit(file, 8 * position + random.nextInt(3));
+        note(RecoveryEvent.AUXILIARY_FILE_DAMAGED, target, file + " at byte " + position);
     }
 
     /// Deletes or shortens a checkpoint, an index or a producer snapshot, which loses no record.

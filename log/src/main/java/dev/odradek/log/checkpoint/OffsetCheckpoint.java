@@ -55,9 +55,17 @@ public enum OffsetCheckpoint {
     /// Durably replaces the file.
     public void write(Disk disk, Path logDirectory, Map<TopicPartition, Long> offsets)
             throws IOException {
+        CheckpointText.write(disk, logDirectory.resolve(fileName), lines(offsets));
+    }
+
+    static byte[] encode(Map<TopicPartition, Long> offsets) {
+        return CheckpointText.content(lines(offsets));
+    }
+
+    private static List<String> lines(Map<TopicPartition, Long> offsets) {
         List<String> lines = new ArrayList<>(offsets.size());
         offsets.forEach((partition, offset) ->
                 lines.add(partition.topic() + " " + partition.partition() + " " + offset));
-        CheckpointText.write(disk, logDirectory.resolve(fileName), lines);
+        return lines;
     }
 }

@@ -17,7 +17,6 @@ import dev.odradek.log.checkpoint.RegisteredEpoch;
 import dev.odradek.log.recover.LogManifest;
 import dev.odradek.log.recover.LogSummary;
 import dev.odradek.log.recover.RecoveryRequest.Trust;
-import dev.odradek.log.verify.StateFile;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import java.io.IOException;
@@ -54,6 +53,7 @@ final class LogDirectory implements PartitionLog.Checkpoints {
     private final DirectoryHealth health;
     private final FileSystemFlush fileSystem;
     private final DirectoryIo io;
+    private final CheckpointFiles files;
     private volatile TruncationListener truncationListener = (_, _) -> {};
     private volatile Consumer<PartitionLog> logStartWriter = _ -> {};
 
@@ -95,6 +95,7 @@ final class LogDirectory implements PartitionLog.Checkpoints {
         this.health = io.health();
         this.fileSystem = fileSystem;
         this.io = io;
+        this.files = new CheckpointFiles(disk, path);
         this.summaries = summaries;
     }
 
@@ -327,19 +328,12 @@ final class LogDirectory implements PartitionLog.Checkpoints {
     }
 
     synchronized Map<TopicPartition, Long> read(OffsetCheckpoint checkpoint) throws IOException {
-        try {
-            Map<TopicPartition, Long> offsets = checkpoint.read(disk, path);
-            if (disk.exists(path.resolve(checkpoint.fileName()))) {
-                written.put(checkpoint, offsets);
-            }
-            return offsets;
-        } catch (CorruptCheckpointException e) {
-            log.warn(
-                    "Ignoring corrupt checkpoint file {}, as if it were empty: {}",
-                    path.resolve(checkpoint.fileName()),
-                    e.getMessage());
+        Map<TopicPartition, Long> offsets = files.read(checkpoint);
+        if (offsets == null) {
             return Map.of();
         }
+        written.put(checkpoint, offsets);
+        return offsets;
     }
 
     /// Whether any checkpoint file has an entry for the partition.
@@ -362,7 +356,7 @@ final class LogDirectory implements PartitionLog.Checkpoints {
     synchronized void write(OffsetCheckpoint checkpoint, Map<TopicPartition, Long> offsets)
             throws IOException {
         if (!offsets.equals(written.get(checkpoint))) {
-            checkpoint.write(disk, path, offsets);
+            files.write(checkpoint, offsets);
             // Use a HashMap rather than an immutable map, whose iteration order differs between JVM
             // runs and would make the file content differ too.
             written.put(checkpoint, new HashMap<>(offsets));
@@ -384,14 +378,7 @@ final class LogDirectory implements PartitionLog.Checkpoints {
     synchronized int scrubCheckpoints() throws IOException {
         int repaired = 0;
         for (var each : written.entrySet()) {
-            Path file = path.resolve(each.getKey().fileName());
-            Map<TopicPartition, Long> offsets = each.getValue();
-            repaired +=
-                    new StateFile(
-                                    disk,
-                                    file,
-                                    read -> OffsetCheckpoint.parse(file, read).equals(offsets))
-                            .repair(() -> each.getKey().write(disk, path, offsets));
+            repaired += files.scrub(each.getKey(), each.getValue());
         }
         return repaired;
     }

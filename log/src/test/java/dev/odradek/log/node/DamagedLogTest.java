@@ -21,6 +21,8 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -388,6 +390,24 @@ final class DamagedLogTest {
         Files.writeString(path.resolve("log-start-offset-checkpoint"), "0\n1\norders 0 95\n");
         log = node.start();
         consume(1);
+    }
+
+    /// @param isRot whether the file keeps its modification time, as it does if the disk is faulty
+    @ParameterizedTest
+    @CsvSource({"true,12", "false,32"})
+    void noticesWrongDigitInLogStartCheckpoint(boolean isRot, long expected) throws IOException {
+        log.highWatermark(40);
+        log.deleteRecordsBefore(12);
+        node.directories.checkpoints().writeLogStarts();
+        node.kill();
+        Path checkpoint = path.resolve("log-start-offset-checkpoint");
+        Instant modified = Files.getLastModifiedTime(checkpoint).toInstant();
+
+        Files.writeString(checkpoint, "0\n1\norders 0 32\n");
+        Files.setLastModifiedTime(checkpoint, FileTime.from(modified.plusSeconds(isRot ? 0 : 1)));
+
+        assertThat(node.start().logStartOffset()).isEqualTo(expected);
+        assertThat(checkpoint).hasContent("0\n1\norders 0 " + expected);
     }
 
     @Test

@@ -1,0 +1,89 @@
+package dev.odradek.log.node;
+
+import dev.odradek.base.disk.Disk;
+import dev.odradek.base.disk.DiskFailureKind;
+import dev.odradek.log.checkpoint.CorruptCheckpointException;
+import dev.odradek.log.checkpoint.LogStartCopy;
+import dev.odradek.log.checkpoint.OffsetCheckpoint;
+import dev.odradek.log.verify.StateFile;
+import dev.odradek.wire.TopicPartition;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Reads, writes and repairs the offset checkpoints of a log directory. The caller serializes the
+/// calls.
+record CheckpointFiles(Disk disk, Path directory) {
+    private static final Logger log = LoggerFactory.getLogger(LogDirectory.class);
+
+    /// @return null if the file is missing or corrupt
+    @Nullable Map<TopicPartition, Long> read(OffsetCheckpoint checkpoint) throws IOException {
+        Map<TopicPartition, Long> copy =
+                checkpoint == OffsetCheckpoint.LOG_START
+                        ? LogStartCopy.read(disk, directory)
+                        : null;
+        if (copy != null) {
+            unlessFull(() -> repair(checkpoint, copy));
+            return copy;
+        }
+        try {
+            Map<TopicPartition, Long> offsets = checkpoint.read(disk, directory);
+            return disk.exists(path(checkpoint)) ? offsets : null;
+        } catch (CorruptCheckpointException e) {
+            log.warn(
+                    "Ignoring corrupt checkpoint file {}, as if it were empty: {}",
+                    path(checkpoint),
+                    e.getMessage());
+            return null;
+        }
+    }
+
+    void write(OffsetCheckpoint checkpoint, Map<TopicPartition, Long> offsets) throws IOException {
+        checkpoint.write(disk, directory, offsets);
+        if (needsCopy(checkpoint, offsets)) {
+            unlessFull(() -> LogStartCopy.write(disk, directory, offsets));
+        }
+    }
+
+    /// Rewrites a checkpoint if the device does not have `offsets`, and renews a lost copy.
+    ///
+    /// @return the number of repaired files
+    int scrub(OffsetCheckpoint checkpoint, Map<TopicPartition, Long> offsets) throws IOException {
+        int repaired = repair(checkpoint, offsets);
+        if (needsCopy(checkpoint, offsets) && LogStartCopy.read(disk, directory) == null) {
+            LogStartCopy.write(disk, directory, offsets);
+        }
+        return repaired;
+    }
+
+    private int repair(OffsetCheckpoint checkpoint, Map<TopicPartition, Long> offsets)
+            throws IOException {
+        Path file = path(checkpoint);
+        return new StateFile(disk, file, read -> OffsetCheckpoint.parse(file, read).equals(offsets))
+                .repair(() -> write(checkpoint, offsets));
+    }
+
+    private static boolean needsCopy(
+            OffsetCheckpoint checkpoint, Map<TopicPartition, Long> offsets) {
+        return checkpoint == OffsetCheckpoint.LOG_START && !offsets.isEmpty();
+    }
+
+    /// The next scrub repeats a write that a full disk has prevented.
+    private void unlessFull(StateFile.Rewrite write) throws IOException {
+        try {
+            write.run();
+        } catch (IOException e) {
+            if (!DiskFailureKind.of(e).isTransient()) {
+                throw e;
+            }
+            log.debug("Could not protect the log start offsets of {}: {}", directory, e.toString());
+        }
+    }
+
+    private Path path(OffsetCheckpoint checkpoint) {
+        return directory.resolve(checkpoint.fileName());
+    }
+}
