@@ -458,13 +458,14 @@ tests:
     alert_rule_test:
       - eval_time: 1m
         alertname: OdradekLogDamaged
-        exp_alerts: &damaged
-          - exp_labels: {severity: critical, cluster_id: a, node_id: "1", job: kafka, instance: a1}
+        exp_alerts:
+          - &damaged
+            exp_labels: {severity: critical, cluster_id: a, node_id: "1", job: kafka, instance: a1}
             exp_annotations:
               summary: Node 1 has a damaged log segment.
               runbook_url: docs/operating/runbook-disks.md#replace-a-damaged-replica
       - {eval_time: 2m, alertname: OdradekLogDamaged, exp_alerts: []}
-      - {eval_time: 3m, alertname: OdradekLogDamaged, exp_alerts: *damaged}
+      - {eval_time: 3m, alertname: OdradekLogDamaged, exp_alerts: [*damaged]}
 
   - name: a disk is stalled
     interval: 1m
