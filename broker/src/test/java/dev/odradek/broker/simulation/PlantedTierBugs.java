@@ -94,8 +94,8 @@ final class PlantedTierBugs {
                                     "a log without checkpoints starts at its first local segment")
                             .plantedBy(
                                     replaceCall(
-                                            "log.recover.LogRecovery",
-                                            "readEpochs",
+                                            "log.recover.EpochRecovery",
+                                            "readCheckpoint",
                                             "readIfPresent",
                                             "log.checkpoint.EpochCheckpoint#read"))
                             .foundBy(ObservedPartition.LOG_START_JUSTIFIED, 36, LONG),

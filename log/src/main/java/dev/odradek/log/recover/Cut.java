@@ -5,13 +5,17 @@ import java.nio.file.Path;
 /// The place at which recovery is about to end a log, although more bytes or segments follow.
 ///
 /// @param position the position in `file` after the last valid batch
-/// @param offset the offset after that batch
+/// @param invalidBytes the number of bytes from there on
+/// @param offset the offset after the last valid batch
 /// @param nextBaseOffset the base offset of the next segment, or `Long.MAX_VALUE`
+/// @param mayBeTorn whether the crash alone can explain the invalid bytes
 /// @param hasLaterRecords whether a valid batch or a segment with content follows
 public record Cut(
         Path file,
         int position,
+        long invalidBytes,
         long offset,
         String reason,
         long nextBaseOffset,
+        boolean mayBeTorn,
         boolean hasLaterRecords) {}

@@ -1,30 +1,18 @@
 package dev.odradek.log.recover;
 
 import dev.odradek.base.disk.Disk;
-import dev.odradek.base.disk.DiskFailureKind;
-import dev.odradek.base.disk.FileLease;
-import dev.odradek.log.checkpoint.CorruptCheckpointException;
-import dev.odradek.log.checkpoint.EpochCheckpoint;
 import dev.odradek.log.checkpoint.LogStartMark;
 import dev.odradek.log.checkpoint.PartitionMetadata;
 import dev.odradek.log.checkpoint.TruncationMark;
-import dev.odradek.log.epoch.EpochEntry;
 import dev.odradek.log.epoch.LeaderEpochs;
-import dev.odradek.log.index.AbortedTransaction;
 import dev.odradek.log.index.CorruptIndexException;
-import dev.odradek.log.producer.CompletedTransaction;
 import dev.odradek.log.producer.ProducerStates;
 import dev.odradek.log.recover.RecoveryRequest.Trust;
-import dev.odradek.log.segment.BatchFileScan;
-import dev.odradek.log.segment.BatchFileScan.Header;
-import dev.odradek.log.segment.DamagedSegmentException;
 import dev.odradek.log.segment.ReplayMark;
 import dev.odradek.log.segment.Segment;
 import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.log.segment.SegmentFiles.Kind;
 import dev.odradek.log.segment.SegmentRecovery;
-import dev.odradek.wire.record.BatchLayout;
-import dev.odradek.wire.record.RecordBatchView;
 import java.io.IOException;
 import java.io.SyncFailedException;
 import java.nio.file.NoSuchFileException;
@@ -51,11 +39,6 @@ import org.slf4j.LoggerFactory;
 /// Source: Kafka 4.3.1 LogLoader, LogSegment.recover.
 public final class LogRecovery {
     private static final Logger log = LoggerFactory.getLogger(LogRecovery.class);
-    // The number of bytes at the end of a segment whose CRCs are verified even if the page cache is
-    // trusted. Larger than a single append under the default settings.
-    private static final int TAIL_BYTES = 4 * 1024 * 1024;
-
-    private static final long NO_NEXT = Long.MAX_VALUE;
 
     private final RecoveryRequest request;
     private final RecoveryCheck check;
@@ -68,16 +51,10 @@ public final class LogRecovery {
     private final Path directory;
     private final ProducerStates producers;
     private final List<Segment> segments = new ArrayList<>();
-    private LeaderEpochs epochs = LeaderEpochs.EMPTY;
-    private LeaderEpochs epochsOnDisk = LeaderEpochs.EMPTY;
+    private final EpochRecovery epochs;
     private @Nullable Segment lastScanned;
     // The end offset of the last segment if that segment was trusted, otherwise -1.
     private long trustedEndOffset = -1;
-    private boolean hasEpochFile;
-    private boolean foundOffsetGaps;
-    private boolean isDiskFull;
-    // Whether every batch from the current one to the end of the log is scanned.
-    private boolean readsToTheEnd;
     private long scannedBytes;
     private long truncatedBytes;
 
@@ -90,6 +67,7 @@ public final class LogRecovery {
         this.directory = request.directory();
         this.lost = new LostRecords(request, summary);
         this.damagedFiles = new DamagedFiles(disk, directory, request.nowMs());
+        this.epochs = new EpochRecovery(request);
         this.producers = new ProducerStates(disk, directory, request.producers());
     }
 
@@ -121,35 +99,17 @@ public final class LogRecovery {
         lost.markMissing(files.segments(), files.orphanOffsets(), recordedStart, trust);
         leftovers.deleteOrphans(files);
         producers.setSnapshots(files.snapshots());
-        readEpochs();
+        epochs.readCheckpoint();
         List<Segment> found = new ArrayList<>();
         for (long baseOffset : files.segments()) {
             found.add(newSegment(baseOffset));
         }
         int firstUntrusted = untrustedFrom(found);
-        if (firstUntrusted == found.size() && epochs.isEmpty()) {
+        if (firstUntrusted == found.size() && epochs.current().isEmpty()) {
             firstUntrusted = lastWithRecords(found);
             trust = firstUntrusted == found.size() ? trust : Trust.PAGE_CACHE;
         }
-        for (int i = 0; i < found.size(); i++) {
-            Segment segment = found.get(i);
-            List<Segment> later = found.subList(i + 1, found.size());
-            if (i >= firstUntrusted) {
-                readsToTheEnd = true;
-                boolean isCut = recover(segment, later);
-                segments.add(segment);
-                if (isCut) {
-                    break;
-                }
-            } else {
-                openTrusted(segment, later);
-                segments.add(segment);
-                if (request.trust() == Trust.PAGE_CACHE
-                        && found.get(i + 1).baseOffset() > request.recoveryPoint()) {
-                    readUnflushedEpochs(segment);
-                }
-            }
-        }
+        openSegments(found, firstUntrusted);
         long endOffset = readEndOffset();
         check.atEnd(endOffset);
         long checkpointedStart = plausibleStart(endOffset);
@@ -166,12 +126,15 @@ public final class LogRecovery {
             endOffset = startOver(recordedStart);
         }
         long startOffset =
-                startRule()
-                        .startOffset(checkpointedStart, segments.getFirst().baseOffset(), epochs);
+                epochs.startRule()
+                        .startOffset(
+                                checkpointedStart,
+                                segments.getFirst().baseOffset(),
+                                epochs.current());
         // The mark also applies to a log that the checkpoint does not list.
         startOffset = Math.max(startOffset, Math.min(markedStart, checkpointedStart));
         boolean scanned = firstUntrusted < found.size();
-        finishEpochs(startOffset, endOffset);
+        epochs.finish(segments, startOffset, endOffset);
         finishProducers(startOffset, endOffset, scanned);
         ReplayMark.load(disk, directory, files.fileNames(), segments);
         for (Segment segment : segments.subList(0, segments.size() - 1)) {
@@ -201,13 +164,37 @@ public final class LogRecovery {
         return new RecoveredLog(
                 List.copyOf(segments),
                 producers,
-                epochs,
+                epochs.current(),
                 startOffset,
                 endOffset,
                 recoveryPoint,
                 scannedBytes,
                 truncatedBytes,
                 directoryDurable);
+    }
+
+    private void openSegments(List<Segment> found, int firstUntrusted) throws IOException {
+        var indexer = new SegmentIndexer(request, trust, check, producers, epochs);
+        for (int i = 0; i < found.size(); i++) {
+            Segment segment = found.get(i);
+            List<Segment> later = found.subList(i + 1, found.size());
+            if (i >= firstUntrusted) {
+                epochs.readToTheEnd();
+                boolean isCut = recover(indexer, segment, later);
+                segments.add(segment);
+                if (isCut) {
+                    break;
+                }
+            } else {
+                openTrusted(indexer, segment, later);
+                segments.add(segment);
+                if (request.trust() == Trust.PAGE_CACHE
+                        && found.get(i + 1).baseOffset() > request.recoveryPoint()) {
+                    epochs.readUnflushed(segment);
+                }
+            }
+        }
+        truncatedBytes += indexer.skippedBytes();
     }
 
     /// Returns the checkpointed log start offset, or 0 if it must be wrong. Only a log that has
@@ -271,18 +258,8 @@ public final class LogRecovery {
         return found.size();
     }
 
-    /// Whether batches are missing between a segment and the next. A power failure can lose whole
-    /// batches at the end of one file yet keep a later file, whose records then do not continue the
-    /// log. Compaction also leaves gaps, so a gap is ignored if there is any sign of compaction. It
-    /// is also ignored if the two base offsets are further apart than one segment can span.
-    private boolean hasGapBefore(Segment segment, Segment next) {
-        return !request.compacted()
-                && !foundOffsetGaps
-                && producers.endOffset() < next.baseOffset()
-                && next.baseOffset() - segment.baseOffset() <= Integer.MAX_VALUE;
-    }
-
-    private void openTrusted(Segment segment, List<Segment> later) throws IOException {
+    private void openTrusted(SegmentIndexer indexer, Segment segment, List<Segment> later)
+            throws IOException {
         try {
             SegmentRecovery.open(segment);
             lost.checkIndexes(segment);
@@ -298,10 +275,10 @@ public final class LogRecovery {
                     e.getMessage());
             if (later.isEmpty()) {
                 // New batches are appended to it, so no invalid bytes may remain at its end.
-                recover(segment, later);
+                recover(indexer, segment, later);
             } else {
                 lost.markIfShortened(segment, later.getFirst().baseOffset());
-                rebuild(segment, later.getFirst().baseOffset());
+                rebuild(indexer, segment, later.getFirst().baseOffset());
             }
             segment.indexes().write();
         }
@@ -311,26 +288,17 @@ public final class LogRecovery {
     ///
     /// @param later the following segments
     /// @return whether they were removed
-    private boolean recover(Segment segment, List<Segment> later) throws IOException {
+    private boolean recover(SegmentIndexer indexer, Segment segment, List<Segment> later)
+            throws IOException {
         startScan(segment);
         producers.snapshot(trust == Trust.FLUSHED);
         SegmentRecovery.startRebuild(segment, !later.isEmpty());
-        Cut cut;
-        long fileBytes;
-        FileLease lease = request.handles().leaseExisting(segment.logFile());
-        try {
-            fileBytes = lease.file().sizeBytes();
-            try (var scan = scan(segment, lease, fileBytes)) {
-                cut = indexUntilCut(segment, scan, fileBytes, later);
-            }
-        } finally {
-            lease.release();
-        }
+        Cut cut = indexer.indexUntilCut(segment, later);
         scannedBytes += segment.sizeBytes();
         if (cut != null) {
             check.beforeCut(cut);
-            truncatedBytes += fileBytes - cut.position();
-            new TailRemoval(request, trust, damagedFiles, cut).apply(segment, fileBytes);
+            truncatedBytes += cut.invalidBytes();
+            new TailRemoval(request, damagedFiles, cut).apply(segment);
         }
         segment.transactionIndex().releaseReserved();
         if (!later.isEmpty()) {
@@ -342,83 +310,14 @@ public final class LogRecovery {
         return cut != null;
     }
 
-    /// @return null if the log continues after the segment, or ends with its last byte
-    private @Nullable Cut indexUntilCut(
-            Segment segment, BatchFileScan scan, long fileBytes, List<Segment> later)
-            throws IOException {
-        List<AbortedTransaction> oldAborted = null;
-        boolean hasLaterBatch = false;
-        String reason = index(segment, scan, fileBytes, NO_NEXT);
-        while (segment.sizeBytes() < fileBytes) {
-            DamagedSegmentException damage = scan.damage();
-            // A crash of the process alone leaves at most the beginning of a batch.
-            boolean mayBeTorn = trust == Trust.FLUSHED || scan.end() == BatchFileScan.End.CUT_OFF;
-            long offset = producers.endOffset();
-            hasLaterBatch = scan.skipDamage(offset, offset + Integer.MAX_VALUE);
-            Header next = hasLaterBatch ? scan.headerAt(scan.nextPosition()) : null;
-            if (next == null || !isRepairableUpTo(next, mayBeTorn)) {
-                break;
-            }
-            oldAborted = oldAborted != null ? oldAborted : SegmentRecovery.readOldAborted(segment);
-            ProducerReplay.skip(damage, producers);
-            skipTo(segment, scan.nextPosition());
-            producers.endOffset(next.baseOffset());
-            reason = index(segment, scan, fileBytes, NO_NEXT);
-        }
-        if (oldAborted != null) {
-            SegmentRecovery.keepAborted(segment, oldAborted, producers.endOffset());
-        }
-        boolean isWhole = segment.sizeBytes() == fileBytes;
-        if (isWhole && (later.isEmpty() || !hasGapBefore(segment, later.getFirst()))) {
-            return null;
-        }
-        long nextBaseOffset = later.isEmpty() ? NO_NEXT : later.getFirst().baseOffset();
-        return new Cut(
-                segment.logFile(),
-                segment.sizeBytes(),
-                producers.endOffset(),
-                isWhole ? "the next segment starts at offset " + nextBaseOffset : reason,
-                nextBaseOffset,
-                lastWithRecords(later) < later.size() || (hasLaterBatch && !isWhole));
-    }
-
-    /// Whether the invalid bytes before a valid batch stay in the log. The batches after them may
-    /// be the only intact copies. A repair needs the leader epochs of the lost batches.
-    private boolean isRepairableUpTo(Header next, boolean mayBeTorn) {
-        return check.keepsDamage()
-                && (!mayBeTorn || next.baseOffset() <= request.recoveryPoint())
-                && epochs.epochForOffset(next.baseOffset()) == next.leaderEpoch();
-    }
-
-    private void skipTo(Segment segment, int position) {
-        truncatedBytes += position - segment.sizeBytes();
-        SegmentRecovery.skipDamage(segment, position);
-    }
-
     /// Rebuilds the indexes of a flushed, closed segment around any damage.
-    private void rebuild(Segment segment, long nextBaseOffset) throws IOException {
+    private void rebuild(SegmentIndexer indexer, Segment segment, long nextBaseOffset)
+            throws IOException {
         // The snapshot after the segment also covers the batches that the damage has destroyed.
         List<Long> laterSnapshots = producers.setAsideSnapshotsFrom(nextBaseOffset);
         startScan(segment);
         SegmentRecovery.startRebuild(segment, true);
-        int fileBytes = (int) disk.sizeBytes(segment.logFile());
-        FileLease lease = request.handles().leaseExisting(segment.logFile());
-        try (var scan = scan(segment, lease, fileBytes)) {
-            index(segment, scan, fileBytes, nextBaseOffset);
-            // Invalid bytes after the last offset, such as preallocated space, hide nothing.
-            while (segment.sizeBytes() < fileBytes && producers.endOffset() < nextBaseOffset) {
-                if (laterSnapshots.isEmpty()) {
-                    ProducerReplay.skip(scan.damage(), producers);
-                } else {
-                    scan.damage().report();
-                }
-                boolean hasLaterBatch = scan.skipDamage(producers.endOffset(), nextBaseOffset);
-                skipTo(segment, hasLaterBatch ? scan.nextPosition() : fileBytes);
-                index(segment, scan, fileBytes, nextBaseOffset);
-            }
-        } finally {
-            lease.release();
-        }
+        indexer.indexAroundDamage(segment, nextBaseOffset, !laterSnapshots.isEmpty());
         scannedBytes += segment.sizeBytes();
         if (segment.isDamaged()) {
             SegmentRecovery.keepAborted(
@@ -436,135 +335,6 @@ public final class LogRecovery {
         rebuildProducersTo(segment.baseOffset());
         producers.endOffset(segment.baseOffset());
         lastScanned = segment;
-    }
-
-    private BatchFileScan scan(Segment segment, FileLease lease, long fileBytes) {
-        return segment.scan(
-                lease,
-                0,
-                (int) Math.min(Integer.MAX_VALUE, fileBytes),
-                trust == Trust.PAGE_CACHE
-                        ? BatchFileScan.LOOKUP_CHUNK_BYTES
-                        : BatchFileScan.SCAN_CHUNK_BYTES);
-    }
-
-    /// Rebuilds the indexes, the producer state and the leader epochs from the valid batches.
-    ///
-    /// @param untilOffset the first offset that cannot be in the segment
-    /// @return the reason why the scan stopped
-    private String index(Segment segment, BatchFileScan scan, long fileBytes, long untilOffset)
-            throws IOException {
-        long trustedUntil = trust == Trust.PAGE_CACHE ? fileBytes - TAIL_BYTES : 0;
-        long previousOffset = producers.endOffset() - 1;
-        while (scan.nextPosition() < trustedUntil ? nextTrusted(scan) : scan.nextWhole()) {
-            RecordBatchView batch = scan.batch();
-            String problem =
-                    batch.lastOffset() < untilOffset
-                                    && segment.offsetIndex().canAppend(batch.lastOffset())
-                            ? check.problem(batch, previousOffset + 1)
-                            : "offset " + batch.lastOffset() + " after " + previousOffset;
-            if (problem != null) {
-                scan.reject();
-                return problem;
-            }
-            foundOffsetGaps |=
-                    batch.magic() != BatchLayout.MAGIC
-                            || batch.baseOffset() != previousOffset + 1
-                            || batch.recordCount() != batch.lastOffsetDelta() + 1;
-            previousOffset = batch.lastOffset();
-            segment.indexed(batch, request.segments().indexIntervalBytes());
-            writeIndexBlocks(segment);
-            if (batch.magic() == BatchLayout.MAGIC) {
-                if (!hasDamagedEpoch(scan)) {
-                    recordEpoch(batch);
-                }
-                if (scan.isWhole()) {
-                    replayBatch(batch, segment);
-                }
-            }
-            producers.endOffset(batch.nextOffset());
-        }
-        return scan.end().toString();
-    }
-
-    /// Whether the epoch of the current batch is out of order, while the checkpoint agrees with the
-    /// next batch. It must not replace the entries that the scrub needs to find and repair it.
-    private boolean hasDamagedEpoch(BatchFileScan scan) throws IOException {
-        long offset = scan.batch().baseOffset();
-        int epoch = scan.batch().partitionLeaderEpoch();
-        return offset < request.recoveryPoint()
-                && epoch != epochs.epochForOffset(offset)
-                && scan.headerAt(scan.nextPosition()) instanceof Header next
-                && next.leaderEpoch() == epochs.epochForOffset(next.baseOffset())
-                && (epoch < epochs.epochForOffset(offset - 1) || epoch > next.leaderEpoch());
-    }
-
-    /// Writes the pending index blocks. A full disk does not stop recovery: the entries then stay
-    /// on the heap.
-    private void writeIndexBlocks(Segment segment) throws IOException {
-        if (isDiskFull) {
-            return;
-        }
-        try {
-            segment.indexes().writeBlocks();
-        } catch (IOException e) {
-            if (DiskFailureKind.of(e) != DiskFailureKind.FULL) {
-                throw e;
-            }
-            isDiskFull = true;
-            log.warn(
-                    "Failed to write the indexes of {} because the disk is full, keeping them"
-                            + " in memory: {}",
-                    segment.logFile(),
-                    e.toString());
-        }
-    }
-
-    /// Reads the leader epochs of a trusted segment's batches from the recovery point on.
-    private void readUnflushedEpochs(Segment segment) throws IOException {
-        readsToTheEnd = true;
-        int from = (int) segment.positionOf(request.recoveryPoint());
-        FileLease lease = request.handles().leaseExisting(segment.logFile());
-        try (var scan =
-                segment.scan(lease, from, segment.sizeBytes(), BatchFileScan.LOOKUP_CHUNK_BYTES)) {
-            while (scan.next()) {
-                if (scan.batch().magic() == BatchLayout.MAGIC) {
-                    recordEpoch(scan.batch());
-                }
-            }
-        } finally {
-            lease.release();
-        }
-    }
-
-    private void recordEpoch(RecordBatchView batch) {
-        int epoch = batch.partitionLeaderEpoch();
-        if (readsToTheEnd && epoch >= 0) {
-            // An epoch of truncated records may start inside the batch that replaced them.
-            epochs = epochs.confirm(epoch, batch.baseOffset()).confirm(epoch, batch.lastOffset());
-        } else if (epoch > epochs.latestEpoch()) {
-            epochs = epochs.assign(epoch, batch.baseOffset());
-        }
-    }
-
-    private static boolean nextTrusted(BatchFileScan scan) throws IOException {
-        if (!scan.next()) {
-            return false;
-        }
-        if (scan.batch().magic() != BatchLayout.MAGIC || scan.batch().isControl()) {
-            scan.loadWhole();
-        }
-        return true;
-    }
-
-    private void replayBatch(RecordBatchView batch, Segment segment) throws IOException {
-        CompletedTransaction completed = producers.replay(batch);
-        if (completed != null) {
-            if (completed.aborted()) {
-                segment.transactionIndex().append(producers.indexEntry(completed));
-            }
-            producers.complete(completed);
-        }
     }
 
     /// Rebuilds the producer state as of `offset`.
@@ -602,7 +372,7 @@ public final class LogRecovery {
         }
         segments.add(empty);
         producers.restartAt(offset);
-        epochs = LeaderEpochs.EMPTY;
+        epochs.clear();
         return offset;
     }
 
@@ -625,47 +395,6 @@ public final class LogRecovery {
         }
         if (!dropped.isEmpty()) {
             disk.syncDirectory(directory);
-        }
-    }
-
-    private void readEpochs() throws IOException {
-        try {
-            List<EpochEntry> entries = EpochCheckpoint.readIfPresent(disk, directory);
-            if (entries != null) {
-                hasEpochFile = true;
-                epochsOnDisk = LeaderEpochs.of(entries);
-            }
-        } catch (CorruptCheckpointException e) {
-            log.warn(
-                    "The leader epoch checkpoint of {} is corrupt, rebuilding it from the log: {}",
-                    directory,
-                    e.getMessage());
-        }
-        epochs = epochsOnDisk;
-    }
-
-    private StartRule startRule() {
-        return request.startRule() == StartRule.EPOCHS && !hasEpochFile
-                ? StartRule.UNKNOWN
-                : request.startRule();
-    }
-
-    private void finishEpochs(long startOffset, long endOffset) throws IOException {
-        epochs = epochs.truncateFromEnd(endOffset);
-        if (request.trust() != Trust.CLEAN_STOP
-                || epochsOnDisk.isEmpty()
-                || startRule() == StartRule.CHECKPOINT) {
-            epochs =
-                    EarlierEpochs.extend(
-                            epochs, startOffset, endOffset, segments, request.handles());
-        }
-        epochs = epochs.truncateFromStart(startOffset);
-        // Until the log start offset is checkpointed, the next recovery would take it from the
-        // file.
-        boolean wouldRaiseStart =
-                startRule() == StartRule.UNKNOWN && startOffset < segments.getFirst().baseOffset();
-        if (!wouldRaiseStart && !epochs.entries().equals(epochsOnDisk.entries())) {
-            EpochCheckpoint.write(disk, directory, epochs.entries());
         }
     }
 

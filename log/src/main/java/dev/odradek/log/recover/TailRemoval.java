@@ -1,7 +1,6 @@
 package dev.odradek.log.recover;
 
 import dev.odradek.base.disk.DiskFailureKind;
-import dev.odradek.log.recover.RecoveryRequest.Trust;
 import dev.odradek.log.segment.BatchFileScan;
 import dev.odradek.log.segment.Segment;
 import dev.odradek.log.segment.SegmentRecovery;
@@ -11,11 +10,11 @@ import org.slf4j.LoggerFactory;
 
 /// Truncates a segment at a [Cut]. Bytes that may be more than a torn write are kept as
 /// [DamagedFiles].
-record TailRemoval(RecoveryRequest request, Trust trust, DamagedFiles damagedFiles, Cut cut) {
+record TailRemoval(RecoveryRequest request, DamagedFiles damagedFiles, Cut cut) {
     private static final Logger log = LoggerFactory.getLogger(LogRecovery.class);
 
-    void apply(Segment segment, long fileBytes) throws IOException {
-        long invalidBytes = fileBytes - cut.position();
+    void apply(Segment segment) throws IOException {
+        long invalidBytes = cut.invalidBytes();
         if (invalidBytes == 0) {
             log.error(
                     "Segment {} ends at offset {}, but the next segment starts at {}; truncating"
@@ -26,14 +25,10 @@ record TailRemoval(RecoveryRequest request, Trust trust, DamagedFiles damagedFil
             return;
         }
         boolean wasFlushed = cut.offset() < request.recoveryPoint();
-        // A crash of the process alone leaves at most the beginning of a batch, or space that Kafka
-        // has preallocated.
-        boolean mayBeTorn =
-                trust == Trust.FLUSHED
-                        || invalidBytes > BatchFileScan.DAMAGE_BYTES_MAX
-                        || cut.reason().equals(BatchFileScan.End.CUT_OFF.toString());
-        if (wasFlushed || !mayBeTorn || cut.hasLaterRecords()) {
-            keepTail(invalidBytes, wasFlushed);
+        // A longer tail may be space that Kafka has preallocated.
+        boolean isDamage = !cut.mayBeTorn() && invalidBytes <= BatchFileScan.DAMAGE_BYTES_MAX;
+        if (wasFlushed || isDamage || cut.hasLaterRecords()) {
+            keepTail(wasFlushed);
         }
         if (wasFlushed) {
             log.error(
@@ -59,7 +54,7 @@ record TailRemoval(RecoveryRequest request, Trust trust, DamagedFiles damagedFil
     }
 
     /// @param isRequired whether a full disk fails the recovery
-    private void keepTail(long invalidBytes, boolean isRequired) throws IOException {
+    private void keepTail(boolean isRequired) throws IOException {
         try {
             damagedFiles.copyTail(cut.file(), cut.position());
         } catch (IOException e) {
@@ -72,7 +67,7 @@ record TailRemoval(RecoveryRequest request, Trust trust, DamagedFiles damagedFil
                         cut.file(),
                         cut.position(),
                         cut.reason(),
-                        invalidBytes);
+                        cut.invalidBytes());
                 throw e;
             }
             log.warn(

@@ -112,8 +112,8 @@ final class PlantedLogBugs {
                             .plantedBy(
                                     dropCall(
                                             "log.recover.LogRecovery",
-                                            "run",
-                                            "readUnflushedEpochs"))
+                                            "openSegments",
+                                            "readUnflushed"))
                             .foundBy(EPOCHS_MATCH, 18, BUILD)
                             .missedByUnitTests(),
                     bug(13, "HIGH_WATERMARK_NOT_FLUSHED")
@@ -158,7 +158,7 @@ final class PlantedLogBugs {
                                     "Redpanda #15112: recovery keeps the epochs of lost records")
                             .plantedBy(
                                     replaceCall(
-                                            "log.recover.LogRecovery",
+                                            "log.recover.EpochRecovery",
                                             "recordEpoch",
                                             "confirm",
                                             "log.node.PlantedCode#onlyLaterEpochs"))

@@ -52,7 +52,7 @@ class PlantedRepairBugsTest extends PlantedBugSuite {
                             .describedAs("a crash removes the intact batches after a damaged one")
                             .plantedBy(
                                     dropCall(
-                                            "log.recover.LogRecovery",
+                                            "log.recover.SegmentIndexer",
                                             "isRepairableUpTo",
                                             "keepsDamage"))
                             .foundBy(RepairInvariant.REPAIR_LOSES_NOTHING, 10, LONG),
