@@ -1,6 +1,7 @@
 package dev.odradek.log;
 
 import dev.odradek.log.epoch.EpochEndOffset;
+import dev.odradek.log.index.AbortedTransaction;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.log.producer.CompletedTransaction;
 import dev.odradek.log.producer.ProducerStates;
@@ -34,17 +35,23 @@ public final class PlantedLog {
         return stored;
     }
 
-    public static long firstOfAnotherProducer(
+    public static AbortedTransaction firstOfAnotherProducer(
             ProducerStates producers, CompletedTransaction completed) {
         long correct = producers.lastStableOffset(completed);
-        return correct <= completed.lastOffset()
-                ? correct
-                : producers.entries().stream()
-                        .map(ActiveProducer::of)
-                        .filter(each -> each.producerId() != completed.producerId())
-                        .mapToLong(ActiveProducer::transactionFirstOffset)
-                        .filter(offset -> offset >= 0)
-                        .min()
-                        .orElse(correct);
+        long lastStableOffset =
+                correct <= completed.lastOffset()
+                        ? correct
+                        : producers.entries().stream()
+                                .map(ActiveProducer::of)
+                                .filter(each -> each.producerId() != completed.producerId())
+                                .mapToLong(ActiveProducer::transactionFirstOffset)
+                                .filter(offset -> offset >= 0)
+                                .min()
+                                .orElse(correct);
+        return new AbortedTransaction(
+                completed.producerId(),
+                completed.firstOffset(),
+                completed.lastOffset(),
+                lastStableOffset);
     }
 }

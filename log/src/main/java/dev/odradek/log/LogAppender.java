@@ -2,7 +2,6 @@ package dev.odradek.log;
 
 import dev.odradek.base.disk.DiskFailureKind;
 import dev.odradek.log.LogState.End;
-import dev.odradek.log.index.AbortedTransaction;
 import dev.odradek.log.producer.CompletedTransaction;
 import dev.odradek.log.producer.ProducerDecision;
 import dev.odradek.log.producer.ProducerStates;
@@ -143,13 +142,7 @@ final class LogAppender {
             throws IOException {
         for (CompletedTransaction transaction : completed) {
             if (transaction.aborted()) {
-                segment.transactionIndex()
-                        .append(
-                                new AbortedTransaction(
-                                        transaction.producerId(),
-                                        transaction.firstOffset(),
-                                        transaction.lastOffset(),
-                                        producers.lastStableOffset(transaction)));
+                segment.transactionIndex().append(producers.indexEntry(transaction));
             }
             producers.complete(transaction);
         }

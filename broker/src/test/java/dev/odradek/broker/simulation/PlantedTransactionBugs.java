@@ -34,7 +34,7 @@ final class PlantedTransactionBugs {
                                     replaceCall(
                                             "log.LogAppender",
                                             "completeTransactions",
-                                            "lastStableOffset",
+                                            "indexEntry",
                                             "log.PlantedLog#firstOfAnotherProducer"),
                                     replaceCall(
                                             "log.index.TransactionIndex",
