@@ -139,7 +139,8 @@ final class MetadataScrub {
             wantsSnapshot.set(loop.highWatermark() >= offset);
             after(REPAIR_CHECK_MS, () -> replaceUpTo(offset));
         } else {
-            read(() -> isIntact(latest) ? () -> onReplaced(latest) : this::scrubLater);
+            // A repair ends even if the scrub has been turned off meanwhile.
+            readNow(() -> isIntact(latest) ? () -> onReplaced(latest) : this::scrubLater);
         }
     }
 
@@ -160,12 +161,12 @@ final class MetadataScrub {
             isScheduled = false;
             return;
         }
+        after(1000L * STEP_BYTES / bytesPerSecond, () -> readNow(read));
+    }
+
+    private void readNow(Read read) {
         // The pool closes before the queue.
-        after(
-                1000L * STEP_BYTES / bytesPerSecond,
-                () -> {
-                    boolean _ = pool.tryExecute(() -> loop.execute(resultOf(read)));
-                });
+        boolean _ = pool.tryExecute(() -> loop.execute(resultOf(read)));
     }
 
     private QuorumLoop.Action resultOf(Read read) {
