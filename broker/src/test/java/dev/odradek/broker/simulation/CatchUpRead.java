@@ -7,6 +7,7 @@ import dev.odradek.broker.simulation.TierLedger.Replica;
 import dev.odradek.log.remote.PartitionId;
 import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NamedInvariant;
+import dev.odradek.sim.SimProcess;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.BufferedRecords;
@@ -49,6 +50,7 @@ final class CatchUpRead {
     /// The position in one partition.
     private static final class Cursor {
         final Replica replica;
+        final SimProcess process;
         final long endOffset;
         long offset;
         // The state of the log when the last request was sent.
@@ -58,6 +60,7 @@ final class CatchUpRead {
 
         Cursor(Replica replica, long offset) {
             this.replica = replica;
+            this.process = replica.node().machine.process();
             this.offset = offset;
             // Includes the first local batch, so that the read crosses the seam of the tiers.
             this.endOffset =
@@ -69,6 +72,11 @@ final class CatchUpRead {
             localStart = replica.log().localStartOffset();
             logEnd = replica.log().logEndOffset();
             lastEpoch = replica.log().epochs().epochForOffset(logEnd - 1);
+        }
+
+        /// Whether the broker has dropped the replica, rather than restarted.
+        boolean isRemoved() {
+            return !process.hasEnded() && !replica.isCurrent();
         }
 
         /// Whether the log may have lost records since the last request.
@@ -132,7 +140,7 @@ final class CatchUpRead {
 
     /// Whether all records have been read, except from replicas that a reassignment has removed.
     boolean isComplete() {
-        return cursors.stream().noneMatch(cursor -> cursor.replica.isCurrent());
+        return cursors.stream().allMatch(Cursor::isRemoved);
     }
 
     private FetchRequest request() {

@@ -183,7 +183,7 @@ final class MetadataLosses {
         });
         node.start();
         cluster.note("flipped a bit in " + latest + " of " + node);
-        cluster.events.count(RecoveryEvent.METADATA_LOG_DAMAGED);
+        cluster.events.count(RecoveryEvent.METADATA_SNAPSHOT_DAMAGED);
         return true;
     }
 
