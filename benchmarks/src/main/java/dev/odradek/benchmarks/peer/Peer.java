@@ -9,6 +9,7 @@ import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Shape;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -130,9 +131,11 @@ public record Peer(
     /// agent.
     ///
     /// @param port the endpoint's port on the loopback address
-    public Node nodeWithMetrics(String name, int port) {
+    public Node nodeWithMetrics(String name, int port, Map<String, String> settings) {
         if (isOdradek()) {
-            return node(name, Map.of("odradek.http.port", Integer.toString(port)));
+            Map<String, String> withPort = new HashMap<>(settings);
+            withPort.put("odradek.http.port", Integer.toString(port));
+            return node(name, withPort);
         }
         List<String> flags = new ArrayList<>(jvm);
         flags.add(
@@ -141,7 +144,7 @@ public record Peer(
                                 System.getProperty("odradek.exporter"),
                                 port,
                                 Home.checkout().resolve("benchmarks/kafka/exporter.yaml")));
-        return node(name, Map.of()).kafkaJvm(flags);
+        return node(name, settings).kafkaJvm(flags);
     }
 
     /// Creates and formats a cluster of this peer in empty directories. Each node gets as much

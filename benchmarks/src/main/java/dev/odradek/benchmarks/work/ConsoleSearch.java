@@ -17,6 +17,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -63,7 +64,9 @@ public record ConsoleSearch(String name, int megabytes, Duration phase) implemen
         progress.stepStarted(name);
         int port = Ports.free();
         long records = pace.scaled(megabytes, 1) * (1_000_000 / RECORD_BYTES);
-        try (Node node = peer.nodeWithMetrics("bench-" + peer.key(), port).start(peer.kind());
+        try (Node node =
+                        peer.nodeWithMetrics("bench-" + peer.key(), port, Map.of())
+                                .start(peer.kind());
                 var broker = new MeasuredBroker(peer, round, pace, findings, node);
                 var http = HttpClient.newHttpClient()) {
             var _ = broker.create("orders", PARTITIONS);

@@ -54,7 +54,7 @@ public record MonitoringOverhead(String name) implements Stage {
             String folder = "bench-" + peer.key() + "/" + key;
             return this == WITHOUT_METRICS
                     ? peer.node(folder, Map.of())
-                    : peer.nodeWithMetrics(folder, port);
+                    : peer.nodeWithMetrics(folder, port, Map.of());
         }
     }
 

@@ -32,7 +32,7 @@ public record Scrapes(String name, List<Integer> counts, int groups) implements 
             throws MeasurementRejectedException {
         progress.stepStarted(name);
         int port = Ports.free();
-        try (Node node = peer.nodeWithMetrics("bench-" + peer.key(), port)) {
+        try (Node node = peer.nodeWithMetrics("bench-" + peer.key(), port, Map.of())) {
             FirstRecord.of(peer, node, "first");
             try (var broker = new MeasuredBroker(peer, round, pace, findings, node);
                     var client = new Scrape.Client(port)) {

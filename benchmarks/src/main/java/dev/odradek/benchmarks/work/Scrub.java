@@ -49,10 +49,10 @@ public record Scrub(String name, Producers writers, long bytes, FixedRate live) 
                         "odradek.scrub.interval.ms",
                         Long.toString(INTERVAL_MS),
                         "log.initial.task.delay.ms",
-                        "0",
-                        "odradek.http.port",
-                        Integer.toString(port));
-        try (Node node = peer.node("bench-" + peer.key(), settings).start(peer.kind());
+                        "0");
+        try (Node node =
+                        peer.nodeWithMetrics("bench-" + peer.key(), port, settings)
+                                .start(peer.kind());
                 var broker = new MeasuredBroker(peer, round, pace, findings, node);
                 var metrics = new Scrape.Client(port)) {
             Topic cold = broker.create("cold", 1);
