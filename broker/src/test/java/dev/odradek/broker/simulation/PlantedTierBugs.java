@@ -94,7 +94,7 @@ final class PlantedTierBugs {
                                     "a log without checkpoints starts at its first local segment")
                             .plantedBy(
                                     replaceCall(
-                                            "log.recover.EpochRecovery",
+                                            "log.recover.RecoveredEpochs",
                                             "readCheckpoint",
                                             "readIfPresent",
                                             "log.checkpoint.EpochCheckpoint#read"))

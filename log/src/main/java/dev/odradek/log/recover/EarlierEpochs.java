@@ -63,7 +63,7 @@ final class EarlierEpochs {
         FileLease lease = handles.leaseExisting(segment.logFile());
         try (var scan =
                 segment.scan(lease, 0, segment.sizeBytes(), BatchFileScan.SCAN_CHUNK_BYTES)) {
-            while (scan.next()) {
+            while (scan.nextAroundDamage()) {
                 RecordBatchView batch = scan.batch();
                 // Old message formats have no epochs, and would be read in vain after every crash.
                 if (batch.magic() != BatchLayout.MAGIC

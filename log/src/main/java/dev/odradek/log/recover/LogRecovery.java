@@ -51,7 +51,7 @@ public final class LogRecovery {
     private final Path directory;
     private final ProducerStates producers;
     private final List<Segment> segments = new ArrayList<>();
-    private final EpochRecovery epochs;
+    private final RecoveredEpochs epochs;
     private @Nullable Segment lastScanned;
     // The end offset of the last segment if that segment was trusted, otherwise -1.
     private long trustedEndOffset = -1;
@@ -67,7 +67,7 @@ public final class LogRecovery {
         this.directory = request.directory();
         this.lost = new LostRecords(request, summary);
         this.damagedFiles = new DamagedFiles(disk, directory, request.nowMs());
-        this.epochs = new EpochRecovery(request);
+        this.epochs = new RecoveredEpochs(request);
         this.producers = new ProducerStates(disk, directory, request.producers());
     }
 

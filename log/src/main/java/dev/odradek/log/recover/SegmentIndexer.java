@@ -33,7 +33,7 @@ final class SegmentIndexer {
     private final Trust trust;
     private final RecoveryCheck check;
     private final ProducerStates producers;
-    private final EpochRecovery epochs;
+    private final RecoveredEpochs epochs;
     private boolean foundOffsetGaps;
     private boolean isDiskFull;
     private long skippedBytes;
@@ -43,7 +43,7 @@ final class SegmentIndexer {
             Trust trust,
             RecoveryCheck check,
             ProducerStates producers,
-            EpochRecovery epochs) {
+            RecoveredEpochs epochs) {
         this.request = request;
         this.trust = trust;
         this.check = check;

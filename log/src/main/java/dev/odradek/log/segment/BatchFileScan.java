@@ -187,6 +187,17 @@ public final class BatchFileScan implements AutoCloseable {
         return false;
     }
 
+    /// Like [#next] in the scan of a [Segment], but continues after damage, without reporting it.
+    public boolean nextAroundDamage() throws IOException {
+        long baseOffset = Objects.requireNonNull(segment).baseOffset();
+        while (!next()) {
+            if (!hasEndedEarly() || !skipDamage(baseOffset, baseOffset + Integer.MAX_VALUE)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     private boolean isValidAt(int at) throws IOException {
         try (var candidate = new BatchFileScan(file, at, until, LOOKUP_CHUNK_BYTES)) {
             return candidate.nextVerified();

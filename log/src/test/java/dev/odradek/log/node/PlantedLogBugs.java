@@ -158,7 +158,7 @@ final class PlantedLogBugs {
                                     "Redpanda #15112: recovery keeps the epochs of lost records")
                             .plantedBy(
                                     replaceCall(
-                                            "log.recover.EpochRecovery",
+                                            "log.recover.RecoveredEpochs",
                                             "recordEpoch",
                                             "confirm",
                                             "log.node.PlantedCode#onlyLaterEpochs"))

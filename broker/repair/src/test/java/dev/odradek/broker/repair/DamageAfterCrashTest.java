@@ -168,4 +168,36 @@ class DamageAfterCrashTest {
             }
         }
     }
+
+    /// After a crash, the epochs since the last flush come from the batch headers.
+    @Test
+    void damageInAClosedSegmentHidesNoLaterLeaderEpoch() {
+        Seeds.forEach(
+                SEEDS,
+                seed -> {
+                    Replicas replicas = replicas(seed, 1);
+                    Replica replica = replicas.get(1);
+                    long baseOffset = replica.segments().lastKey();
+                    Batch victim = activeBatches(replica).getLast();
+                    while (replica.segments().lastKey() == baseOffset) {
+                        replicas.records.append(replicas.clock.wallMs(), true);
+                        var _ =
+                                replica.log()
+                                        .appendAsFollower(
+                                                replicas.records
+                                                        .batches()
+                                                        .lastEntry()
+                                                        .getValue()
+                                                        .duplicate());
+                    }
+                    var epochs = replica.log().epochs().entries();
+                    replica.machine.kill();
+                    Damage.MAGIC_BIT.inflict(
+                            replica, baseOffset, victim, new SplittableRandom(seed));
+
+                    replicas.start(replica);
+
+                    assertThat(replica.log().epochs().entries()).isEqualTo(epochs);
+                });
+    }
 }

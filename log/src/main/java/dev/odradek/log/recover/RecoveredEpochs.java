@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /// Recovers the leader epochs of a log from its checkpoint and from the batches that [LogRecovery]
 /// scans.
-final class EpochRecovery {
+final class RecoveredEpochs {
     private static final Logger log = LoggerFactory.getLogger(LogRecovery.class);
 
     private final RecoveryRequest request;
@@ -31,7 +31,7 @@ final class EpochRecovery {
     private boolean hasEpochFile;
     private boolean readsToTheEnd;
 
-    EpochRecovery(RecoveryRequest request) {
+    RecoveredEpochs(RecoveryRequest request) {
         this.request = request;
         this.disk = request.handles().disk();
         this.directory = request.directory();
@@ -98,9 +98,9 @@ final class EpochRecovery {
         FileLease lease = request.handles().leaseExisting(segment.logFile());
         try (var scan =
                 segment.scan(lease, from, segment.sizeBytes(), BatchFileScan.LOOKUP_CHUNK_BYTES)) {
-            while (scan.next()) {
+            while (scan.nextAroundDamage()) {
                 if (scan.batch().magic() == BatchLayout.MAGIC) {
-                    recordEpoch(scan.batch());
+                    onBatch(scan);
                 }
             }
         } finally {
