@@ -1,6 +1,7 @@
 package dev.odradek.raft.simulation;
 
 import dev.odradek.sim.SeedSweep;
+import java.util.logging.LogManager;
 
 /// Runs simulated quorums in a [SeedSweep]: `SimulateQuorums FROM EXTENT`. Exits with status 1 if a
 /// seed fails. `-Dtrace=true` prints faults and frames.
@@ -8,6 +9,9 @@ final class SimulateQuorums {
     private SimulateQuorums() {}
 
     public static void main(String[] args) throws InterruptedException {
+        if (!Boolean.getBoolean("trace")) {
+            LogManager.getLogManager().reset();
+        }
         var sweep = new SeedSweep(Long.parseLong(args[0]), args[1]);
         boolean passed =
                 sweep.run(
