@@ -27,8 +27,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Unchanged partitions are watched from one fetch to the next, and are not read again until they
 /// change. The cost of a fetch therefore depends on its active partitions, not on the session size.
-/// A partition that changes while no fetch is waiting stops being watched, so an abandoned session
-/// adds no cost to appends.
+/// The exceptions are changes without a notification, for which [#CHECK_MS] applies. A partition
+/// that changes while no fetch is waiting stops being watched, so an abandoned session adds no cost
+/// to appends.
 @OwnedBy("its own monitor, which is acquired after that of FetchSessions")
 final class FetchSession {
     static final int INITIAL_EPOCH = 0;
@@ -42,13 +43,20 @@ final class FetchSession {
     /// therefore do not show that it has registered again.
     private static final long REFRESH_MS = 5_000;
 
+    /// How often all partitions are checked for the changes that concern no records, and so notify
+    /// nobody: retention, a new ISR, or a move to another log directory.
+    private static final long CHECK_MS = 500;
+
     private final int id;
     private final boolean follower;
     private final boolean byTopicId;
     private final long createdMs;
 
     @GuardedBy("this")
-    private final LinkedHashMap<FetchKey, SessionPartition> partitions = new LinkedHashMap<>();
+    private final Map<FetchKey, SessionPartition> partitions = new LinkedHashMap<>();
+
+    @GuardedBy("this")
+    private final ChangedPartitions changed = new ChangedPartitions();
 
     private final AtomicLong changes = new AtomicLong();
     private volatile @Nullable PartitionListener waiting;
@@ -69,6 +77,13 @@ final class FetchSession {
     private long refreshedMs;
 
     @GuardedBy("this")
+    private long checkedMs;
+
+    // Null if the next fetch must check all partitions.
+    @GuardedBy("this")
+    private @Nullable ReadBound checkedBound;
+
+    @GuardedBy("this")
     private long brokerEpoch = -1;
 
     @GuardedBy("this")
@@ -87,6 +102,7 @@ final class FetchSession {
 
         @Override
         public void onProgress(int sizeBytes) {
+            markChanged(partition);
             changes.incrementAndGet();
             PartitionListener fetch = waiting;
             if (fetch == null) {
@@ -94,6 +110,11 @@ final class FetchSession {
             } else {
                 fetch.onProgress(sizeBytes);
             }
+        }
+
+        @Override
+        public void onOffsetsChanged() {
+            markChanged(partition);
         }
 
         @Override
@@ -136,7 +157,23 @@ final class FetchSession {
 
     /// Populates a new session with the partitions of its first request.
     synchronized void begin(List<SessionPartition> requested) {
-        requested.forEach(partition -> partitions.put(partition.key(), partition));
+        requested.forEach(this::add);
+    }
+
+    @GuardedBy("this")
+    private void add(SessionPartition partition) {
+        partitions.put(partition.key(), partition);
+        changed.serveLast(partition);
+        changed.add(partition);
+    }
+
+    /// Takes the monitor only for the first change since the partition was quiet.
+    private void markChanged(SessionPartition partition) {
+        if (!partition.isListed()) {
+            synchronized (this) {
+                changed.add(partition);
+            }
+        }
     }
 
     /// Applies the next incremental request to the session.
@@ -186,6 +223,7 @@ final class FetchSession {
             brokerEpoch = epoch;
             permissionChanges = permissionCount;
             partitions.values().forEach(SessionPartition::clearQuiet);
+            checkedBound = null;
         }
     }
 
@@ -196,15 +234,16 @@ final class FetchSession {
             if (known == null) {
                 var added = new SessionPartition(key, position);
                 var _ = added.takeUncountedFetches(fetches);
-                partitions.put(key, added);
+                add(added);
             } else {
                 known.position(position);
+                changed.add(known);
             }
         });
         for (FetchKey key : forgotten) {
             SessionPartition removed = partitions.remove(key);
             if (removed != null) {
-                removed.unwatch();
+                removed.forget();
                 countFetchesOf(List.of(removed));
             }
         }
@@ -225,13 +264,16 @@ final class FetchSession {
 
     /// Returns the partitions to read now, in serving order, omitting those known to be unchanged.
     synchronized List<SessionPartition> toRead(ReadBound bound) {
-        List<SessionPartition> found = new ArrayList<>();
-        for (SessionPartition partition : partitions.values()) {
-            if (!partition.isQuiet(bound)) {
-                found.add(partition);
+        if (bound != checkedBound || lastUsedMs - checkedMs >= CHECK_MS) {
+            checkedBound = bound;
+            checkedMs = lastUsedMs;
+            for (SessionPartition partition : partitions.values()) {
+                if (!partition.isQuiet(bound)) {
+                    changed.add(partition);
+                }
             }
         }
-        return found;
+        return changed.toRead(bound);
     }
 
     /// Whether a request has arrived since the one that set the session epoch to `expectedEpoch`.
@@ -270,7 +312,8 @@ final class FetchSession {
     private void watchAndMarkQuiet(List<PartitionRead> reads, ReadBound bound) {
         for (PartitionRead read : reads) {
             Partition source = read.source();
-            if (source != null && !closed && partitions.containsKey(read.partition().key())) {
+            if (source != null && !closed && !read.partition().isForgotten()) {
+                changed.add(read.partition());
                 if (!read.partition().isWatching(source)) {
                     read.partition().watch(source, new Watcher(read.partition()), bound);
                 }
@@ -284,6 +327,7 @@ final class FetchSession {
     /// Closes the session and stops watching its partitions.
     synchronized void close() {
         closed = true;
+        checkedBound = null;
         countFetches();
         partitions.values().forEach(SessionPartition::unwatch);
     }
@@ -299,27 +343,19 @@ final class FetchSession {
         if (expectedEpoch != epoch) {
             return null;
         }
-        List<PartitionRead> changed = new ArrayList<>();
+        List<PartitionRead> included = new ArrayList<>();
         for (PartitionRead read : reads) {
             boolean hasRecords = read.hasRecords();
             if (read.partition().mustInclude(read.data(), hasRecords)) {
-                changed.add(read);
+                included.add(read);
                 read.partition().markSent(read.data());
             }
             if (hasRecords) {
-                moveToEnd(read.partition().key());
+                changed.serveLast(read.partition());
             }
         }
         watchAndMarkQuiet(reads, bound);
-        return changed;
-    }
-
-    @GuardedBy("this")
-    private void moveToEnd(FetchKey key) {
-        SessionPartition served = partitions.remove(key);
-        if (served != null) {
-            partitions.put(key, served);
-        }
+        return included;
     }
 
     static int nextEpoch(int epoch) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A session's state for one partition: the fetch position, the offsets last sent to the fetcher,
 /// and whether the partition is known to be unchanged since then.
-@OwnedBy("its session's monitor; position and quiet may be read by any thread")
+@OwnedBy("its session's monitor; position, quiet and isListed may be read by any thread")
 final class SessionPartition {
     private static final long NEVER_SENT = -1;
 
@@ -32,6 +32,9 @@ final class SessionPartition {
     // Read by the in-flight fetch without holding the session's monitor.
     private volatile FetchPosition position;
     private volatile @Nullable Quiet quiet;
+    private volatile boolean isListed;
+    private boolean isForgotten;
+    private long turn;
     private long sentHighWatermark = NEVER_SENT;
     private long sentLogStartOffset = NEVER_SENT;
     private @Nullable Partition watched;
@@ -115,6 +118,34 @@ final class SessionPartition {
         if (topic != null) {
             topic.markNow(Traffic.FETCH_REQUESTS, events);
         }
+    }
+
+    /// Whether the partition is among the [ChangedPartitions] of its session.
+    boolean isListed() {
+        return isListed;
+    }
+
+    void setListed(boolean listed) {
+        isListed = listed;
+    }
+
+    /// Partitions with a lower turn are served first.
+    long turn() {
+        return turn;
+    }
+
+    void setTurn(long next) {
+        turn = next;
+    }
+
+    boolean isForgotten() {
+        return isForgotten;
+    }
+
+    /// Removes the partition from its session for good.
+    void forget() {
+        isForgotten = true;
+        unwatch();
     }
 
     FetchPosition position() {

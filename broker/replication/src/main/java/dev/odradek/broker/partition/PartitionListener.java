@@ -8,6 +8,10 @@ public interface PartitionListener {
     /// @param sizeBytes the approximate amount
     void onProgress(int sizeBytes);
 
+    /// Called when the high watermark or the log start offset has advanced, but the listener has no
+    /// more data to read.
+    default void onOffsetsChanged() {}
+
     /// Called when the partition's leadership has changed or it was removed. The listener should
     /// read it again.
     void onChange();

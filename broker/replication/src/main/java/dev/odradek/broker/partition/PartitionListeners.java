@@ -25,6 +25,12 @@ final class PartitionListeners {
         }
     }
 
+    void offsetsChanged() {
+        for (PartitionListener listener : listeners) {
+            listener.onOffsetsChanged();
+        }
+    }
+
     void change() {
         for (PartitionListener listener : listeners) {
             listener.onChange();

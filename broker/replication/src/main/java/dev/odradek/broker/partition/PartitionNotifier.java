@@ -14,6 +14,7 @@ final class PartitionNotifier {
         OffsetWaiters.notifyWaiters(completed.waiters(), completed.result());
         if (completed.committedBytes() > 0) {
             listeners.progress(completed.committedBytes());
+            endListeners.offsetsChanged();
         }
     }
 
@@ -30,6 +31,11 @@ final class PartitionNotifier {
 
     void notifyAppended(int sizeBytes) {
         endListeners.progress(sizeBytes);
+    }
+
+    void notifyRecordsDeleted() {
+        listeners.offsetsChanged();
+        endListeners.offsetsChanged();
     }
 
     /// Wakes the listeners that read up to the log end offset.

@@ -32,6 +32,7 @@ final class RecordDeleter {
         } finally {
             state.lock.unlock();
         }
+        state.notifier.notifyRecordsDeleted();
         if (waits) {
             state.log().checkpointStartOffset(this::onStartCheckpointed);
             // Wake parked follower fetches, so that they see the new log start offset.

@@ -11,6 +11,7 @@ import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.ThreadTasks;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.dispatch.FetchAuthorization;
+import dev.odradek.broker.partition.FollowerFetch;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.broker.partition.ReplicationThrottle;
@@ -36,10 +37,13 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests that a fetch session reads a partition again only if it may have changed, and misses no
 /// change.
@@ -191,6 +195,43 @@ class QuietPartitionsTest {
         assertThat(lookedUp).isEmpty();
     }
 
+    /// A fetch that visited the idle partitions would notice their new log start offsets.
+    @Test
+    void visitsOnlyPartitionsThatHaveNotifiedIt() {
+        IntStream.range(0, PARTITIONS).forEach(this::append);
+        fetch(0, request(positions(1, 1, 1)));
+        sessionId = responses.getLast().sessionId();
+        fetch(0, request(Map.of()));
+        fetch(0, request(Map.of()));
+        lookedUp.clear();
+        partitions.forEach(each -> each.log().deleteRecordsBefore(1));
+
+        append(1);
+        fetch(0, request(Map.of()));
+
+        assertThat(lookedUp).containsOnly(1);
+    }
+
+    @Test
+    void followerLearnsOfACommitThatAnotherFollowerHasCompleted() {
+        Partition partition = partitions.getFirst();
+        partition.apply(registration(BROKER, 0, List.of(BROKER, 2, 3), List.of(BROKER, 2, 3)));
+        append(0);
+        fetch(0, request(positions(1)).replicaId(2));
+        sessionId = responses.getLast().sessionId();
+        fetch(0, request(Map.of()).replicaId(2));
+        fetch(0, request(Map.of()).replicaId(2));
+        responses.clear();
+
+        assertThat(partition.onFollowerFetch(new FollowerFetch(3, -1, 0, 1, 0)))
+                .isEqualTo(ErrorCode.NONE);
+        fetch(0, request(Map.of()).replicaId(2));
+
+        assertThat(returnedPartitions())
+                .extracting(PartitionData::highWatermark)
+                .containsExactly(1L);
+    }
+
     @Test
     void readsOnlyAppendedPartitionOnWakeUp() {
         createIdleSession();
@@ -292,8 +333,9 @@ class QuietPartitionsTest {
                 .containsExactly(1L);
     }
 
-    @Test
-    void reportsNewLogStartOffset() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void reportsNewLogStartOffset(boolean isRequested) {
         append(0);
         append(1);
         fetch(0, request(positions(1, 1, 0)));
@@ -302,7 +344,13 @@ class QuietPartitionsTest {
         fetch(0, request(Map.of()));
         responses.clear();
 
-        partitions.get(1).log().deleteRecordsBefore(1);
+        if (isRequested) {
+            assertThat(partitions.get(1).deleteRecordsBefore(1, _ -> {})).isEqualTo(ErrorCode.NONE);
+        } else {
+            // Like retention, which notifies nobody.
+            partitions.get(1).log().deleteRecordsBefore(1);
+            tasks.runForMs(500);
+        }
         fetch(0, request(Map.of()));
 
         assertThat(returnedPartitions())
