@@ -13,9 +13,7 @@ import dev.odradek.benchmarks.result.RejectedMeasurement;
 import dev.odradek.benchmarks.result.Results;
 import dev.odradek.benchmarks.work.MeasurementRejectedException;
 import dev.odradek.benchmarks.work.Pace;
-import dev.odradek.benchmarks.work.Serving;
 import dev.odradek.benchmarks.work.Stage;
-import dev.odradek.benchmarks.work.Workload;
 import dev.odradek.compat.harness.Folders;
 import dev.odradek.compat.harness.Home;
 import dev.odradek.compat.harness.Node;
@@ -138,12 +136,8 @@ public final class Benchmark {
         for (Stage stage : BenchmarkPlan.stages()) {
             if (isSelected(peer, stage.name())) {
                 chosen.add(stage);
-            } else if (stage instanceof Serving(List<Workload> works)) {
-                List<Workload> some =
-                        works.stream().filter(work -> isSelected(peer, work.name())).toList();
-                if (!some.isEmpty()) {
-                    chosen.add(new Serving(some));
-                }
+            } else {
+                stage.subset(name -> isSelected(peer, name)).ifPresent(chosen::add);
             }
         }
         return chosen;

@@ -90,6 +90,10 @@ final class BenchmarkPlan {
     private BenchmarkPlan() {}
 
     static List<Stage> stages() {
+        return Stream.concat(ClusterPlan.stages().stream(), specialStages().stream()).toList();
+    }
+
+    private static List<Stage> specialStages() {
         return List.of(
                 new Serving(workloads()),
                 new IdlePartitions("idle-partitions", List.of(1000, 10_000)),
@@ -156,8 +160,12 @@ final class BenchmarkPlan {
     /// Returns the names of all stages and workloads.
     static Set<String> names() {
         Set<String> names = new LinkedHashSet<>();
-        workloads().forEach(work -> names.add(work.name()));
-        stages().forEach(stage -> names.add(stage.name()));
+        for (Stage stage : stages()) {
+            names.add(stage.name());
+            stage.parts().stream()
+                    .filter(part -> stage.subset(part::equals).isPresent())
+                    .forEach(names::add);
+        }
         return names;
     }
 
@@ -287,6 +295,7 @@ final class BenchmarkPlan {
 
     static List<Goal> goals() {
         return Stream.of(
+                        ClusterPlan.goals(),
                         speedGoals(),
                         diskGoals(),
                         tieringGoals(),

@@ -41,8 +41,9 @@ record Options(
               --baseline       also measures the Odradek build in DIR, as the peer "baseline"
               --set            a broker setting for the peer "odradek" only; with `--baseline .`, the
                                result shows what the setting costs
-              --short-warm-up  warms up the benchmark's own clients on one peer only, and touches
-                               3 GiB of memory before a workload instead of all free memory
+              --short-warm-up  warms up the benchmark's own clients on one peer only, touches
+                               3 GiB of memory before a workload instead of all free memory, and waits
+                               at most one minute for a broker's JIT compiler
             """;
     private static final int ROUNDS = 5;
     private static final List<String> ALL =

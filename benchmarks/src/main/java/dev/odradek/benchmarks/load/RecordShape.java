@@ -52,7 +52,7 @@ public record RecordShape(
         return target;
     }
 
-    private byte[] value(Random random) {
+    byte[] value(Random random) {
         return switch (values) {
             case RANDOM -> {
                 byte[] value = new byte[valueBytes];

@@ -47,6 +47,7 @@ public final class MeasuredBroker implements AutoCloseable {
     private final List<Node> nodes;
     private final List<BrokerProcess> processes;
     private final Admin admin;
+    private Map<String, String> clientSettings;
 
     /// @param node a running node
     MeasuredBroker(Peer peer, int round, Pace pace, Findings findings, Node node) {
@@ -62,6 +63,7 @@ public final class MeasuredBroker implements AutoCloseable {
         this.nodes = List.copyOf(nodes);
         this.processes =
                 nodes.stream().map(node -> new BrokerProcess(node.process().pid())).toList();
+        this.clientSettings = Map.of("bootstrap.servers", node().bootstrap());
         this.admin =
                 Admin.create(
                         Map.of(
@@ -98,6 +100,15 @@ public final class MeasuredBroker implements AutoCloseable {
 
     public Admin admin() {
         return admin;
+    }
+
+    /// Returns the settings with which a workload's Java clients connect.
+    Map<String, String> clientSettings() {
+        return clientSettings;
+    }
+
+    void clientSettings(Map<String, String> settings) {
+        clientSettings = Map.copyOf(settings);
     }
 
     /// Runs a workload, and records a rejected measurement if it fails.

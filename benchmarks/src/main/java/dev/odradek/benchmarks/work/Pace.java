@@ -8,8 +8,8 @@ import java.time.Duration;
 /// @param measured the measurement time of each workload
 /// @param idle the measurement time of an idle node
 /// @param scale the factor for amounts such as gigabytes and partitions; the goals assume 1
-/// @param shortWarmUp whether the benchmark's own clients warm up on only one peer, and only part
-///   of the free memory is touched before a workload
+/// @param shortWarmUp whether the benchmark's own clients warm up on only one peer, only part of
+///   the free memory is touched before a workload, and the wait for the JIT compiler is shorter
 public record Pace(
         Duration warmUp, Duration measured, Duration idle, double scale, boolean shortWarmUp) {
     /// The full-scale settings, to which the goals apply.

@@ -4,9 +4,9 @@ import dev.odradek.benchmarks.load.LoadLoop;
 import dev.odradek.benchmarks.load.OpenLoop;
 import dev.odradek.benchmarks.load.Tally;
 import dev.odradek.benchmarks.load.Topic;
-import dev.odradek.benchmarks.measure.Allocation;
 import dev.odradek.benchmarks.measure.SystemCalls;
 import dev.odradek.benchmarks.result.FigureUnit;
+import dev.odradek.compat.harness.Allocation;
 import java.util.OptionalDouble;
 
 /// Measures the broker's system calls and heap allocation per request. Counting slows the broker

@@ -10,6 +10,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
 
 /// Runs workloads on three combined broker and controller nodes, with replication factor 3 and a
 /// minimum ISR of 2. CPU time is summed over all nodes.
@@ -17,11 +19,18 @@ import java.util.Map;
 /// @param workloads the workloads, in run order
 /// @param delay the one-way delay added between nodes; zero connects them directly
 public record Replicated(String name, List<Workload> workloads, Duration delay) implements Stage {
-    private static final int NODES = 3;
+    static final int NODES = 3;
 
     @Override
     public List<String> parts() {
         return workloads.stream().map(Workload::name).toList();
+    }
+
+    @Override
+    public Optional<Stage> subset(Predicate<String> isSelected) {
+        List<Workload> some =
+                workloads.stream().filter(work -> isSelected.test(work.name())).toList();
+        return some.isEmpty() ? Optional.empty() : Optional.of(new Replicated(name, some, delay));
     }
 
     @Override

@@ -7,6 +7,8 @@ import dev.odradek.compat.harness.Node;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
 
 /// Runs workloads on a single fresh node, and also measures its cold start and shutdown.
 ///
@@ -25,6 +27,13 @@ public record Serving(List<Workload> workloads) implements Stage {
         List<String> parts = new ArrayList<>(List.of(name(), START, STOP));
         workloads.forEach(work -> parts.add(work.name()));
         return parts;
+    }
+
+    @Override
+    public Optional<Stage> subset(Predicate<String> isSelected) {
+        List<Workload> some =
+                workloads.stream().filter(work -> isSelected.test(work.name())).toList();
+        return some.isEmpty() ? Optional.empty() : Optional.of(new Serving(some));
     }
 
     @Override

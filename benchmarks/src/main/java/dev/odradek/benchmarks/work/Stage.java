@@ -3,6 +3,8 @@ package dev.odradek.benchmarks.work;
 import dev.odradek.benchmarks.peer.Peer;
 import dev.odradek.benchmarks.result.Findings;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
 
 /// A part of a round that starts and stops its own nodes.
 public interface Stage {
@@ -13,6 +15,12 @@ public interface Stage {
     /// are rejected.
     default List<String> parts() {
         return List.of(name());
+    }
+
+    /// Returns a stage that runs only the named workloads. Empty if there are none, or if they
+    /// cannot run without the others.
+    default Optional<Stage> subset(Predicate<String> isSelected) {
+        return Optional.empty();
     }
 
     /// @param round the round number, starting at 1

@@ -1,4 +1,4 @@
-package dev.odradek.benchmarks.measure;
+package dev.odradek.compat.harness;
 
 import com.sun.tools.attach.AttachNotSupportedException;
 import com.sun.tools.attach.VirtualMachine;

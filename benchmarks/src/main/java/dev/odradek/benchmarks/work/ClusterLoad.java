@@ -1,0 +1,71 @@
+package dev.odradek.benchmarks.work;
+
+import dev.odradek.benchmarks.load.StockTraffic;
+import dev.odradek.benchmarks.load.Topic;
+import dev.odradek.benchmarks.measure.ProcessorTime;
+import dev.odradek.benchmarks.result.FigureUnit;
+import java.time.Duration;
+import org.HdrHistogram.Histogram;
+
+/// [StockTraffic] at a fixed rate. Measures the CPU usage of all nodes and the end-to-end latency.
+///
+/// @param groups the number of consumer groups, each of which reads all records
+public record ClusterLoad(
+        String name, StockTraffic.Records records, int perSecond, int partitions, int groups)
+        implements Workload {
+    /// A longer measurement than usual, so that the p99 of a low rate has enough samples.
+    private static final int TIMES = 4;
+
+    private static final double DELAY_MAX = 1.1;
+
+    /// @param percent the nodes' CPU usage, as a percentage of one processor
+    record Cost(double percent, double p99) {}
+
+    @Override
+    public void run(MeasuredBroker broker) throws MeasurementRejectedException {
+        var _ = measure(broker);
+    }
+
+    Cost measure(MeasuredBroker broker) throws MeasurementRejectedException {
+        Topic topic = broker.createForLoad(name, partitions);
+        try (var traffic = settledTraffic(broker)) {
+            Duration length = broker.pace().measured().multipliedBy(TIMES);
+            ProcessorTime before = broker.cpuTime();
+            long start = System.nanoTime();
+            long _ = traffic.send(perSecond, length);
+            long nanos = System.nanoTime() - start;
+            ProcessorTime used = broker.cpuTime().minus(before);
+            Histogram latencies = traffic.drain();
+            if (nanos > DELAY_MAX * length.toNanos()) {
+                throw new MeasurementRejectedException(
+                        "the Java producer did not keep up with its schedule");
+            }
+            double percent = 100 * 1e9 / nanos;
+            FigureUnit unit = FigureUnit.PERCENT_OF_A_CORE;
+            broker.recordFigure(name, "cpu", "CPU of all nodes", unit, used.work() * percent);
+            broker.recordDetail(name, "gc", "of which GC", unit, used.collector() * percent);
+            broker.recordDetail(name, "jit", "JIT compilation", unit, used.compilers() * percent);
+            CommonFigures.latencies(broker, name, "end-to-end", latencies);
+            return new Cost(used.work() * percent, latencies.getValueAtPercentile(99));
+        } finally {
+            broker.delete(topic);
+        }
+    }
+
+    /// Starts the clients on an existing topic, and runs them until the nodes have warmed up.
+    StockTraffic settledTraffic(MeasuredBroker broker) {
+        var traffic = new StockTraffic(broker.clientSettings(), name, records, groups);
+        try {
+            Settling.settle(broker, name, length -> traffic.send(perSecond, length));
+            var _ = traffic.drain();
+            return traffic;
+        } catch (RuntimeException e) {
+            traffic.close();
+            throw e;
+        }
+    }
+
+    ClusterLoad withPartitions(int count) {
+        return new ClusterLoad(name + "-" + count, records, perSecond, count, groups);
+    }
+}

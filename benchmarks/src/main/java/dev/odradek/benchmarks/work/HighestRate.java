@@ -1,0 +1,43 @@
+package dev.odradek.benchmarks.work;
+
+import dev.odradek.benchmarks.load.StockTraffic;
+import dev.odradek.benchmarks.load.Topic;
+import dev.odradek.benchmarks.result.FigureUnit;
+import java.time.Duration;
+
+/// Raises the rate of a load in steps, and reports the last one that keeps the end-to-end p99 below
+/// a limit. A step has two attempts, because one stall of the machine can fail it.
+public record HighestRate(ClusterLoad load, Duration p99Max) implements Workload {
+    private static final double STEP = 1.25;
+
+    @Override
+    public String name() {
+        return load.name();
+    }
+
+    @Override
+    public void run(MeasuredBroker broker) {
+        Topic topic = broker.createForLoad(name(), load.partitions());
+        double highest = 0;
+        try (var traffic = load.settledTraffic(broker)) {
+            double rate = load.perSecond();
+            while (isSustained(broker, traffic, rate) || isSustained(broker, traffic, rate)) {
+                highest = rate;
+                rate *= STEP;
+            }
+        } finally {
+            broker.delete(topic);
+        }
+        broker.recordFigure(
+                name(),
+                "rate",
+                "highest rate with an end-to-end p99 below " + p99Max.toMillis() + " ms",
+                FigureUnit.MB_PER_SECOND,
+                highest * load.records().valueBytes() / 1e6);
+    }
+
+    private boolean isSustained(MeasuredBroker broker, StockTraffic traffic, double perSecond) {
+        long _ = traffic.send(perSecond, broker.pace().measured());
+        return traffic.drain().getValueAtPercentile(99) < p99Max.toNanos();
+    }
+}

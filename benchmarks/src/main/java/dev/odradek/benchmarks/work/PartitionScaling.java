@@ -1,0 +1,27 @@
+package dev.odradek.benchmarks.work;
+
+import dev.odradek.benchmarks.result.FigureUnit;
+
+/// Runs a load on few and then on many partitions, and compares the two.
+public record PartitionScaling(ClusterLoad load, int manyPartitions) implements Workload {
+    @Override
+    public String name() {
+        return load.name();
+    }
+
+    @Override
+    public void run(MeasuredBroker broker) throws MeasurementRejectedException {
+        int count = (int) broker.pace().scaled(manyPartitions, load.partitions() + 1);
+        ClusterLoad.Cost few = load.measure(broker);
+        ClusterLoad.Cost many = load.withPartitions(count).measure(broker);
+        String title = " with %d partitions, relative to %d".formatted(count, load.partitions());
+        broker.recordFigure(
+                name(),
+                "cpu-factor",
+                "CPU" + title,
+                FigureUnit.FACTOR,
+                many.percent() / few.percent());
+        broker.recordFigure(
+                name(), "p99-factor", "p99" + title, FigureUnit.FACTOR, many.p99() / few.p99());
+    }
+}

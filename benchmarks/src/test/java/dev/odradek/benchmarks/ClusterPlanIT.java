@@ -1,0 +1,34 @@
+package dev.odradek.benchmarks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.benchmarks.peer.Peer;
+import dev.odradek.benchmarks.result.Figure;
+import dev.odradek.benchmarks.result.Findings;
+import dev.odradek.benchmarks.work.Pace;
+import dev.odradek.benchmarks.work.Stage;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Runs the cluster loads briefly to keep them working. Performance is not asserted.
+@Tag("long")
+class ClusterPlanIT {
+    @Test
+    void everyLoadDeliversItsRecords() throws Exception {
+        var findings = new Findings();
+
+        for (Stage stage : ClusterPlan.stages()) {
+            stage.run(Peer.odradek(), 1, Pace.quick().withShortWarmUp(true), findings, _ -> {});
+        }
+
+        // A node that has just started may be too slow for the rate.
+        assertThat(findings.rejections())
+                .allMatch(each -> each.reason().contains("did not keep up"));
+        assertThat(findings.figures().stream().map(Figure::key))
+                .contains(
+                        "cluster-max/rate",
+                        "cluster-sparse/cpu",
+                        "cluster-secured/settled",
+                        "first-gigabyte/cpu");
+    }
+}
