@@ -118,6 +118,13 @@ odradek_default_heap() {
   heap="-Xms$((young_mb + 52))m -Xmx512m -XX:NewSize=${young_mb}m -XX:MaxDirectMemorySize=512m"
 }
 
+# Whether the kernel gives huge pages only to processes that ask. They save address translations after each context switch.
+odradek_huge_pages_need_advice() {
+  local modes=''
+  { read -r modes <"$system_root/sys/kernel/mm/transparent_hugepage/enabled"; } 2>/dev/null
+  [[ $modes == *'[madvise]'* ]]
+}
+
 # A young collection pauses for as long as it takes to copy the survivors, and all objects may survive, for example while
 # offsets are loaded. The young generation is therefore capped for any heap size. The serial collector needs no threads and
 # returns memory, which a broker needs for the page cache. However, its full pauses grow with the heap, which G1 avoids if
@@ -128,6 +135,7 @@ odradek_select_collector() {
     odradek_scale_young 8 24 64
     collector=-XX:+UseSerialGC
     [ "$young_mb" -ge $((heap_mb / 3)) ] || collector+=" -XX:MaxNewSize=${young_mb}m"
+    if odradek_huge_pages_need_advice; then collector+=" -XX:+UseTransparentHugePages"; fi
   else
     # Without an explicit minimum, G1 reserves 5% of the heap for the young generation, regardless of pause times.
     odradek_scale_young 16 64 $((heap_mb / 3))

@@ -55,6 +55,15 @@ class SizingIT {
         assertThat(sizing(options)).startsWith(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource({"always [madvise] never, true", "always madvise [never], false"})
+    void asksForHugePagesOnlyIfTheKernelWaitsForThat(String modes, boolean asks)
+            throws IOException {
+        write("sys/kernel/mm/transparent_hugepage/enabled", modes + "\n");
+
+        assertThat(sizing("-Xmx1g").contains("-XX:+UseTransparentHugePages")).isEqualTo(asks);
+    }
+
     @Test
     void honorsCgroupV2LimitsAtAnyLevel() throws IOException {
         write("proc/self/cgroup", "0::/kafka.slice/node.service\n");
