@@ -12,6 +12,9 @@ import org.junit.jupiter.api.Test;
 
 /// A feature that is not configured costs nothing at startup.
 class UnusedFeaturesIT {
+    /// About 5% above the count. Each class adds to the startup time and to the resident set.
+    private static final int STARTUP_CLASSES_MAX = 2_800;
+
     private static final Pattern UNUSED =
             Pattern.compile(
                     " dev\\.odradek\\.broker\\.(tier|s3|security\\.tls)\\."
@@ -31,6 +34,12 @@ class UnusedFeaturesIT {
                     .anyMatch(line -> line.contains(".security.acl.NoAuthorization "))
                     .filteredOn(UNUSED.asPredicate())
                     .isEmpty();
+            assertThat(
+                            Files.readAllLines(loaded).stream()
+                                    .filter(line -> line.contains(" dev.odradek."))
+                                    .count())
+                    .as("classes and lambdas of Odradek that a start loads")
+                    .isLessThan(STARTUP_CLASSES_MAX);
         }
     }
 }
