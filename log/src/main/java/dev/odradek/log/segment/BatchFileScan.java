@@ -200,8 +200,22 @@ public final class BatchFileScan implements AutoCloseable {
 
     private boolean isValidAt(int at) throws IOException {
         try (var candidate = new BatchFileScan(file, at, until, LOOKUP_CHUNK_BYTES)) {
-            return candidate.nextVerified();
+            return candidate.nextVerified() && !candidate.hasZeroedOffset();
         }
+    }
+
+    /// Whether zeros that end within the header may have changed the base offset of the current
+    /// batch, which follows damage. It then consists of the low bytes of the offset that the next
+    /// batch implies.
+    private boolean hasZeroedOffset() throws IOException {
+        long baseOffset = view.baseOffset();
+        if (baseOffset == 0) {
+            return true;
+        }
+        int zeroBits = Long.numberOfLeadingZeros(baseOffset) / Byte.SIZE * Byte.SIZE;
+        return headerAt(next) instanceof Header following
+                && following.baseOffset() > view.nextOffset()
+                && (following.baseOffset() - view.nextOffset()) << zeroBits == 0;
     }
 
     /// Advances to the next batch, loads it and verifies its CRC.

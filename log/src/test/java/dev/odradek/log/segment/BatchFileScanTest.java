@@ -8,11 +8,14 @@ import dev.odradek.base.disk.RealDisk;
 import dev.odradek.log.Batches;
 import dev.odradek.log.segment.BatchFileScan.End;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @SuppressWarnings("NullAway.Init") // JUnit sets the fields
 final class BatchFileScanTest {
@@ -71,7 +74,7 @@ final class BatchFileScanTest {
 
     @Test
     void trailingZerosEndScanAsMalformed() throws IOException {
-        ByteBuf zeros = io.netty.buffer.Unpooled.buffer().writeZero(1000);
+        ByteBuf zeros = Unpooled.buffer().writeZero(1000);
         try (DiskFile file = file(Batches.batch().of("a"), zeros);
                 var scan = new BatchFileScan(file, 0, (int) file.sizeBytes(), 4096)) {
             assertThat(scan.next()).isTrue();
@@ -91,6 +94,24 @@ final class BatchFileScanTest {
             assertThat(scan.nextWhole()).isFalse();
             assertThat(scan.end()).isEqualTo(End.CRC_MISMATCH);
             assertThat(scan.nextPosition()).isEqualTo(good.readableBytes());
+        }
+    }
+
+    /// The CRC of such a batch is still valid.
+    @ParameterizedTest
+    @CsvSource({"5, 8, 6", "261, 7, 262", "261, 6, 261"})
+    void searchSkipsABatchWhoseBaseOffsetIsPartlyZeroed(long offset, int zeroedBytes, long expected)
+            throws IOException {
+        ByteBuf zeros = Unpooled.buffer().writeZero(100);
+        ByteBuf touched = Batches.batch().offset(offset).of("a").setZero(0, zeroedBytes);
+        try (DiskFile file = file(zeros, touched, Batches.batch().offset(offset + 1).of("b"));
+                var scan = new BatchFileScan(file, 0, (int) file.sizeBytes(), 4096)) {
+            assertThat(scan.next()).isFalse();
+
+            assertThat(scan.skipDamage(0, 1_000)).isTrue();
+
+            assertThat(scan.next()).isTrue();
+            assertThat(scan.batch().baseOffset()).isEqualTo(expected);
         }
     }
 }
