@@ -117,7 +117,7 @@ public final class SegmentCheck {
                 indexes.put(expected.getKey(), "has zeros instead of its last entries");
             }
         }
-        if (found.ranges().isEmpty() && indexes.isEmpty()) {
+        if (found.isEmpty() && indexes.isEmpty()) {
             return SegmentDamage.NONE;
         }
         if (!disk.exists(state.directory)) {
@@ -125,7 +125,7 @@ public final class SegmentCheck {
         }
         return wasDeletedByHand()
                 ? SegmentDamage.NONE
-                : new SegmentDamage(found.ranges(), indexes, null);
+                : new SegmentDamage(found.ranges(), indexes, found.suspicion());
     }
 
     /// The inspection takes such zeros for space that Kafka has preallocated.

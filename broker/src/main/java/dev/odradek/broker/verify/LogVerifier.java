@@ -148,6 +148,9 @@ final class LogVerifier {
         progress.onSegment();
         SegmentDamage damage = inspection.result();
         damage.ranges().forEach(range -> report(segment, range));
+        if (damage.suspicion() instanceof String fault) {
+            findings.add(Kind.DAMAGE, segment.file(SegmentFiles.Kind.LOG), fault);
+        }
         damage.indexes()
                 .forEach((kind, problem) ->
                         findings.add(

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param ranges in ascending order
 /// @param indexes the problem of each damaged index
-/// @param suspicion a problem that a reader has met since the last inspection, or null
+/// @param suspicion a problem that a reader has met, or one that has destroyed no batch; or null
 public record SegmentDamage(
         List<DamagedRange> ranges, Map<Kind, String> indexes, @Nullable String suspicion) {
     public static final SegmentDamage NONE = new SegmentDamage(List.of(), Map.of(), null);

@@ -98,10 +98,14 @@ public final class SegmentInspection {
                     new DamagedRange(
                             nextOffset(), segment.endOffset(), sizeBytes, sizeBytes, problem));
         }
+        // Missing or unreadable bytes that were zeros leave all batches valid, but reads still
+        // fail.
+        String fault =
+                ranges.isEmpty() && !faults.isEmpty() ? faults.firstEntry().getValue() : null;
         return new SegmentDamage(
                 List.copyOf(ranges),
                 audits == null || !ranges.isEmpty() ? Map.of() : audits.problems(),
-                null);
+                fault);
     }
 
     /// Replaces the symptom with its cause, if bytes of the range were missing or unreadable.

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.disk.Disk;
+import dev.odradek.base.disk.DiskFile;
 import dev.odradek.broker.config.setting.PartitionRange;
 import dev.odradek.broker.fixture.CapturedLog;
 import dev.odradek.broker.repair.Damage.Batch;
@@ -227,5 +228,21 @@ class RepairTest {
         assertThat(isServed(replica, offset)).isTrue();
         replicas.tasks.runForMs(5_000);
         assertThat(isOriginal(replicas, replica)).isTrue();
+    }
+
+    /// A record without headers ends with a zero, which is also what a missing byte reads as.
+    @Test
+    void soleReplicaRestoresALostLastByte() throws IOException {
+        Replicas replicas = replicas(1, 1);
+        Replica replica = replicas.get(1);
+        try (DiskFile file = replica.disk().open(Replica.file(0, Kind.LOG), Disk.Access.UPDATE)) {
+            file.truncate(file.sizeBytes() - 1);
+            file.force(true);
+        }
+
+        replicas.tasks.runForMs(10_000);
+
+        assertThat(isOriginal(replicas, replica)).isTrue();
+        assertThat(replica.log().isDamaged()).isFalse();
     }
 }
