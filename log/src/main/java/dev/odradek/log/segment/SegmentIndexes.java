@@ -1,11 +1,13 @@
 package dev.odradek.log.segment;
 
 import dev.odradek.base.disk.Disk;
+import dev.odradek.log.index.CorruptIndexException;
 import dev.odradek.log.index.OffsetIndex;
 import dev.odradek.log.index.TimeIndex;
 import dev.odradek.log.index.TransactionIndex;
 import dev.odradek.log.segment.SegmentFiles.Kind;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -30,10 +32,24 @@ public final class SegmentIndexes {
     /// Opens the existing files after a sanity check.
     void open(int segmentBytes) throws IOException {
         Disk disk = paths.handles().disk();
-        offsets.open(disk.sizeBytes(offsets.file()), segmentBytes);
+        try {
+            offsets.open(disk.sizeBytes(offsets.file()), segmentBytes);
+        } catch (CorruptIndexException | NoSuchFileException e) {
+            // The time index may be the last evidence that the segment was shortened.
+            openTimesIfValid(disk);
+            throw e;
+        }
         times.open(disk.sizeBytes(times.file()));
         Path aborted = transactions.file();
         transactions.open(disk.exists(aborted) ? disk.sizeBytes(aborted) : 0, paths.baseOffset());
+    }
+
+    private void openTimesIfValid(Disk disk) throws IOException {
+        try {
+            times.open(disk.sizeBytes(times.file()));
+        } catch (CorruptIndexException | NoSuchFileException _) {
+            // Both indexes are rebuilt.
+        }
     }
 
     /// Restores the indexes from `summary`, without opening the files.

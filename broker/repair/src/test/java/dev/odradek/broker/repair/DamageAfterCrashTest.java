@@ -2,10 +2,13 @@ package dev.odradek.broker.repair;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.base.disk.Disk;
+import dev.odradek.base.disk.DiskFile;
 import dev.odradek.broker.config.setting.PartitionRange;
 import dev.odradek.broker.repair.Damage.Batch;
 import dev.odradek.broker.repair.Replicas.Fetched;
 import dev.odradek.log.ReadBound;
+import dev.odradek.log.segment.SegmentFiles.Kind;
 import dev.odradek.log.verify.AbortIndexAudit;
 import dev.odradek.sim.Seeds;
 import dev.odradek.wire.record.RecordBatchView;
@@ -199,5 +202,24 @@ class DamageAfterCrashTest {
 
                     assertThat(replica.log().epochs().entries()).isEqualTo(epochs);
                 });
+    }
+
+    @Test
+    void shortenedSegmentIsNoticedWithoutItsOffsetIndex() throws IOException {
+        var replicas = new Replicas(new SplittableRandom(1), 2, false, SCRUB, 1_000);
+        replicas.append(120);
+        replicas.tasks.runForMs(2_000);
+        Replica replica = replicas.get(1);
+        Batch firstLost = Damage.batchesIn(replica.segments().firstEntry().getValue()).get(3);
+        replica.machine.kill();
+        try (DiskFile file = replica.disk().open(Replica.file(0, Kind.LOG), Disk.Access.UPDATE)) {
+            file.truncate(firstLost.position());
+        }
+        replica.disk().delete(Replica.file(0, Kind.OFFSET_INDEX));
+
+        replicas.start(replica);
+        replicas.tasks.runForMs(10_000);
+
+        assertIntact(replicas, replica);
     }
 }
