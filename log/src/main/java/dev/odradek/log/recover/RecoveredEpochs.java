@@ -113,7 +113,8 @@ final class RecoveredEpochs {
         if (readsToTheEnd && epoch >= 0) {
             // An epoch of truncated records may start inside the batch that replaced them.
             epochs = epochs.confirm(epoch, batch.baseOffset()).confirm(epoch, batch.lastOffset());
-        } else if (epoch > epochs.latestEpoch()) {
+        } else if (epochsOnDisk.isEmpty() && epoch > epochs.latestEpoch()) {
+            // For a trusted segment, the checkpoint outweighs a header, which no CRC covers.
             epochs = epochs.assign(epoch, batch.baseOffset());
         }
     }

@@ -11,6 +11,7 @@ import dev.odradek.log.ReadBound;
 import dev.odradek.log.segment.SegmentFiles.Kind;
 import dev.odradek.log.verify.AbortIndexAudit;
 import dev.odradek.sim.Seeds;
+import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.RecordBatchView;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,7 +19,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/// Damage in the active segment, which recovery scans and takes the producer state from.
+/// Damage in the segments that recovery scans, and takes indexes, epochs and producer state from.
 class DamageAfterCrashTest {
     private static final int SEEDS = 30;
     private static final ScrubSettings SCRUB = new ScrubSettings(Long.MAX_VALUE, 16 * 1024 * 1024);
@@ -30,6 +31,13 @@ class DamageAfterCrashTest {
             replicas.records.append(replicas.clock.wallMs(), true);
             replicas.all.forEach(each -> each.catchUp(replicas.records));
         }
+        replicas.tasks.runForMs(2_000);
+        return replicas;
+    }
+
+    private static Replicas replicasWithClosedSegments() {
+        var replicas = new Replicas(new SplittableRandom(1), 2, false, SCRUB, 1_000);
+        replicas.append(120);
         replicas.tasks.runForMs(2_000);
         return replicas;
     }
@@ -206,9 +214,7 @@ class DamageAfterCrashTest {
 
     @Test
     void shortenedSegmentIsNoticedWithoutItsOffsetIndex() throws IOException {
-        var replicas = new Replicas(new SplittableRandom(1), 2, false, SCRUB, 1_000);
-        replicas.append(120);
-        replicas.tasks.runForMs(2_000);
+        Replicas replicas = replicasWithClosedSegments();
         Replica replica = replicas.get(1);
         Batch firstLost = Damage.batchesIn(replica.segments().firstEntry().getValue()).get(3);
         replica.machine.kill();
@@ -221,5 +227,24 @@ class DamageAfterCrashTest {
         replicas.tasks.runForMs(10_000);
 
         assertIntact(replicas, replica);
+    }
+
+    @Test
+    void rebuildingAnIndexKeepsTheCheckpointedEpochs() throws IOException {
+        Replicas replicas = replicasWithClosedSegments();
+        Replica replica = replicas.get(1);
+        var epochs = replica.log().epochs().entries();
+        Batch last = Damage.batchesIn(replica.segments().firstEntry().getValue()).getLast();
+        replica.machine.kill();
+        replica.machine
+                .disk()
+                .flipBit(
+                        Replica.file(0, Kind.LOG),
+                        8L * (last.position() + BatchLayout.LEADER_EPOCH_AT + 1));
+        replica.disk().delete(Replica.file(0, Kind.OFFSET_INDEX));
+
+        replicas.start(replica);
+
+        assertThat(replica.log().epochs().entries()).isEqualTo(epochs);
     }
 }
