@@ -9,6 +9,7 @@ import java.time.Duration;
 /// a limit. A step has two attempts, because one stall of the machine can fail it.
 public record HighestRate(ClusterLoad load, Duration p99Max) implements Workload {
     private static final double STEP = 1.25;
+    private static final int ATTEMPTS = 2;
 
     @Override
     public String name() {
@@ -21,7 +22,7 @@ public record HighestRate(ClusterLoad load, Duration p99Max) implements Workload
         double highest = 0;
         try (var traffic = load.settledTraffic(broker)) {
             double rate = load.perSecond();
-            while (isSustained(broker, traffic, rate) || isSustained(broker, traffic, rate)) {
+            while (isSustained(broker, traffic, rate)) {
                 highest = rate;
                 rate *= STEP;
             }
@@ -37,7 +38,12 @@ public record HighestRate(ClusterLoad load, Duration p99Max) implements Workload
     }
 
     private boolean isSustained(MeasuredBroker broker, StockTraffic traffic, double perSecond) {
-        long _ = traffic.send(perSecond, broker.pace().measured());
-        return traffic.drain().getValueAtPercentile(99) < p99Max.toNanos();
+        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+            long _ = traffic.send(perSecond, broker.pace().measured());
+            if (traffic.drain().getValueAtPercentile(99) < p99Max.toNanos()) {
+                return true;
+            }
+        }
+        return false;
     }
 }
