@@ -177,9 +177,24 @@ public final class MeasuredBroker implements AutoCloseable {
                         name,
                         new Uuid(id.getMostSignificantBits(), id.getLeastSignificantBits()),
                         ports(partitions));
-        // The admin client retries until every leader responds.
-        records(topic);
+        while (!isServed(topic)) {
+            pause(POLL);
+        }
         return topic;
+    }
+
+    /// The admin client retries until every leader responds, but not if the broker that it asks for
+    /// the leaders has yet to learn of the topic.
+    private boolean isServed(Topic topic) {
+        try {
+            records(topic);
+            return true;
+        } catch (IllegalStateException e) {
+            if (e.getCause() instanceof UnknownTopicOrPartitionException) {
+                return false;
+            }
+            throw e;
+        }
     }
 
     /// Creates idle topics.
