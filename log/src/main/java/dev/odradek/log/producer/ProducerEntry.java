@@ -1,6 +1,7 @@
 package dev.odradek.log.producer;
 
 import dev.odradek.wire.record.BatchLayout;
+import dev.odradek.wire.record.RecordBatchView;
 import org.jspecify.annotations.Nullable;
 
 /// The state of one producer in a log. Source: Kafka 4.3.1 ProducerStateEntry.
@@ -87,6 +88,16 @@ public final class ProducerEntry {
     /// Returns the offset of the last record in this epoch, or -1 if the epoch has no records.
     public long lastOffset() {
         return batchCount == 0 ? -1 : newest().lastOffset();
+    }
+
+    /// Whether a data batch has the next sequence number, and neither begins nor leaves a
+    /// transaction.
+    boolean isContinuedBy(RecordBatchView batch) {
+        boolean isInTransaction = transactionFirstOffset >= 0;
+        boolean usesTransactions = isInTransaction || coordinatorEpoch >= 0;
+        return batch.producerEpoch() == epoch
+                && batch.baseSequence() == lastSequence() + 1
+                && (batch.isTransactional() ? isInTransaction : !usesTransactions);
     }
 
     boolean hasBatches() {

@@ -10,6 +10,7 @@ import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.log.segment.SegmentFiles.Kind;
 import dev.odradek.log.segment.SegmentFiles.Suffix;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.BatchScanner;
 import dev.odradek.wire.record.RecordBatchView;
 import io.netty.buffer.ByteBuf;
@@ -84,6 +85,19 @@ public final class ProducerStates {
 
     public synchronized @Nullable ProducerEntry entry(long producerId) {
         return producers.get(producerId);
+    }
+
+    /// Whether a batch has no producer, or merely follows the previous one of its producer. The
+    /// producer fields of its header are then known to be intact without its CRC.
+    public synchronized boolean isContinuedBy(RecordBatchView batch) {
+        if (batch.magic() != BatchLayout.MAGIC || batch.isControl()) {
+            return false;
+        }
+        if (batch.producerId() == BatchLayout.NO_PRODUCER_ID) {
+            return true;
+        }
+        return producers.get(batch.producerId()) instanceof ProducerEntry known
+                && known.isContinuedBy(batch);
     }
 
     /// Validates an append and computes its changes, without applying them.

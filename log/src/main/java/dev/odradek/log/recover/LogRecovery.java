@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 /// [LostRecords].
 ///
 /// If only the process crashed and the kernel kept running, only the last segment is scanned, and
-/// only its batch headers except at the tail; see [Trust#PAGE_CACHE]. The leader epochs are read
+/// mostly its batch headers, except at the tail; see [Trust#PAGE_CACHE]. The leader epochs are read
 /// from all batch headers after the recovery point, because only a flush writes their checkpoint.
 ///
 /// Source: Kafka 4.3.1 LogLoader, LogSegment.recover.
@@ -106,7 +106,9 @@ public final class LogRecovery {
         }
         int firstUntrusted = untrustedFrom(found);
         if (firstUntrusted == found.size() && epochs.current().isEmpty()) {
-            firstUntrusted = lastWithRecords(found);
+            // The last records supply the latest epoch, without which a follower could not find
+            // where its log diverges from the leader's.
+            firstUntrusted = SegmentIndexer.lastWithRecords(disk, found);
             trust = firstUntrusted == found.size() ? trust : Trust.PAGE_CACHE;
         }
         openSegments(found, firstUntrusted);
@@ -242,20 +244,6 @@ public final class LogRecovery {
             }
         }
         return first;
-    }
-
-    /// Returns the index of the last segment with records. If the leader epoch checkpoint is lost,
-    /// those records supply the latest epoch, without which a follower could not find where its log
-    /// diverges from the leader's.
-    ///
-    /// @return the number of segments if all are empty
-    private int lastWithRecords(List<Segment> found) throws IOException {
-        for (int i = found.size() - 1; i >= 0; i--) {
-            if (disk.sizeBytes(found.get(i).logFile()) > 0) {
-                return i;
-            }
-        }
-        return found.size();
     }
 
     private void openTrusted(SegmentIndexer indexer, Segment segment, List<Segment> later)

@@ -14,9 +14,11 @@ import dev.odradek.wire.record.RecordBatchView;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/// Rebuilds the producer state up to an offset by replaying the log. Reads only batch headers and
-/// the records of markers. Reports a damaged range, sets the [ReplayMark], and continues.
+/// Rebuilds the producer state up to an offset by replaying the log. Verifies every CRC, because a
+/// wrong producer field can open a transaction that never ends. Reports a damaged range, sets the
+/// [ReplayMark], and continues.
 public final class ProducerReplay {
     private final HandleCache handles;
     private final ProducerStates producers;
@@ -40,6 +42,23 @@ public final class ProducerReplay {
         damage.report();
         (producers.hasOpenTransactions() ? ReplayMark.TRANSACTIONS : ReplayMark.PRODUCERS)
                 .set(damage.segment());
+    }
+
+    /// Applies the next batch of the log to `producers`.
+    ///
+    /// @return the index entry of the transaction that the batch aborts, or null
+    static @Nullable AbortedTransaction apply(RecordBatchView batch, ProducerStates producers) {
+        if (batch.magic() != BatchLayout.MAGIC) {
+            producers.endOffset(batch.nextOffset());
+            return null;
+        }
+        CompletedTransaction completed = producers.replay(batch);
+        if (completed == null) {
+            return null;
+        }
+        AbortedTransaction aborted = completed.aborted() ? producers.indexEntry(completed) : null;
+        producers.complete(completed);
+        return aborted;
     }
 
     /// Replays the log from the current end offset of the producer state.
@@ -67,8 +86,12 @@ public final class ProducerReplay {
         try (var scan =
                 segment.scan(lease, from, segment.sizeBytes(), BatchFileScan.SCAN_CHUNK_BYTES)) {
             do {
-                while (scan.next() && scan.batch().baseOffset() < untilOffset) {
-                    replayBatch(segment, scan);
+                while (producers.endOffset() < untilOffset
+                        && scan.nextVerified()
+                        && scan.batch().baseOffset() < untilOffset) {
+                    if (apply(scan.batch(), producers) instanceof AbortedTransaction aborted) {
+                        onAborted.accept(aborted);
+                    }
                 }
                 if (scan.hasEndedEarly()) {
                     skip(scan.damage(), producers);
@@ -78,27 +101,5 @@ public final class ProducerReplay {
         } finally {
             lease.release();
         }
-    }
-
-    private void replayBatch(Segment segment, BatchFileScan scan) throws IOException {
-        RecordBatchView batch = scan.batch();
-        if (batch.magic() == BatchLayout.MAGIC && batch.hasProducerId()) {
-            if (batch.isControl()) {
-                scan.loadWhole();
-                if (!batch.isCrcValid()) {
-                    String problem = "invalid transaction marker";
-                    skip(new DamagedSegmentException(segment, scan.position(), problem), producers);
-                    return;
-                }
-            }
-            CompletedTransaction completed = producers.replay(batch);
-            if (completed != null) {
-                if (completed.aborted()) {
-                    onAborted.accept(producers.indexEntry(completed));
-                }
-                producers.complete(completed);
-            }
-        }
-        producers.endOffset(batch.nextOffset());
     }
 }

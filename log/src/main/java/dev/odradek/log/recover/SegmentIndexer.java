@@ -1,9 +1,9 @@
 package dev.odradek.log.recover;
 
+import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskFailureKind;
 import dev.odradek.base.disk.FileLease;
 import dev.odradek.log.index.AbortedTransaction;
-import dev.odradek.log.producer.CompletedTransaction;
 import dev.odradek.log.producer.ProducerStates;
 import dev.odradek.log.recover.RecoveryRequest.Trust;
 import dev.odradek.log.segment.BatchFileScan;
@@ -111,16 +111,19 @@ final class SegmentIndexer {
                 isWhole ? "the next segment starts at offset " + nextBaseOffset : reason,
                 nextBaseOffset,
                 mayBeTorn,
-                (hasLaterBatch && !isWhole) || hasRecords(later));
+                (hasLaterBatch && !isWhole)
+                        || lastWithRecords(request.handles().disk(), later) < later.size());
     }
 
-    private boolean hasRecords(List<Segment> segments) throws IOException {
-        for (Segment segment : segments.reversed()) {
-            if (request.handles().disk().sizeBytes(segment.logFile()) > 0) {
-                return true;
+    /// Returns the index of the last segment with records, or the number of segments if all are
+    /// empty.
+    static int lastWithRecords(Disk disk, List<Segment> segments) throws IOException {
+        for (int i = segments.size() - 1; i >= 0; i--) {
+            if (disk.sizeBytes(segments.get(i).logFile()) > 0) {
+                return i;
             }
         }
-        return false;
+        return segments.size();
     }
 
     /// Whether batches are missing between a segment and the next. A power failure can lose whole
@@ -210,33 +213,21 @@ final class SegmentIndexer {
             writeIndexBlocks(segment);
             if (batch.magic() == BatchLayout.MAGIC) {
                 epochs.onBatch(scan);
-                if (scan.isWhole()) {
-                    replayBatch(batch, segment);
-                }
+            }
+            if (scan.isWhole()
+                    && ProducerReplay.apply(batch, producers)
+                            instanceof AbortedTransaction aborted) {
+                segment.transactionIndex().append(aborted);
             }
             producers.endOffset(batch.nextOffset());
         }
         return scan.end().toString();
     }
 
-    private static boolean nextTrusted(BatchFileScan scan) throws IOException {
-        if (!scan.next()) {
-            return false;
-        }
-        if (scan.batch().magic() != BatchLayout.MAGIC || scan.batch().isControl()) {
-            scan.loadWhole();
-        }
-        return true;
-    }
-
-    private void replayBatch(RecordBatchView batch, Segment segment) throws IOException {
-        CompletedTransaction completed = producers.replay(batch);
-        if (completed != null) {
-            if (completed.aborted()) {
-                segment.transactionIndex().append(producers.indexEntry(completed));
-            }
-            producers.complete(completed);
-        }
+    /// Advances without reading the records, unless the header would change the state of a producer
+    /// in a way that damage could too.
+    private boolean nextTrusted(BatchFileScan scan) throws IOException {
+        return scan.next() && (producers.isContinuedBy(scan.batch()) || scan.verify());
     }
 
     /// Writes the pending index blocks. A full disk does not stop recovery: the entries then stay

@@ -177,7 +177,7 @@ public final class BatchFileScan implements AutoCloseable {
             }
             at = windowAt + magicAt - MAGIC_AT;
             long baseOffset = window.getLong(at - windowAt);
-            if (baseOffset >= fromOffset && baseOffset < untilOffset && isValidAt(at)) {
+            if (baseOffset >= fromOffset && baseOffset < untilOffset && isValidAt(at, true)) {
                 next = at;
                 nextOffset = UNKNOWN;
                 end = End.NOT_YET;
@@ -190,7 +190,7 @@ public final class BatchFileScan implements AutoCloseable {
     /// Like [#next] in the scan of a [Segment], but continues after damage, without reporting it.
     public boolean nextAroundDamage() throws IOException {
         long baseOffset = Objects.requireNonNull(segment).baseOffset();
-        while (!next()) {
+        while (!nextWithoutJump()) {
             if (!hasEndedEarly() || !skipDamage(baseOffset, baseOffset + Integer.MAX_VALUE)) {
                 return false;
             }
@@ -198,9 +198,23 @@ public final class BatchFileScan implements AutoCloseable {
         return true;
     }
 
-    private boolean isValidAt(int at) throws IOException {
+    /// Like [#next], but at an invalid header or a gap in the offsets it verifies the previous
+    /// batch, whose damaged length may have led past intact ones.
+    private boolean nextWithoutJump() throws IOException {
+        int previous = position;
+        long expected = nextOffset;
+        boolean hasNext = next();
+        boolean isRegular = hasNext ? view.baseOffset() == expected : !hasEndedEarly();
+        if (isRegular || expected == UNKNOWN || isValidAt(previous, false)) {
+            return hasNext;
+        }
+        next = previous;
+        return end(End.CRC_MISMATCH);
+    }
+
+    private boolean isValidAt(int at, boolean followsDamage) throws IOException {
         try (var candidate = new BatchFileScan(file, at, until, LOOKUP_CHUNK_BYTES)) {
-            return candidate.nextVerified() && !candidate.hasZeroedOffset();
+            return candidate.nextVerified() && !(followsDamage && candidate.hasZeroedOffset());
         }
     }
 
@@ -222,19 +236,23 @@ public final class BatchFileScan implements AutoCloseable {
     ///
     /// @return false if there is no further valid batch; [#end] gives the reason
     public boolean nextWhole() throws IOException {
-        return nextValid(WHOLE_BYTES_MAX);
+        return next() && verify(WHOLE_BYTES_MAX);
     }
 
     /// Like [#nextWhole], but of a batch larger than [#SCAN_CHUNK_BYTES], only the header may be
     /// available.
     public boolean nextVerified() throws IOException {
-        return nextValid(SCAN_CHUNK_BYTES);
+        return next() && verify();
     }
 
-    private boolean nextValid(int loadedBytesMax) throws IOException {
-        if (!next()) {
-            return false;
-        }
+    /// Verifies the current batch after [#next], as [#nextVerified] does.
+    ///
+    /// @return false if it is invalid; the scan has then ended before it
+    public boolean verify() throws IOException {
+        return verify(SCAN_CHUNK_BYTES);
+    }
+
+    private boolean verify(int loadedBytesMax) throws IOException {
         int sizeBytes = next - position;
         boolean valid;
         if (sizeBytes <= (view.magic() == MAGIC ? loadedBytesMax : WHOLE_BYTES_MAX)) {
