@@ -5,6 +5,7 @@ import dev.odradek.base.disk.HandleCache;
 import dev.odradek.log.epoch.EpochEntry;
 import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.segment.BatchFileScan;
+import dev.odradek.log.segment.BatchFileScan.Header;
 import dev.odradek.log.segment.Segment;
 import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.RecordBatchView;
@@ -65,17 +66,30 @@ final class EarlierEpochs {
                 segment.scan(lease, 0, segment.sizeBytes(), BatchFileScan.SCAN_CHUNK_BYTES)) {
             while (scan.nextAroundDamage()) {
                 RecordBatchView batch = scan.batch();
-                // Old message formats have no epochs, and would be read in vain after every crash.
-                if (batch.magic() != BatchLayout.MAGIC
-                        || batch.partitionLeaderEpoch() < 0
-                        || batch.baseOffset() >= untilOffset) {
+                if (batch.baseOffset() >= untilOffset) {
                     return false;
                 }
-                found = found.assign(batch.partitionLeaderEpoch(), batch.baseOffset());
+                int epoch = batch.magic() == BatchLayout.MAGIC ? batch.partitionLeaderEpoch() : -1;
+                if (epoch < 0 && found.isEmpty()) {
+                    // Old message formats have no epochs, and would be read in vain after every
+                    // crash.
+                    return false;
+                }
+                if (epoch > found.latestEpoch() && !isContradicted(epoch, scan)) {
+                    found = found.assign(epoch, batch.baseOffset());
+                }
             }
             return true;
         } finally {
             lease.release();
         }
+    }
+
+    /// Whether the next batch fits the earlier epochs, but not that of the current batch, which no
+    /// CRC covers.
+    private boolean isContradicted(int epoch, BatchFileScan scan) throws IOException {
+        return scan.headerAt(scan.nextPosition()) instanceof Header next
+                && next.leaderEpoch() >= found.latestEpoch()
+                && next.leaderEpoch() < epoch;
     }
 }

@@ -8,6 +8,8 @@ import dev.odradek.broker.config.setting.PartitionRange;
 import dev.odradek.broker.repair.Damage.Batch;
 import dev.odradek.broker.repair.Replicas.Fetched;
 import dev.odradek.log.ReadBound;
+import dev.odradek.log.checkpoint.EpochCheckpoint;
+import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.segment.SegmentFiles.Kind;
 import dev.odradek.log.verify.AbortIndexAudit;
 import dev.odradek.sim.Seeds;
@@ -18,6 +20,8 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// Damage in the segments that recovery scans, and takes indexes, epochs and producer state from.
 class DamageAfterCrashTest {
@@ -31,13 +35,6 @@ class DamageAfterCrashTest {
             replicas.records.append(replicas.clock.wallMs(), true);
             replicas.all.forEach(each -> each.catchUp(replicas.records));
         }
-        replicas.tasks.runForMs(2_000);
-        return replicas;
-    }
-
-    private static Replicas replicasWithClosedSegments() {
-        var replicas = new Replicas(new SplittableRandom(1), 2, false, SCRUB, 1_000);
-        replicas.append(120);
         replicas.tasks.runForMs(2_000);
         return replicas;
     }
@@ -214,7 +211,7 @@ class DamageAfterCrashTest {
 
     @Test
     void shortenedSegmentIsNoticedWithoutItsOffsetIndex() throws IOException {
-        Replicas replicas = replicasWithClosedSegments();
+        Replicas replicas = Replicas.withClosedSegments(1, 2, SCRUB);
         Replica replica = replicas.get(1);
         Batch firstLost = Damage.batchesIn(replica.segments().firstEntry().getValue()).get(3);
         replica.machine.kill();
@@ -231,7 +228,7 @@ class DamageAfterCrashTest {
 
     @Test
     void rebuildingAnIndexKeepsTheCheckpointedEpochs() throws IOException {
-        Replicas replicas = replicasWithClosedSegments();
+        Replicas replicas = Replicas.withClosedSegments(1, 2, SCRUB);
         Replica replica = replicas.get(1);
         var epochs = replica.log().epochs().entries();
         Batch last = Damage.batchesIn(replica.segments().firstEntry().getValue()).getLast();
@@ -246,5 +243,35 @@ class DamageAfterCrashTest {
         replicas.start(replica);
 
         assertThat(replica.log().epochs().entries()).isEqualTo(epochs);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MAGIC_BIT", "EPOCH_BIT", "LENGTH_BIT", "BASE_OFFSET_BIT"})
+    void epochsAreReadPastDamageIfTheirCheckpointIsLost(Damage damage) {
+        Seeds.forEach(
+                SEEDS,
+                seed -> {
+                    Replicas replicas = Replicas.withClosedSegments(seed, 1, SCRUB);
+                    Replica replica = replicas.get(1);
+                    var epochs = replica.log().epochs().entries();
+                    Batch victim = firstBatchWithinAnEpoch(replica);
+                    replica.machine.kill();
+                    replica.disk().delete(Replica.DIRECTORY.resolve(EpochCheckpoint.FILE_NAME));
+                    damage.inflict(replica, 0, victim, new SplittableRandom(seed));
+
+                    replicas.start(replica);
+
+                    assertThat(replica.log().epochs().entries()).isEqualTo(epochs);
+                });
+    }
+
+    private static Batch firstBatchWithinAnEpoch(Replica replica) {
+        LeaderEpochs epochs = replica.log().epochs();
+        return Damage.batchesIn(replica.segments().firstEntry().getValue()).stream()
+                .filter(each ->
+                        epochs.epochForOffset(each.baseOffset() - 1)
+                                == epochs.epochForOffset(each.baseOffset()))
+                .findFirst()
+                .orElseThrow();
     }
 }

@@ -32,10 +32,7 @@ class RepairTest {
     private final SplittableRandom random = new SplittableRandom(1);
 
     private static Replicas replicas(long seed, int count) {
-        var replicas = new Replicas(new SplittableRandom(seed), count, false, SCRUB, 1_000);
-        replicas.append(120);
-        replicas.tasks.runForMs(2_000);
-        return replicas;
+        return Replicas.withClosedSegments(seed, count, SCRUB);
     }
 
     /// Damages the batch with this base offset.

@@ -90,6 +90,14 @@ final class Replicas {
         }
     }
 
+    /// Returns replicas with several segments, all flushed and checkpointed.
+    static Replicas withClosedSegments(long seed, int count, ScrubSettings scrub) {
+        var replicas = new Replicas(new SplittableRandom(seed), count, false, scrub, 1_000);
+        replicas.append(120);
+        replicas.tasks.runForMs(2_000);
+        return replicas;
+    }
+
     Replica get(int id) {
         return all.get(id - 1);
     }
