@@ -146,6 +146,19 @@ class VerifyToolTest {
         assertThat(allFiles()).isEqualTo(before);
     }
 
+    /// A record without headers ends with a zero, so every CRC still matches.
+    @Test
+    void findsSegmentThatLacksOnlyZeros() throws IOException {
+        Path file = file(10, Kind.LOG);
+        byte[] content = Files.readAllBytes(file);
+        Files.write(file, Arrays.copyOf(content, content.length - 1));
+
+        Result result = verify(data);
+
+        assertThat(result.out()).startsWith("Damaged:").contains(file + ": ");
+        assertThat(result.status()).isEqualTo(Report.DAMAGED);
+    }
+
     @Test
     void findsMissingSegment() throws IOException {
         Files.delete(file(10, Kind.LOG));
