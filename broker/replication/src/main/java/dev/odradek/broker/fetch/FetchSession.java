@@ -79,9 +79,11 @@ final class FetchSession {
     @GuardedBy("this")
     private long checkedMs;
 
-    // Null if the next fetch must check all partitions.
     @GuardedBy("this")
-    private @Nullable ReadBound checkedBound;
+    private ReadBound checkedBound = ReadBound.LOG_END;
+
+    @GuardedBy("this")
+    private boolean mustCheckAll = true;
 
     @GuardedBy("this")
     private long brokerEpoch = -1;
@@ -223,7 +225,7 @@ final class FetchSession {
             brokerEpoch = epoch;
             permissionChanges = permissionCount;
             partitions.values().forEach(SessionPartition::clearQuiet);
-            checkedBound = null;
+            mustCheckAll = true;
         }
     }
 
@@ -264,7 +266,8 @@ final class FetchSession {
 
     /// Returns the partitions to read now, in serving order, omitting those known to be unchanged.
     synchronized List<SessionPartition> toRead(ReadBound bound) {
-        if (bound != checkedBound || lastUsedMs - checkedMs >= CHECK_MS) {
+        if (mustCheckAll || bound != checkedBound || lastUsedMs - checkedMs >= CHECK_MS) {
+            mustCheckAll = false;
             checkedBound = bound;
             checkedMs = lastUsedMs;
             for (SessionPartition partition : partitions.values()) {
@@ -327,7 +330,7 @@ final class FetchSession {
     /// Closes the session and stops watching its partitions.
     synchronized void close() {
         closed = true;
-        checkedBound = null;
+        mustCheckAll = true;
         countFetches();
         partitions.values().forEach(SessionPartition::unwatch);
     }

@@ -26,8 +26,10 @@ final class PartitionListeners {
     }
 
     void offsetsChanged() {
-        for (PartitionListener listener : listeners) {
-            listener.onOffsetsChanged();
+        if (!listeners.isEmpty()) {
+            for (PartitionListener listener : listeners) {
+                listener.onOffsetsChanged();
+            }
         }
     }
 
