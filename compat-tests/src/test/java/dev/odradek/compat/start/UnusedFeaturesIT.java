@@ -6,6 +6,7 @@ import dev.odradek.compat.harness.Node;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -29,15 +30,13 @@ class UnusedFeaturesIT {
             node.environment("KAFKA_OPTS", "-XX:AOTMode=off -Xlog:class+load:file=" + loaded);
             node.format(Node.Kind.ODRADEK).start(Node.Kind.ODRADEK);
 
-            assertThat(Files.readAllLines(loaded))
+            List<String> lines = Files.readAllLines(loaded);
+            assertThat(lines)
                     .anyMatch(line -> line.contains(".broker.BrokerServer "))
                     .anyMatch(line -> line.contains(".security.acl.NoAuthorization "))
                     .filteredOn(UNUSED.asPredicate())
                     .isEmpty();
-            assertThat(
-                            Files.readAllLines(loaded).stream()
-                                    .filter(line -> line.contains(" dev.odradek."))
-                                    .count())
+            assertThat(lines.stream().filter(line -> line.contains(" dev.odradek.")).count())
                     .as("classes and lambdas of Odradek that a start loads")
                     .isLessThan(STARTUP_CLASSES_MAX);
         }
