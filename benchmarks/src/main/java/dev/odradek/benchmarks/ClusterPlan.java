@@ -1,6 +1,6 @@
 package dev.odradek.benchmarks;
 
-import dev.odradek.benchmarks.load.StockTraffic.Records;
+import dev.odradek.benchmarks.load.PacedProducer.Records;
 import dev.odradek.benchmarks.result.Goal;
 import dev.odradek.benchmarks.work.ClusterLoad;
 import dev.odradek.benchmarks.work.FirstGigabyte;

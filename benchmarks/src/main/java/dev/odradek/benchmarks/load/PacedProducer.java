@@ -1,42 +1,97 @@
-package dev.odradek.benchmarks.work;
+package dev.odradek.benchmarks.load;
 
-import dev.odradek.benchmarks.load.Topic;
+import dev.odradek.wire.compress.Compression;
+import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
-/// A Java producer that sends at a steady rate, in one burst per millisecond.
-record PacedProducer(
-        KafkaProducer<byte[], byte[]> producer,
-        Topic topic,
-        AtomicLong acknowledged,
-        AtomicReference<@Nullable Exception> failure) {
-    static final int VALUE_BYTES = 1024;
+/// A Java producer that sends at a steady rate, in one burst per millisecond. Each value starts
+/// with the time at which it was due.
+public final class PacedProducer implements AutoCloseable {
+    private static final int DISTINCT_VALUES = 256;
+    private static final long BURST_NANOS = 1_000_000;
 
-    void send(double megabytesPerSecond, Duration length) {
-        double perNano = megabytesPerSecond * 1e6 / VALUE_BYTES / 1e9;
-        byte[] value = new byte[VALUE_BYTES];
+    private final String topic;
+    private final Records records;
+    private final List<byte[]> values;
+    private final KafkaProducer<byte[], byte[]> producer;
+    private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
+    private long sent;
+
+    /// @param isKeyed whether each record has a key of its own, which spreads the records over all
+    ///   partitions; otherwise the producer fills one batch at a time
+    public record Records(int valueBytes, boolean isKeyed, Compression compression) {}
+
+    public PacedProducer(Map<String, String> settings, String topic, Records records) {
+        this.topic = topic;
+        this.records = records;
+        var random = new Random(1);
+        var shape =
+                new RecordShape(
+                        records.valueBytes, 1, records.compression, RecordShape.Values.JSON);
+        this.values = Stream.generate(() -> shape.value(random)).limit(DISTINCT_VALUES).toList();
+        Map<String, Object> all = new HashMap<>(settings);
+        all.put("compression.type", records.compression.configName());
+        this.producer =
+                new KafkaProducer<>(all, new ByteArraySerializer(), new ByteArraySerializer());
+    }
+
+    /// Returns the `System.nanoTime()` at which the record with this value was due.
+    static long dueNanos(byte[] value) {
+        return ByteBuffer.wrap(value).getLong();
+    }
+
+    /// Takes longer than `length` if the producer cannot keep up.
+    ///
+    /// @return the number of records
+    public long send(double perSecond, Duration length) {
         long start = System.nanoTime();
-        long sent = 0;
-        for (long now = start; now - start < length.toNanos(); now = System.nanoTime()) {
-            long due = (long) ((now - start) * perNano);
-            for (; sent < due; sent++) {
-                var _ =
-                        producer.send(
-                                new ProducerRecord<>(topic.name(), value),
-                                (_, failed) -> {
-                                    if (failed == null) {
-                                        acknowledged.incrementAndGet();
-                                    } else {
-                                        failure.compareAndSet(null, failed);
-                                    }
-                                });
+        long count = Math.round(perSecond * length.toNanos() / 1e9);
+        for (long i = 0; i < count; i++) {
+            long due = start + (long) (i * 1e9 / perSecond) / BURST_NANOS * BURST_NANOS;
+            for (long left = due - System.nanoTime(); left > 0; left = due - System.nanoTime()) {
+                LockSupport.parkNanos(left);
             }
-            LockSupport.parkNanos(1_000_000);
+            send(due);
         }
+        return count;
+    }
+
+    private void send(long dueNanos) {
+        byte[] value = values.get((int) (sent % DISTINCT_VALUES)).clone();
+        ByteBuffer.wrap(value).putLong(dueNanos);
+        byte[] key = records.isKeyed ? ByteBuffer.allocate(Long.BYTES).putLong(sent).array() : null;
+        var _ =
+                producer.send(
+                        new ProducerRecord<>(topic, key, value),
+                        (_, failed) -> failure.compareAndSet(null, failed));
+        sent++;
+    }
+
+    /// Waits until all records are acknowledged.
+    ///
+    /// @return the number of records since the start
+    /// @throws IllegalStateException if one has failed
+    public long flush() {
+        producer.flush();
+        if (failure.get() instanceof Exception failed) {
+            throw new IllegalStateException("the Java producer failed: " + failed, failed);
+        }
+        return sent;
+    }
+
+    @Override
+    public void close() {
+        producer.close(Duration.ZERO);
     }
 }

@@ -1,5 +1,6 @@
 package dev.odradek.benchmarks.work;
 
+import dev.odradek.benchmarks.load.PacedProducer;
 import dev.odradek.benchmarks.load.StockTraffic;
 import dev.odradek.benchmarks.load.Topic;
 import dev.odradek.benchmarks.measure.ProcessorTime;
@@ -11,12 +12,10 @@ import org.HdrHistogram.Histogram;
 ///
 /// @param groups the number of consumer groups, each of which reads all records
 public record ClusterLoad(
-        String name, StockTraffic.Records records, int perSecond, int partitions, int groups)
+        String name, PacedProducer.Records records, int perSecond, int partitions, int groups)
         implements Workload {
     /// A longer measurement than usual, so that the p99 of a low rate has enough samples.
     private static final int TIMES = 4;
-
-    private static final double DELAY_MAX = 1.1;
 
     /// @param percent the nodes' CPU usage, as a percentage of one processor
     record Cost(double percent, double p99) {}
@@ -30,17 +29,10 @@ public record ClusterLoad(
         Topic topic = broker.createForLoad(name, partitions);
         try (var traffic = settledTraffic(broker)) {
             Duration length = broker.pace().measured().multipliedBy(TIMES);
-            ProcessorTime before = broker.cpuTime();
-            long start = System.nanoTime();
-            long _ = traffic.send(perSecond, length);
-            long nanos = System.nanoTime() - start;
-            ProcessorTime used = broker.cpuTime().minus(before);
-            Histogram latencies = traffic.drain();
-            if (nanos > DELAY_MAX * length.toNanos()) {
-                throw new MeasurementRejectedException(
-                        "the Java producer did not keep up with its schedule");
-            }
-            double percent = 100 * 1e9 / nanos;
+            var window = TrafficWindow.measure(broker, traffic, perSecond, length);
+            ProcessorTime used = window.used();
+            Histogram latencies = window.latencies();
+            double percent = 100 / window.seconds();
             FigureUnit unit = FigureUnit.PERCENT_OF_A_CORE;
             broker.recordFigure(name, "cpu", "CPU of all nodes", unit, used.work() * percent);
             broker.recordDetail(name, "gc", "of which GC", unit, used.collector() * percent);

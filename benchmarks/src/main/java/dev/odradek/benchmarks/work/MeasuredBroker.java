@@ -10,7 +10,10 @@ import dev.odradek.benchmarks.result.FigureUnit;
 import dev.odradek.benchmarks.result.Findings;
 import dev.odradek.benchmarks.result.RejectedMeasurement;
 import dev.odradek.benchmarks.result.Sample;
+import dev.odradek.compat.harness.Await;
+import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.Home;
+import dev.odradek.compat.harness.Member;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.wire.codec.Uuid;
 import java.time.Duration;
@@ -26,7 +29,6 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
@@ -35,7 +37,6 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 /// A peer's node or cluster during one round. Provides its processes, manages topics through the
 /// Java admin client, and records figures.
 public final class MeasuredBroker implements AutoCloseable {
-    private static final Duration POLL = Duration.ofMillis(20);
     private static final String ADMIN_TIMEOUT_MS = "180000";
     private static final int IDLE_TOPIC_PARTITIONS = 1000;
     private static final long SHORT_WARM_UP_BYTES = 3L << 30;
@@ -54,8 +55,12 @@ public final class MeasuredBroker implements AutoCloseable {
         this(peer, round, pace, findings, List.of(node));
     }
 
-    /// @param nodes running nodes with consecutive IDs starting at 1
-    MeasuredBroker(Peer peer, int round, Pace pace, Findings findings, List<Node> nodes) {
+    /// @param cluster running nodes with consecutive IDs starting at 1
+    MeasuredBroker(Peer peer, int round, Pace pace, Findings findings, Cluster cluster) {
+        this(peer, round, pace, findings, cluster.members().stream().map(Member::node).toList());
+    }
+
+    private MeasuredBroker(Peer peer, int round, Pace pace, Findings findings, List<Node> nodes) {
         this.peer = peer;
         this.round = round;
         this.pace = pace;
@@ -171,15 +176,12 @@ public final class MeasuredBroker implements AutoCloseable {
     public Topic create(String name, int partitions) {
         var result = admin.createTopics(List.of(new NewTopic(name, replicas(partitions))));
         var id = get(result.topicId(name));
-        awaitLeaders(name, partitions);
         var topic =
                 new Topic(
                         name,
                         new Uuid(id.getMostSignificantBits(), id.getLeastSignificantBits()),
                         ports(partitions));
-        while (!isServed(topic)) {
-            pause(POLL);
-        }
+        Await.until("the leaders of topic " + name, () -> isServed(topic));
         return topic;
     }
 
@@ -227,37 +229,12 @@ public final class MeasuredBroker implements AutoCloseable {
                 .toList();
     }
 
-    private void awaitLeaders(String name, int partitions) {
-        while (!hasLeaders(name, partitions)) {
-            pause(POLL);
-        }
-    }
-
-    private boolean hasLeaders(String name, int partitions) {
-        try {
-            TopicDescription topic =
-                    admin.describeTopics(List.of(name)).allTopicNames().get().get(name);
-            return topic != null
-                    && topic.partitions().size() == partitions
-                    && topic.partitions().stream().allMatch(each -> each.leader() != null);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
-        } catch (ExecutionException e) {
-            // The topic exists, but is not in the broker's metadata yet.
-            if (e.getCause() instanceof UnknownTopicOrPartitionException) {
-                return false;
-            }
-            throw new IllegalStateException(e.getCause());
-        }
-    }
-
     /// Creates a SCRAM user, and waits until the broker lists it.
     void addUser(UserScramCredentialUpsertion user) {
         get(admin.alterUserScramCredentials(List.of(user)).all());
-        while (!get(admin.describeUserScramCredentials().users()).contains(user.user())) {
-            pause(POLL);
-        }
+        Await.until(
+                "user " + user.user(),
+                () -> get(admin.describeUserScramCredentials().users()).contains(user.user()));
     }
 
     public void delete(Topic topic) {

@@ -2,12 +2,9 @@ package dev.odradek.benchmarks.work;
 
 import dev.odradek.benchmarks.peer.Peer;
 import dev.odradek.benchmarks.result.Findings;
-import dev.odradek.compat.harness.Member;
-import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Shape;
 import dev.odradek.compat.link.Links;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,9 +25,8 @@ public record Replicated(String name, List<Workload> workloads, Duration delay) 
 
     @Override
     public Optional<Stage> subset(Predicate<String> isSelected) {
-        List<Workload> some =
-                workloads.stream().filter(work -> isSelected.test(work.name())).toList();
-        return some.isEmpty() ? Optional.empty() : Optional.of(new Replicated(name, some, delay));
+        return Workload.select(workloads, isSelected)
+                .map(some -> new Replicated(name, some, delay));
     }
 
     @Override
@@ -47,11 +43,7 @@ public record Replicated(String name, List<Workload> workloads, Duration delay) 
             progress.stepStarted(name + ": start");
             cluster.start();
             links.delay(delay);
-            List<Node> nodes = new ArrayList<>();
-            for (Member member : cluster.members()) {
-                nodes.add(member.node());
-            }
-            try (var broker = new MeasuredBroker(peer, round, pace, findings, nodes)) {
+            try (var broker = new MeasuredBroker(peer, round, pace, findings, cluster)) {
                 for (Workload work : workloads) {
                     progress.stepStarted(work.name());
                     broker.runWorkload(work);

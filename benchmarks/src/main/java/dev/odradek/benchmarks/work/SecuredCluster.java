@@ -4,7 +4,6 @@ import dev.odradek.benchmarks.peer.Peer;
 import dev.odradek.benchmarks.result.Findings;
 import dev.odradek.compat.harness.Certificates;
 import dev.odradek.compat.harness.Home;
-import dev.odradek.compat.harness.Member;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Shape;
 import java.util.HashMap;
@@ -40,10 +39,11 @@ public record SecuredCluster(ClusterLoad load) implements Stage {
                         Shape.combined(Replicated.NODES),
                         nodeSettings(certificates),
                         port -> port)) {
-            List<Node> nodes = cluster.start().members().stream().map(Member::node).toList();
-            try (var broker = new MeasuredBroker(peer, round, pace, findings, nodes)) {
+            try (var broker = new MeasuredBroker(peer, round, pace, findings, cluster.start())) {
+                // The load waits until all nodes serve its topic, which follows these ACLs in the
+                // metadata log.
                 MeasuredBroker.get(broker.admin().createAcls(acls()).all());
-                broker.clientSettings(clientSettings(certificates, nodes.getFirst()));
+                broker.clientSettings(clientSettings(certificates, broker.node()));
                 broker.runWorkload(load);
             }
         }

@@ -31,9 +31,7 @@ public record Serving(List<Workload> workloads) implements Stage {
 
     @Override
     public Optional<Stage> subset(Predicate<String> isSelected) {
-        List<Workload> some =
-                workloads.stream().filter(work -> isSelected.test(work.name())).toList();
-        return some.isEmpty() ? Optional.empty() : Optional.of(new Serving(some));
+        return Workload.select(workloads, isSelected).map(Serving::new);
     }
 
     @Override

@@ -1,5 +1,9 @@
 package dev.odradek.benchmarks.work;
 
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
 /// A workload that runs against a started broker.
 public interface Workload {
     /// Returns the name used in figures and rejected measurements, such as `bulk-1k`.
@@ -10,4 +14,10 @@ public interface Workload {
     /// @param broker a running broker, which is left running
     /// @throws MeasurementRejectedException if the measurement is not comparable
     void run(MeasuredBroker broker) throws MeasurementRejectedException;
+
+    /// Returns the workloads with a selected name, unless there are none.
+    static Optional<List<Workload>> select(List<Workload> all, Predicate<String> isSelected) {
+        List<Workload> some = all.stream().filter(work -> isSelected.test(work.name())).toList();
+        return some.isEmpty() ? Optional.empty() : Optional.of(some);
+    }
 }
