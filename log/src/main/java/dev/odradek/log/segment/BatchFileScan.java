@@ -74,6 +74,8 @@ public final class BatchFileScan implements AutoCloseable {
     private End end = End.NOT_YET;
     // The offset after the previous batch.
     private long nextOffset = UNKNOWN;
+    // Whether only the header has been read of the batch between `position` and `next`.
+    private boolean isUnverified;
 
     /// @param from the position of the first batch
     /// @param until the exclusive end position, at most the file size
@@ -119,6 +121,7 @@ public final class BatchFileScan implements AutoCloseable {
         nextOffset = view.nextOffset();
         position = next;
         next += PREFIX_BYTES + length;
+        isUnverified = true;
         return true;
     }
 
@@ -129,10 +132,27 @@ public final class BatchFileScan implements AutoCloseable {
             return false;
         }
         long expected = next == 0 ? segmentBaseOffset : nextOffset;
-        // Compaction leaves gaps too, but the following batch then does not lie within the gap.
-        return expected == UNKNOWN
-                || view.baseOffset() == expected
-                || !isBatchAt(next + view.sizeBytes(), expected + view.lastOffsetDelta() + 1);
+        return expected == UNKNOWN || view.baseOffset() == expected || mayBeCompacted(expected);
+    }
+
+    /// Whether compaction explains the gap before the current batch. A wrong base offset does not,
+    /// which the following batch reveals; nor does a wrong length that has led past other batches.
+    private boolean mayBeCompacted(long expected) throws IOException {
+        return !isBatchAt(next + view.sizeBytes(), expected + view.lastOffsetDelta() + 1)
+                && isPreviousValid();
+    }
+
+    /// Whether the batch that the scan last returned, if any, matches its CRC.
+    private boolean isPreviousValid() throws IOException {
+        if (!isUnverified) {
+            return true;
+        }
+        if (position >= windowAt && next <= windowAt + windowBytes) {
+            return new RecordBatchView().wrap(window, position - windowAt).isCrcValid();
+        }
+        try (var previous = new BatchFileScan(file, position, until, LOOKUP_CHUNK_BYTES)) {
+            return previous.nextVerified();
+        }
     }
 
     private boolean isBatchAt(int at, long baseOffset) throws IOException {
@@ -177,9 +197,10 @@ public final class BatchFileScan implements AutoCloseable {
             }
             at = windowAt + magicAt - MAGIC_AT;
             long baseOffset = window.getLong(at - windowAt);
-            if (baseOffset >= fromOffset && baseOffset < untilOffset && isValidAt(at, true)) {
+            if (baseOffset >= fromOffset && baseOffset < untilOffset && isValidAt(at)) {
                 next = at;
                 nextOffset = UNKNOWN;
+                isUnverified = false;
                 end = End.NOT_YET;
                 return true;
             }
@@ -190,31 +211,24 @@ public final class BatchFileScan implements AutoCloseable {
     /// Like [#next] in the scan of a [Segment], but continues after damage, without reporting it.
     public boolean nextAroundDamage() throws IOException {
         long baseOffset = Objects.requireNonNull(segment).baseOffset();
-        while (!nextWithoutJump()) {
-            if (!hasEndedEarly() || !skipDamage(baseOffset, baseOffset + Integer.MAX_VALUE)) {
+        while (!next()) {
+            if (!hasEndedEarly()) {
+                return false;
+            }
+            if (!isPreviousValid()) {
+                // Its length may have led past intact batches.
+                next = position;
+            }
+            if (!skipDamage(baseOffset, baseOffset + Integer.MAX_VALUE)) {
                 return false;
             }
         }
         return true;
     }
 
-    /// Like [#next], but at an invalid header or a gap in the offsets it verifies the previous
-    /// batch, whose damaged length may have led past intact ones.
-    private boolean nextWithoutJump() throws IOException {
-        int previous = position;
-        long expected = nextOffset;
-        boolean hasNext = next();
-        boolean isRegular = hasNext ? view.baseOffset() == expected : !hasEndedEarly();
-        if (isRegular || expected == UNKNOWN || isValidAt(previous, false)) {
-            return hasNext;
-        }
-        next = previous;
-        return end(End.CRC_MISMATCH);
-    }
-
-    private boolean isValidAt(int at, boolean followsDamage) throws IOException {
+    private boolean isValidAt(int at) throws IOException {
         try (var candidate = new BatchFileScan(file, at, until, LOOKUP_CHUNK_BYTES)) {
-            return candidate.nextVerified() && !(followsDamage && candidate.hasZeroedOffset());
+            return candidate.nextVerified() && !candidate.hasZeroedOffset();
         }
     }
 
@@ -253,6 +267,7 @@ public final class BatchFileScan implements AutoCloseable {
     }
 
     private boolean verify(int loadedBytesMax) throws IOException {
+        isUnverified = false;
         int sizeBytes = next - position;
         boolean valid;
         if (sizeBytes <= (view.magic() == MAGIC ? loadedBytesMax : WHOLE_BYTES_MAX)) {
@@ -304,6 +319,7 @@ public final class BatchFileScan implements AutoCloseable {
 
     /// Ends the scan before the current batch, which the caller has found to be out of order.
     public void reject() {
+        isUnverified = false;
         next = position;
         end = End.OUT_OF_ORDER;
     }

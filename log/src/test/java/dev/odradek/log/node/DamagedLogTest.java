@@ -14,11 +14,13 @@ import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.log.segment.DamagedSegmentException;
 import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.log.segment.SegmentFiles.Kind;
+import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.BatchScanner;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -492,5 +494,18 @@ final class DamagedLogTest {
         assertThat(log.offsetForTimestamp(NOW_MS))
                 .extracting(found -> found.offset())
                 .isEqualTo(10L);
+    }
+
+    /// The offsets that such a length leads past look like a gap that compaction has left.
+    @Test
+    void lengthThatEndsAtALaterBatchSkipsNoRecords() throws IOException {
+        byte[] bytes = Files.readAllBytes(file(10, Kind.LOG));
+        ByteBuffer.wrap(bytes)
+                .putInt(
+                        4 * BATCH_BYTES + BatchLayout.LENGTH_AT,
+                        3 * BATCH_BYTES - BatchLayout.PREFIX_BYTES);
+        Files.write(file(10, Kind.LOG), bytes);
+
+        assertOnlyDamagedRangeFails();
     }
 }
