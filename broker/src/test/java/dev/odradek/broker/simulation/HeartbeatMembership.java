@@ -31,6 +31,7 @@ final class HeartbeatMembership implements GroupMember.Membership {
     private int epoch = JOINING;
     private @Nullable Set<TopicPartition> reported;
     private ConsumerGroupHeartbeatResponse.@Nullable Assignment assignment;
+    private boolean hasDeferredTopics;
     private long sentMs;
 
     /// @param topics the topics that the member subscribes to
@@ -131,6 +132,10 @@ final class HeartbeatMembership implements GroupMember.Membership {
         reported = member.held();
         if (response.assignment() != null) {
             assignment = response.assignment();
+            if (hasDeferredTopics) {
+                // Kafka's clients acknowledge even the removal of a partition that they never took.
+                reported = null;
+            }
         }
         boolean changed = reconcile();
         member.schedule(changed ? 0 : response.heartbeatIntervalMs(), this::heartbeat);
@@ -173,7 +178,8 @@ final class HeartbeatMembership implements GroupMember.Membership {
                 assignment.topicPartitions().stream()
                         .mapToLong(each -> each.partitions().size())
                         .sum();
-        if (assigned.size() < count) {
+        hasDeferredTopics = assigned.size() < count;
+        if (hasDeferredTopics) {
             client.refresh();
         }
         return assigned;
