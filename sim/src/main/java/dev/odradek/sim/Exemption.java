@@ -105,6 +105,11 @@ public enum Exemption {
             "A sequence error after a transactional producer's last record in the partition was deleted or lost",
             "The leader forgets the sequence with the record, as Kafka does"),
 
+    LAST_BATCH_DAMAGED(
+            "SequencesGapless",
+            "A gap in the log after a producer's batch that was damaged on some replica",
+            "A leader whose recovery has skipped that batch lacks its sequence until the repair, as damage.md states"),
+
     RETRIED_BATCH_CLEANED(
             "SequencesGapless",
             "A sequence error for a retried batch of a compacted log that later batches have followed",

@@ -64,7 +64,7 @@ final class ClusterRun {
             runWithFaults();
             recover();
             workloads.forEach(Workload::check);
-            new ReplicaContents().check(cluster.state.nodes());
+            new ReplicaContents(cluster.durability).check(cluster.state.nodes());
             workloads.forEach(Workload::checkShutdown);
         } finally {
             // Netty's allocators keep memory for each thread until it ends. This thread stands in

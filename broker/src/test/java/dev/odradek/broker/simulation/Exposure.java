@@ -1,7 +1,9 @@
 package dev.odradek.broker.simulation;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /// The last row of the table in `docs/operating/durability.md` for one partition: the committed
@@ -13,6 +15,8 @@ final class Exposure {
     private final Map<Integer, Long> intactUntil = new TreeMap<>();
     // The same for damage, which a replica keeps even while it is in sync.
     private final Map<Integer, Long> damagedFrom = new TreeMap<>();
+    // The base offsets of all batches that were damaged on any replica.
+    private final Set<Long> everDamaged = new HashSet<>();
     // The number of replicas that must lose a committed record before the partition may.
     private int copies = 1;
 
@@ -23,6 +27,11 @@ final class Exposure {
 
     void onDamaged(int brokerId, long offset) {
         damagedFrom.merge(brokerId, offset, Math::min);
+        everDamaged.add(offset);
+    }
+
+    boolean wasDamaged(long baseOffset) {
+        return everDamaged.contains(baseOffset);
     }
 
     /// Notes that the damaged bytes are gone, and the replica only has to catch up.

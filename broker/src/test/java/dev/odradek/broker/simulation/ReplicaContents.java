@@ -5,6 +5,7 @@ import dev.odradek.log.LogRead;
 import dev.odradek.log.LogSlice;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.ReadBound;
+import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.InternalTopics;
@@ -29,6 +30,7 @@ final class ReplicaContents {
 
     private static final int READ_BYTES = 64 * 1024;
 
+    private final Durability durability;
     private final Map<Object, Committed> known = new HashMap<>();
     private final Map<TopicPartition, Map<Long, StoredRecord>> compacted = new HashMap<>();
 
@@ -54,6 +56,10 @@ final class ReplicaContents {
             }
             return batches.slice(begin, batches.readableBytes() - begin);
         }
+    }
+
+    ReplicaContents(Durability durability) {
+        this.durability = durability;
     }
 
     /// @throws ViolationException if an invariant does not hold
@@ -141,11 +147,12 @@ final class ReplicaContents {
         return content;
     }
 
-    private static void checkSequences(Partition partition, ByteBuf content) {
+    private void checkSequences(Partition partition, ByteBuf content) {
         Map<Long, Integer> next = new HashMap<>();
         // Coordinators write batches without sequence numbers.
         boolean isInternal = InternalTopics.isInternal(partition.topicPartition().topic());
         Map<Long, Short> epochs = new HashMap<>();
+        Map<Long, Long> lastBaseOffsets = new HashMap<>();
         var scanner = new BatchScanner().over(content);
         while (scanner.next()) {
             RecordBatchView batch = scanner.batch();
@@ -171,8 +178,16 @@ final class ReplicaContents {
                     && !isCompacted(partition)) {
                 Integer expected =
                         next.put(batch.producerId(), batch.baseSequence() + batch.recordCount());
+                Long previous = lastBaseOffsets.put(batch.producerId(), batch.baseOffset());
                 ViolationException.check(
-                        expected == null || expected == batch.baseSequence(),
+                        expected == null
+                                || expected == batch.baseSequence()
+                                || Exemption.LAST_BATCH_DAMAGED.appliesIf(
+                                        previous != null
+                                                && durability
+                                                        .of(partition)
+                                                        .exposure
+                                                        .wasDamaged(previous)),
                         IdempotentProducer.SEQUENCES_GAPLESS,
                         "%s has sequence %d in epoch %d of producer %d at offset %d, but %d was"
                                 + " expected",
