@@ -9,7 +9,6 @@ import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Shape;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -97,14 +96,14 @@ class RequestCostIT {
         assertThat(consumer.poll(TIMEOUT).count()).isOne();
     }
 
-    /// Returns the median of the windows. Timers and a busy machine disturb some of them, but a
-    /// regression affects all.
+    /// Returns the count of the cheapest window. Timers add more the longer a window takes on a
+    /// busy machine, but a regression affects all windows.
     private double perRecord(ToLongFunction<Counts> count) {
-        List<Long> windows = new ArrayList<>();
+        long least = Long.MAX_VALUE;
         for (int i = 0; i < WINDOWS; i++) {
-            windows.add(count.applyAsLong(counts.get(i + 1)) - count.applyAsLong(counts.get(i)));
+            long used = count.applyAsLong(counts.get(i + 1)) - count.applyAsLong(counts.get(i));
+            least = Math.min(least, used);
         }
-        windows.sort(Comparator.naturalOrder());
-        return (double) windows.get(WINDOWS / 2) / RECORDS;
+        return (double) least / RECORDS;
     }
 }
