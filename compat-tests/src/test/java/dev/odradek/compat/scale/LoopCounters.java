@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The kernel's counters for the event loops that serve a node's clients and followers.
-/// Reading the counts does not slow the node down, as tracing would. Source: proc(5).
+/// The kernel's counters for the event loops that serve a node's clients and followers. Reading the
+/// counts does not slow the node down, as tracing would. Source: proc(5).
 ///
 /// @param reads calls of `read`, `pread`, `preadv2` and `sendfile`
 /// @param writes calls of `write`, `pwrite`, `writev` and `sendfile`; a `write` wakes another loop
