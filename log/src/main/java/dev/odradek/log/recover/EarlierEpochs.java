@@ -5,12 +5,11 @@ import dev.odradek.base.disk.HandleCache;
 import dev.odradek.log.epoch.EpochEntry;
 import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.segment.BatchFileScan;
-import dev.odradek.log.segment.BatchFileScan.Header;
 import dev.odradek.log.segment.Segment;
-import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.RecordBatchView;
 import java.io.IOException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Reads the leader epochs of the records that precede the first known epoch.
 ///
@@ -22,6 +21,8 @@ final class EarlierEpochs {
     private final HandleCache handles;
     private final long untilOffset;
     private LeaderEpochs found = LeaderEpochs.EMPTY;
+    // The epoch that the previous batch starts, unless the next batch contradicts it.
+    private @Nullable EpochEntry unconfirmed;
 
     private EarlierEpochs(HandleCache handles, long untilOffset) {
         this.handles = handles;
@@ -49,7 +50,7 @@ final class EarlierEpochs {
                 break;
             }
         }
-        LeaderEpochs all = earlier.found;
+        LeaderEpochs all = earlier.withUnconfirmed();
         for (EpochEntry entry : known.entries()) {
             all = all.assign(entry.epoch(), entry.startOffset());
         }
@@ -69,14 +70,14 @@ final class EarlierEpochs {
                 if (batch.baseOffset() >= untilOffset) {
                     return false;
                 }
-                int epoch = batch.magic() == BatchLayout.MAGIC ? batch.partitionLeaderEpoch() : -1;
-                if (epoch < 0 && found.isEmpty()) {
+                int epoch = batch.partitionLeaderEpoch();
+                if (epoch < 0 && found.isEmpty() && unconfirmed == null) {
                     // Old message formats have no epochs, and would be read in vain after every
                     // crash.
                     return false;
                 }
-                if (epoch > found.latestEpoch() && !isContradicted(epoch, scan)) {
-                    found = found.assign(epoch, batch.baseOffset());
+                if (epoch >= 0) {
+                    onBatch(epoch, batch.baseOffset());
                 }
             }
             return true;
@@ -85,11 +86,17 @@ final class EarlierEpochs {
         }
     }
 
-    /// Whether the next batch fits the earlier epochs, but not that of the current batch, which no
-    /// CRC covers.
-    private boolean isContradicted(int epoch, BatchFileScan scan) throws IOException {
-        return scan.headerAt(scan.nextPosition()) instanceof Header next
-                && next.leaderEpoch() >= found.latestEpoch()
-                && next.leaderEpoch() < epoch;
+    private void onBatch(int epoch, long offset) {
+        if (unconfirmed != null
+                && !RecoveredEpochs.isOutlier(found.latestEpoch(), unconfirmed.epoch(), epoch)) {
+            found = withUnconfirmed();
+        }
+        unconfirmed = epoch > found.latestEpoch() ? new EpochEntry(epoch, offset) : null;
+    }
+
+    private LeaderEpochs withUnconfirmed() {
+        return unconfirmed == null
+                ? found
+                : found.assign(unconfirmed.epoch(), unconfirmed.startOffset());
     }
 }

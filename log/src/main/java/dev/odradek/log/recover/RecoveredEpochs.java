@@ -10,7 +10,6 @@ import dev.odradek.log.recover.RecoveryRequest.Trust;
 import dev.odradek.log.segment.BatchFileScan;
 import dev.odradek.log.segment.BatchFileScan.Header;
 import dev.odradek.log.segment.Segment;
-import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.RecordBatchView;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -68,10 +67,14 @@ final class RecoveredEpochs {
         readsToTheEnd = true;
     }
 
-    /// Takes the epoch of the scan's current batch, unless it is damaged.
+    /// Takes the epoch of the scan's current batch, unless it is damaged. For a trusted segment,
+    /// the checkpoint outweighs a header, and [EarlierEpochs] stands in for a lost checkpoint.
     void onBatch(BatchFileScan scan) throws IOException {
-        if (!hasDamagedEpoch(scan)) {
-            recordEpoch(scan.batch());
+        RecordBatchView batch = scan.batch();
+        int epoch = batch.partitionLeaderEpoch();
+        if (readsToTheEnd && epoch >= 0 && !hasDamagedEpoch(scan)) {
+            // An epoch of truncated records may start inside the batch that replaced them.
+            epochs = epochs.confirm(epoch, batch.baseOffset()).confirm(epoch, batch.lastOffset());
         }
     }
 
@@ -88,7 +91,13 @@ final class RecoveredEpochs {
                 && epoch != epochs.epochForOffset(offset)
                 && scan.headerAt(scan.nextPosition()) instanceof Header next
                 && agreesWith(next)
-                && (epoch < epochs.epochForOffset(offset - 1) || epoch > next.leaderEpoch());
+                && isOutlier(epochs.epochForOffset(offset - 1), epoch, next.leaderEpoch());
+    }
+
+    /// Whether the epochs before and after a batch are in order, but its own is not between them.
+    /// No CRC covers that field.
+    static boolean isOutlier(int before, int epoch, int after) {
+        return before <= after && (epoch < before || epoch > after);
     }
 
     /// Reads the leader epochs of a trusted segment's batches from the recovery point on.
@@ -99,23 +108,10 @@ final class RecoveredEpochs {
         try (var scan =
                 segment.scan(lease, from, segment.sizeBytes(), BatchFileScan.LOOKUP_CHUNK_BYTES)) {
             while (scan.nextAroundDamage()) {
-                if (scan.batch().magic() == BatchLayout.MAGIC) {
-                    onBatch(scan);
-                }
+                onBatch(scan);
             }
         } finally {
             lease.release();
-        }
-    }
-
-    private void recordEpoch(RecordBatchView batch) {
-        int epoch = batch.partitionLeaderEpoch();
-        if (readsToTheEnd && epoch >= 0) {
-            // An epoch of truncated records may start inside the batch that replaced them.
-            epochs = epochs.confirm(epoch, batch.baseOffset()).confirm(epoch, batch.lastOffset());
-        } else if (epochsOnDisk.isEmpty() && epoch > epochs.latestEpoch()) {
-            // For a trusted segment, the checkpoint outweighs a header, which no CRC covers.
-            epochs = epochs.assign(epoch, batch.baseOffset());
         }
     }
 

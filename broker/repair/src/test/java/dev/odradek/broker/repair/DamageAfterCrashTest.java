@@ -22,6 +22,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Damage in the segments that recovery scans, and takes indexes, epochs and producer state from.
 class DamageAfterCrashTest {
@@ -263,6 +264,32 @@ class DamageAfterCrashTest {
 
                     assertThat(replica.log().epochs().entries()).isEqualTo(epochs);
                 });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void highEpochAtASegmentsEndHidesNoLaterOne(boolean isIndexLost) throws IOException {
+        Replicas replicas = Replicas.withClosedSegments(1, 1, SCRUB);
+        Replica replica = replicas.get(1);
+        LeaderEpochs epochs = replica.log().epochs();
+        Batch last = Damage.batchesIn(replica.segments().firstEntry().getValue()).getLast();
+        assertThat(epochs.epochForOffset(last.baseOffset()))
+                .isEqualTo(epochs.epochForOffset(last.baseOffset() - 1))
+                .isLessThan(epochs.latestEpoch());
+        replica.machine.kill();
+        replica.disk().delete(Replica.DIRECTORY.resolve(EpochCheckpoint.FILE_NAME));
+        if (isIndexLost) {
+            replica.disk().delete(Replica.file(0, Kind.OFFSET_INDEX));
+        }
+        replica.machine
+                .disk()
+                .flipBit(
+                        Replica.file(0, Kind.LOG),
+                        8L * (last.position() + BatchLayout.LEADER_EPOCH_AT + 1));
+
+        replicas.start(replica);
+
+        assertThat(replica.log().epochs().entries()).isEqualTo(epochs.entries());
     }
 
     private static Batch firstBatchWithinAnEpoch(Replica replica) {
