@@ -60,6 +60,12 @@ public final class BatchFileScan implements AutoCloseable {
     /// The fields of a batch that its CRC does not cover.
     public record Header(long baseOffset, int leaderEpoch) {}
 
+    private enum Checksum {
+        UNCHECKED,
+        VALID,
+        INVALID
+    }
+
     private static final long UNKNOWN = -1;
 
     private final @Nullable Segment segment;
@@ -74,8 +80,8 @@ public final class BatchFileScan implements AutoCloseable {
     private End end = End.NOT_YET;
     // The offset after the previous batch.
     private long nextOffset = UNKNOWN;
-    // Whether only the header has been read of the batch between `position` and `next`.
-    private boolean isUnverified;
+    // What is known of the batch between `position` and `next`; VALID if there is none.
+    private Checksum checksum = Checksum.VALID;
 
     /// @param from the position of the first batch
     /// @param until the exclusive end position, at most the file size
@@ -121,7 +127,7 @@ public final class BatchFileScan implements AutoCloseable {
         nextOffset = view.nextOffset();
         position = next;
         next += PREFIX_BYTES + length;
-        isUnverified = true;
+        checksum = Checksum.UNCHECKED;
         return true;
     }
 
@@ -144,14 +150,30 @@ public final class BatchFileScan implements AutoCloseable {
 
     /// Whether the batch that the scan last returned, if any, matches its CRC.
     private boolean isPreviousValid() throws IOException {
-        if (!isUnverified) {
-            return true;
+        if (checksum == Checksum.UNCHECKED) {
+            checksum = matchesCrc() ? Checksum.VALID : Checksum.INVALID;
         }
+        return checksum == Checksum.VALID;
+    }
+
+    private boolean matchesCrc() throws IOException {
         if (position >= windowAt && next <= windowAt + windowBytes) {
             return new RecordBatchView().wrap(window, position - windowAt).isCrcValid();
         }
-        try (var previous = new BatchFileScan(file, position, until, LOOKUP_CHUNK_BYTES)) {
+        try (var previous = probeAt(position)) {
             return previous.nextVerified();
+        }
+    }
+
+    private BatchFileScan probeAt(int at) {
+        return new BatchFileScan(file, at, until, LOOKUP_CHUNK_BYTES);
+    }
+
+    /// Ends a complete scan early after all, unless compaction explains that offsets are missing
+    /// after its last batch. A wrong length may have led past them.
+    void verifyGapAtEnd() throws IOException {
+        if (end == End.COMPLETE && !isPreviousValid()) {
+            end = End.OUT_OF_ORDER;
         }
     }
 
@@ -200,7 +222,7 @@ public final class BatchFileScan implements AutoCloseable {
             if (baseOffset >= fromOffset && baseOffset < untilOffset && isValidAt(at)) {
                 next = at;
                 nextOffset = UNKNOWN;
-                isUnverified = false;
+                checksum = Checksum.VALID;
                 end = End.NOT_YET;
                 return true;
             }
@@ -227,7 +249,7 @@ public final class BatchFileScan implements AutoCloseable {
     }
 
     private boolean isValidAt(int at) throws IOException {
-        try (var candidate = new BatchFileScan(file, at, until, LOOKUP_CHUNK_BYTES)) {
+        try (var candidate = probeAt(at)) {
             return candidate.nextVerified() && !candidate.hasZeroedOffset();
         }
     }
@@ -267,7 +289,7 @@ public final class BatchFileScan implements AutoCloseable {
     }
 
     private boolean verify(int loadedBytesMax) throws IOException {
-        isUnverified = false;
+        checksum = Checksum.VALID;
         int sizeBytes = next - position;
         boolean valid;
         if (sizeBytes <= (view.magic() == MAGIC ? loadedBytesMax : WHOLE_BYTES_MAX)) {
@@ -319,7 +341,7 @@ public final class BatchFileScan implements AutoCloseable {
 
     /// Ends the scan before the current batch, which the caller has found to be out of order.
     public void reject() {
-        isUnverified = false;
+        checksum = Checksum.VALID;
         next = position;
         end = End.OUT_OF_ORDER;
     }

@@ -67,6 +67,7 @@ final class BatchSearch {
                         scan.position(), batch.sizeBytes(), batch.baseOffset(), batch.lastOffset());
             }
         } while (scan.next());
+        scan.verifyGapAtEnd();
         return null;
     }
 

@@ -508,4 +508,25 @@ final class DamagedLogTest {
 
         assertOnlyDamagedRangeFails();
     }
+
+    @Test
+    void lengthThatEndsWithTheSegmentSkipsNoRecords() throws IOException {
+        node.config = node.config.with(node.config.segments().withIndexIntervalBytes(1 << 20));
+        log = node.restart();
+        // With equal timestamps, the time index does not reveal the last batches either.
+        for (int i = 0; i < 11; i++) {
+            log.appendAsLeader(batch().at(NOW_MS).ofSize(1, 100), 0, AppendOrigin.CLIENT);
+        }
+        byte[] bytes = Files.readAllBytes(file(40, Kind.LOG));
+        ByteBuffer.wrap(bytes)
+                .putInt(
+                        7 * BATCH_BYTES + BatchLayout.LENGTH_AT,
+                        3 * BATCH_BYTES - BatchLayout.PREFIX_BYTES);
+        Files.write(file(40, Kind.LOG), bytes);
+
+        assertThatThrownBy(() -> log.read(48, 1, ReadBound.LOG_END, true))
+                .isInstanceOf(LogFailureException.class);
+        assertThat(log.isDamaged()).isTrue();
+        assertThat(countFrom(50)).isOne();
+    }
 }
