@@ -9,7 +9,6 @@ import dev.odradek.log.segment.BatchFileScan;
 import dev.odradek.log.segment.DamagedSegmentException;
 import dev.odradek.log.segment.ReplayMark;
 import dev.odradek.log.segment.Segment;
-import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.RecordBatchView;
 import java.io.IOException;
 import java.util.List;
@@ -48,10 +47,6 @@ public final class ProducerReplay {
     ///
     /// @return the index entry of the transaction that the batch aborts, or null
     static @Nullable AbortedTransaction apply(RecordBatchView batch, ProducerStates producers) {
-        if (batch.magic() != BatchLayout.MAGIC) {
-            producers.endOffset(batch.nextOffset());
-            return null;
-        }
         CompletedTransaction completed = producers.replay(batch);
         if (completed == null) {
             return null;

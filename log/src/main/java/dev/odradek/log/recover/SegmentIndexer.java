@@ -211,15 +211,13 @@ final class SegmentIndexer {
             previousOffset = batch.lastOffset();
             segment.indexed(batch, request.segments().indexIntervalBytes());
             writeIndexBlocks(segment);
-            if (batch.magic() == BatchLayout.MAGIC) {
-                epochs.onBatch(scan);
-            }
-            if (scan.isWhole()
-                    && ProducerReplay.apply(batch, producers)
-                            instanceof AbortedTransaction aborted) {
+            epochs.onBatch(scan);
+            if (!scan.isWhole()) {
+                producers.endOffset(batch.nextOffset());
+            } else if (ProducerReplay.apply(batch, producers)
+                    instanceof AbortedTransaction aborted) {
                 segment.transactionIndex().append(aborted);
             }
-            producers.endOffset(batch.nextOffset());
         }
         return scan.end().toString();
     }
