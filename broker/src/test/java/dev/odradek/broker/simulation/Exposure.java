@@ -15,8 +15,8 @@ final class Exposure {
     private final Map<Integer, Long> intactUntil = new TreeMap<>();
     // The same for damage, which a replica keeps even while it is in sync.
     private final Map<Integer, Long> damagedFrom = new TreeMap<>();
-    // The base offsets of all batches that were damaged on any replica.
-    private final Set<Long> everDamaged = new HashSet<>();
+    // For each replica, the base offsets of all batches that were ever damaged on it.
+    private final Map<Integer, Set<Long>> everDamaged = new TreeMap<>();
     // The number of replicas that must lose a committed record before the partition may.
     private int copies = 1;
 
@@ -27,11 +27,11 @@ final class Exposure {
 
     void onDamaged(int brokerId, long offset) {
         damagedFrom.merge(brokerId, offset, Math::min);
-        everDamaged.add(offset);
+        everDamaged.computeIfAbsent(brokerId, _ -> new HashSet<>()).add(offset);
     }
 
-    boolean wasDamaged(long baseOffset) {
-        return everDamaged.contains(baseOffset);
+    boolean wasDamaged(int brokerId, long baseOffset) {
+        return everDamaged.getOrDefault(brokerId, Set.of()).contains(baseOffset);
     }
 
     /// Notes that the damaged bytes are gone, and the replica only has to catch up.

@@ -20,6 +20,8 @@ import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +51,7 @@ final class PartitionDurability {
     private final TreeSet<Integer> uncleanEpochs = new TreeSet<>();
     private final TreeSet<Integer> failoverEpochs = new TreeSet<>();
     private final TreeSet<Long> electionRequestsMs = new TreeSet<>();
+    private final Map<Integer, Integer> leadersByEpoch = new TreeMap<>();
     private final TreeSet<Integer> everDamaged = new TreeSet<>();
     private ClusterImage image = ClusterImage.EMPTY;
     private @Nullable PartitionRegistration registration;
@@ -75,6 +78,7 @@ final class PartitionDurability {
         if (now == null) {
             return;
         }
+        leadersByEpoch.put(now.leaderEpoch(), now.leader());
         exposure.limitCopies(minIsr(now));
         if (before != null && !now.replicas().containsAll(before.replicas())) {
             exposure.limitCopies(now.isr().size() + now.elr().size());
@@ -179,6 +183,12 @@ final class PartitionDurability {
 
     void onDamaged(int brokerId) {
         everDamaged.add(brokerId);
+    }
+
+    /// Whether the batch at `baseOffset` was damaged on the leader of an epoch.
+    boolean wasDamagedOnLeader(int leaderEpoch, long baseOffset) {
+        return leadersByEpoch.get(leaderEpoch) instanceof Integer leader
+                && exposure.wasDamaged(leader, baseOffset);
     }
 
     private boolean isReplica(ClusterNode node) {

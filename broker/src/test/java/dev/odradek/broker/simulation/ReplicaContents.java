@@ -186,8 +186,9 @@ final class ReplicaContents {
                                         previous != null
                                                 && durability
                                                         .of(partition)
-                                                        .exposure
-                                                        .wasDamaged(previous)),
+                                                        .wasDamagedOnLeader(
+                                                                batch.partitionLeaderEpoch(),
+                                                                previous)),
                         IdempotentProducer.SEQUENCES_GAPLESS,
                         "%s has sequence %d in epoch %d of producer %d at offset %d, but %d was"
                                 + " expected",
