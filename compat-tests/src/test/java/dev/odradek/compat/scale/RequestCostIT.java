@@ -11,8 +11,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -31,9 +33,11 @@ class RequestCostIT {
     private static final int WINDOWS = 9;
     private static final int RECORDS = 100;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration IDLE = Duration.ofSeconds(5);
 
-    private record Counts(LoopCounters loops, long allocatedBytes) {}
+    private record Counts(LoopCounters loops, long allocatedBytes, long atNanos) {}
 
+    // The counts before each window of records, before the idle window, and after it.
     private final List<Counts> counts = new ArrayList<>();
 
     @Test
@@ -74,17 +78,22 @@ class RequestCostIT {
                     producer.partitionsFor(TOPIC).stream()
                             .map(each -> new TopicPartition(TOPIC, each.partition()))
                             .toList());
+            Callable<Counts> sample =
+                    () ->
+                            new Counts(
+                                    pids.stream()
+                                            .map(LoopCounters::of)
+                                            .reduce(LoopCounters.ZERO, LoopCounters::plus),
+                                    first.bytes() + second.bytes() + third.bytes(),
+                                    System.nanoTime());
             for (int window = 0; window <= WINDOWS; window++) {
                 for (int i = 0; i < RECORDS; i++) {
                     pass(producer, consumer);
                 }
-                counts.add(
-                        new Counts(
-                                pids.stream()
-                                        .map(LoopCounters::of)
-                                        .reduce(LoopCounters.ZERO, LoopCounters::plus),
-                                first.bytes() + second.bytes() + third.bytes()));
+                counts.add(sample.call());
             }
+            assertThat(consumer.poll(IDLE)).isEmpty();
+            counts.add(sample.call());
         }
     }
 
@@ -96,14 +105,19 @@ class RequestCostIT {
         assertThat(consumer.poll(TIMEOUT).count()).isOne();
     }
 
-    /// Returns the count of the cheapest window. Timers add more the longer a window takes on a
-    /// busy machine, but a regression affects all windows.
+    /// Returns the median of the windows, less what idle nodes use in the same time. Timers add
+    /// more the longer a window takes on a busy machine.
     private double perRecord(ToLongFunction<Counts> count) {
-        long least = Long.MAX_VALUE;
-        for (int i = 0; i < WINDOWS; i++) {
-            long used = count.applyAsLong(counts.get(i + 1)) - count.applyAsLong(counts.get(i));
-            least = Math.min(least, used);
-        }
-        return (double) least / RECORDS;
+        double idleRate = (double) growth(count, WINDOWS) / growth(Counts::atNanos, WINDOWS);
+        double[] windows =
+                IntStream.range(0, WINDOWS)
+                        .mapToDouble(i -> growth(count, i) - idleRate * growth(Counts::atNanos, i))
+                        .sorted()
+                        .toArray();
+        return windows[WINDOWS / 2] / RECORDS;
+    }
+
+    private long growth(ToLongFunction<Counts> count, int window) {
+        return count.applyAsLong(counts.get(window + 1)) - count.applyAsLong(counts.get(window));
     }
 }
