@@ -1,13 +1,13 @@
 package dev.odradek.benchmarks.load;
 
 import dev.odradek.benchmarks.load.PacedProducer.Records;
+import dev.odradek.compat.harness.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 public final class StockTraffic implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(100);
     private static final Duration DRAIN_TIMEOUT = Duration.ofMinutes(2);
-    private static final long DRAIN_POLL_NANOS = 1_000_000;
 
     private final PacedProducer producer;
     private final List<Thread> consumers = new ArrayList<>();
@@ -45,6 +44,11 @@ public final class StockTraffic implements AutoCloseable {
         return producer.send(perSecond, length);
     }
 
+    /// See [PacedProducer#flush].
+    public long acknowledged() {
+        return producer.flush();
+    }
+
     private void consume(Map<String, Object> settings, String topic) {
         try (var consumer =
                 new KafkaConsumer<>(
@@ -68,10 +72,13 @@ public final class StockTraffic implements AutoCloseable {
     /// @throws IllegalStateException if a client has failed, or records are missing or repeated
     public Histogram drain() {
         long expected = producer.flush() * consumers.size();
-        long deadline = System.nanoTime() + DRAIN_TIMEOUT.toNanos();
-        while (consumed.get() < expected && failure == null && System.nanoTime() < deadline) {
-            LockSupport.parkNanos(DRAIN_POLL_NANOS);
-        }
+        var _ =
+                Await.within(DRAIN_TIMEOUT)
+                        .everyMs(1)
+                        .settled(
+                                "all records are consumed",
+                                consumed::get,
+                                count -> count >= expected || failure != null);
         if (failure instanceof RuntimeException failed) {
             throw new IllegalStateException("a Java consumer failed: " + failed, failed);
         }

@@ -50,6 +50,7 @@ public record StockClients(
                     "broker CPU, produced and consumed",
                     window.used(),
                     window.records() * RECORDS.valueBytes() / 1e9);
+            broker.checkRecords(topic, traffic.acknowledged());
         } finally {
             broker.delete(topic);
         }
