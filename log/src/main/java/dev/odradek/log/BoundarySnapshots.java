@@ -111,7 +111,7 @@ final class BoundarySnapshots {
     boolean write(long offset, byte[] content) throws IOException {
         state.lock.lock();
         try {
-            state.producers.addSnapshot(offset, content);
+            state.producers.snapshots().add(offset, content);
             return true;
         } catch (IOException e) {
             if (DiskFailureKind.of(e) != DiskFailureKind.FULL) {

@@ -153,7 +153,7 @@ final class LogCompaction implements CleanableLog {
     private void dropSnapshotInTransaction(long baseOffset) throws IOException {
         state.lock.lock();
         try {
-            state.producers.deleteSnapshotIfInTransaction(baseOffset);
+            state.producers.snapshots().deleteIfInTransaction(baseOffset);
         } finally {
             state.lock.unlock();
         }

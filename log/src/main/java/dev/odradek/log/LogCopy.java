@@ -84,7 +84,7 @@ public final class LogCopy implements AutoCloseable {
         try {
             for (Segment segment : state.segments.all()) {
                 if (segment.baseOffset() < endOffset) {
-                    state.producers.deleteSnapshotIfInTransaction(segment.baseOffset());
+                    state.producers.snapshots().deleteIfInTransaction(segment.baseOffset());
                 }
             }
         } finally {

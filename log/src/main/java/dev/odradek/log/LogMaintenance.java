@@ -501,7 +501,7 @@ public final class LogMaintenance {
                         .truncateFromEnd(state.end.offset())
                         .truncateFromStart(state.startOffset),
                 producers.summary(),
-                producers.snapshots(),
+                producers.snapshots().offsets(),
                 segments);
     }
 }

@@ -275,7 +275,7 @@ final class LogTrimmer {
     void restartFrom(long startOffset, long localStartOffset, LeaderEpochs epochs, byte[] snapshot)
             throws IOException {
         removeAll(localStartOffset);
-        producers.addSnapshot(localStartOffset, snapshot);
+        producers.snapshots().add(localStartOffset, snapshot);
         producers.resume(snapshot, localStartOffset, environment.clock().wallMs());
         synchronized (epochFile) {
             // This also syncs the name of the snapshot.

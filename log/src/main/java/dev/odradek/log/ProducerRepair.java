@@ -84,7 +84,8 @@ final class ProducerRepair {
     private void adopt() throws IOException {
         ProducerStates live = state.producers;
         live.deleteSnapshotsAfter(current.baseOffset());
-        live.deleteStraySnapshots(state.segments.all().stream().map(Segment::baseOffset).toList());
+        live.snapshots()
+                .deleteStrays(state.segments.all().stream().map(Segment::baseOffset).toList());
         synchronized (live) {
             replayed.copyVerificationsFrom(live);
             replayed.highWatermark(state.highWatermark);

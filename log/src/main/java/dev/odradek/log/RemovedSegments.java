@@ -27,7 +27,7 @@ final class RemovedSegments {
         for (Segment segment : segments) {
             segment.retire();
             segment.markDeleted();
-            state.producers.markSnapshotDeleted(segment.baseOffset());
+            state.producers.snapshots().markDeleted(segment.baseOffset());
         }
         deleteLater(segments);
     }
@@ -65,7 +65,7 @@ final class RemovedSegments {
             segment.retire();
             segment.markDeleted();
             if (segment.baseOffset() != segments.getFirst().baseOffset()) {
-                state.producers.markSnapshotDeleted(segment.baseOffset());
+                state.producers.snapshots().markDeleted(segment.baseOffset());
             }
         }
     }

@@ -48,7 +48,7 @@ final class StateFileScrub {
     private List<Long> snapshotsIn(Segment segment, long untilOffset) {
         state.lock.lock();
         try {
-            return state.producers.snapshots(segment.baseOffset(), untilOffset);
+            return state.producers.snapshots().offsets(segment.baseOffset(), untilOffset);
         } finally {
             state.lock.unlock();
         }

@@ -3,33 +3,25 @@ package dev.odradek.log.producer;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.odradek.base.check.Invariant;
 import dev.odradek.base.disk.Disk;
-import dev.odradek.base.disk.DiskFile;
 import dev.odradek.log.index.AbortedTransaction;
 import dev.odradek.log.producer.ProducerUpdate.TransactionalBatch;
-import dev.odradek.log.segment.SegmentFiles;
-import dev.odradek.log.segment.SegmentFiles.Kind;
-import dev.odradek.log.segment.SegmentFiles.Suffix;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.BatchScanner;
 import dev.odradek.wire.record.RecordBatchView;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The producer state of one log, its open transactions, and their snapshot files. Source: Kafka
+/// The producer state of one log, its open transactions, and when to snapshot them. Source: Kafka
 /// 4.3.1 ProducerStateManager.
 ///
 /// The monitor guards producers, transactions and verifications, and is never held during I/O. Only
@@ -41,9 +33,7 @@ public final class ProducerStates {
 
     private static final int SUMMARIZED_MAX = 16;
 
-    private final Disk disk;
     private final ProducerSettings settings;
-    private Path directory;
     private Map<Long, ProducerEntry> producers = Map.of();
 
     @GuardedBy("this")
@@ -57,15 +47,14 @@ public final class ProducerStates {
     @GuardedBy("this")
     private TreeMap<Long, Long> unreplicatedEnds = new TreeMap<>();
 
-    private final TreeSet<Long> snapshots = new TreeSet<>();
+    private final SnapshotFiles snapshots;
     private long endOffset;
     private long snapshotOffset;
     // Whether the snapshot at `snapshotOffset`, if any, may not be durable.
     private boolean snapshotUnforced;
 
     public ProducerStates(Disk disk, Path directory, ProducerSettings settings) {
-        this.disk = disk;
-        this.directory = directory;
+        this.snapshots = new SnapshotFiles(disk, directory);
         this.settings = settings;
     }
 
@@ -171,7 +160,7 @@ public final class ProducerStates {
                 log.warn(
                         "A batch in {} failed producer state validation while the log was loaded,"
                                 + " and is kept: {}",
-                        directory,
+                        snapshots.directory(),
                         rejection.detail());
             }
             apply(update);
@@ -332,7 +321,7 @@ public final class ProducerStates {
     /// passes its marker.
     public synchronized void complete(CompletedTransaction completed) {
         Long removed = openTransactions.remove(completed.firstOffset());
-        Invariant.check(removed != null, "%s was not open in %s", completed, directory);
+        Invariant.check(removed != null, "%s was not open in %s", completed, snapshots.directory());
         unreplicatedEnds.put(completed.firstOffset(), completed.lastOffset());
     }
 
@@ -387,44 +376,20 @@ public final class ProducerStates {
 
     // --- Snapshots -------------------------------------------------------------------------------
 
-    /// Sets the offsets of the snapshot files on disk.
-    public void setSnapshots(Collection<Long> offsets) {
-        snapshots.clear();
-        snapshots.addAll(offsets);
-    }
-
-    /// Hides a snapshot and the later ones from [#reload], which would delete them.
-    ///
-    /// @return their offsets, for [#addSnapshots]; empty if there is no snapshot at `offset`
-    public List<Long> setAsideSnapshotsFrom(long offset) {
-        List<Long> later =
-                snapshots.contains(offset) ? List.copyOf(snapshots.tailSet(offset)) : List.of();
-        later.forEach(snapshots::remove);
-        return later;
-    }
-
-    public void addSnapshots(Collection<Long> offsets) {
-        snapshots.addAll(offsets);
-    }
-
-    public boolean hasSnapshots() {
-        return !snapshots.isEmpty();
+    public SnapshotFiles snapshots() {
+        return snapshots;
     }
 
     /// Resets the state to the latest valid snapshot in `(logStartOffset, offset]`, or to empty.
     /// Snapshots outside that range and corrupt ones are deleted. The caller must then [#replay]
     /// the batches from [#endOffset] on.
     public void reload(long logStartOffset, long offset, long nowMs) throws IOException {
-        for (long snapshot : List.copyOf(snapshots)) {
-            if (snapshot > offset || snapshot <= logStartOffset) {
-                deleteSnapshot(snapshot);
-            }
-        }
+        snapshots.deleteAfter(offset);
+        snapshots.deleteUpTo(logStartOffset);
         clear();
         while (!snapshots.isEmpty()) {
-            long newest = snapshots.last();
-            Path file = SegmentFiles.path(directory, newest, Kind.PRODUCER_SNAPSHOT);
-            List<ProducerEntry> entries = ProducerSnapshot.decode(disk.read(file));
+            long newest = snapshots.latest();
+            List<ProducerEntry> entries = ProducerSnapshot.decode(snapshots.read(newest));
             if (entries != null) {
                 load(entries, nowMs);
                 endOffset = newest;
@@ -432,8 +397,8 @@ public final class ProducerStates {
                 snapshotUnforced = true;
                 return;
             }
-            log.warn("Deleting corrupt producer state snapshot {}", file);
-            deleteSnapshot(newest);
+            log.warn("Deleting corrupt producer state snapshot {}", snapshots.path(newest));
+            snapshots.delete(newest);
         }
         endOffset = logStartOffset;
         snapshotOffset = logStartOffset;
@@ -444,10 +409,7 @@ public final class ProducerStates {
     /// @param content the state in snapshot format, or null to read the snapshot file at `offset`
     /// @return false if the content is corrupt
     public boolean resume(byte @Nullable [] content, long offset, long nowMs) throws IOException {
-        byte[] bytes = content;
-        if (bytes == null) {
-            bytes = disk.read(SegmentFiles.path(directory, offset, Kind.PRODUCER_SNAPSHOT));
-        }
+        byte[] bytes = content != null ? content : snapshots.read(offset);
         List<ProducerEntry> entries =
                 bytes.length == 0 ? List.of() : ProducerSnapshot.decode(bytes);
         if (entries == null) {
@@ -455,7 +417,7 @@ public final class ProducerStates {
         }
         load(entries, nowMs);
         endOffset = offset;
-        snapshotOffset = snapshots.isEmpty() ? 0 : snapshots.last();
+        snapshotOffset = snapshots.latest();
         return true;
     }
 
@@ -498,16 +460,6 @@ public final class ProducerStates {
                 : ProducerSnapshot.encode(producers.values());
     }
 
-    /// Returns the offsets of the snapshot files.
-    public List<Long> snapshots() {
-        return List.copyOf(snapshots);
-    }
-
-    /// Like [#snapshots()], for the offsets in `[from, until)`.
-    public List<Long> snapshots(long from, long until) {
-        return List.copyOf(snapshots.subSet(from, until));
-    }
-
     private synchronized void load(List<ProducerEntry> entries, long nowMs) {
         for (ProducerEntry entry : entries) {
             if (!isExpired(entry, nowMs)) {
@@ -531,9 +483,7 @@ public final class ProducerStates {
     /// Clears all state and snapshots, for an empty log that starts at `offset`.
     public void restartAt(long offset) throws IOException {
         clear();
-        for (long snapshot : List.copyOf(snapshots)) {
-            deleteSnapshot(snapshot);
-        }
+        snapshots.deleteUpTo(Long.MAX_VALUE);
         endOffset = offset;
         snapshotOffset = offset;
     }
@@ -552,29 +502,11 @@ public final class ProducerStates {
         if (endOffset <= snapshotOffset) {
             return null;
         }
-        Path file = SegmentFiles.path(directory, endOffset, Kind.PRODUCER_SNAPSHOT);
-        write(file, ProducerSnapshot.encode(producers.values()), durably);
-        snapshots.add(endOffset);
+        Path file =
+                snapshots.write(endOffset, ProducerSnapshot.encode(producers.values()), durably);
         snapshotOffset = endOffset;
         snapshotUnforced = !durably;
         return file;
-    }
-
-    /// Writes and syncs a snapshot of the state as of `offset`, without changing the current state.
-    public void addSnapshot(long offset, byte[] content) throws IOException {
-        Path file = SegmentFiles.path(directory, offset, Kind.PRODUCER_SNAPSHOT);
-        write(file, content, true);
-        snapshots.add(offset);
-    }
-
-    private void write(Path file, byte[] content, boolean durably) throws IOException {
-        try (DiskFile out = disk.open(file, Disk.Access.WRITE)) {
-            out.write(ByteBuffer.wrap(content), 0);
-            out.truncate(content.length);
-            if (durably) {
-                out.force(true);
-            }
-        }
     }
 
     /// Writes the snapshot for a clean shutdown, or syncs the existing one. Unlike [#snapshot],
@@ -586,8 +518,7 @@ public final class ProducerStates {
         if (!durably || !hasUnforcedSnapshot()) {
             return null;
         }
-        Path file = SegmentFiles.path(directory, snapshotOffset, Kind.PRODUCER_SNAPSHOT);
-        disk.force(file);
+        Path file = snapshots.force(snapshotOffset);
         snapshotUnforced = false;
         return file;
     }
@@ -610,67 +541,9 @@ public final class ProducerStates {
         snapshotUnforced = false;
     }
 
-    /// Deletes the snapshots that do not match a segment's base offset, except for the latest one
-    /// if it is above all base offsets.
-    public void deleteStraySnapshots(Collection<Long> segmentBaseOffsets) throws IOException {
-        var bases = new HashSet<>(segmentBaseOffsets);
-        long lastBase = segmentBaseOffsets.stream().mapToLong(Long::longValue).max().orElse(-1);
-        var strays = new ArrayList<Long>();
-        for (long snapshot : snapshots) {
-            if (!bases.contains(snapshot)) {
-                strays.add(snapshot);
-            }
-        }
-        for (long stray : strays) {
-            if (stray != strays.getLast() || stray < lastBase) {
-                deleteSnapshot(stray);
-            }
-        }
-    }
-
-    /// Adds the `.deleted` suffix to the snapshot at the base offset of a deleted segment.
-    ///
-    /// @return whether the snapshot existed; the caller deletes the renamed file later
-    public boolean markSnapshotDeleted(long offset) throws IOException {
-        if (!snapshots.remove(offset)) {
-            return false;
-        }
-        Path file = SegmentFiles.path(directory, offset, Kind.PRODUCER_SNAPSHOT);
-        if (!disk.exists(file)) {
-            return false;
-        }
-        disk.rename(
-                file,
-                directory.resolve(
-                        SegmentFiles.name(offset, Kind.PRODUCER_SNAPSHOT, Suffix.DELETED)));
-        return true;
-    }
-
-    /// Deletes the snapshot at `offset` if it lists an open transaction.
-    public void deleteSnapshotIfInTransaction(long offset) throws IOException {
-        Path file = SegmentFiles.path(directory, offset, Kind.PRODUCER_SNAPSHOT);
-        if (snapshots.contains(offset)
-                && disk.exists(file)
-                && ProducerSnapshot.decode(disk.read(file)) instanceof List<ProducerEntry> entries
-                && entries.stream().anyMatch(entry -> entry.transactionFirstOffset() >= 0)) {
-            deleteSnapshot(offset);
-        }
-    }
-
     /// Deletes the snapshots above `offset`.
     public void deleteSnapshotsAfter(long offset) throws IOException {
-        for (long snapshot : List.copyOf(snapshots.tailSet(offset, false))) {
-            deleteSnapshot(snapshot);
-        }
-        snapshotOffset = Math.min(snapshotOffset, snapshots.isEmpty() ? 0 : snapshots.last());
-    }
-
-    private void deleteSnapshot(long offset) throws IOException {
-        snapshots.remove(offset);
-        disk.delete(SegmentFiles.path(directory, offset, Kind.PRODUCER_SNAPSHOT));
-    }
-
-    public void directory(Path newDirectory) {
-        directory = newDirectory;
+        snapshots.deleteAfter(offset);
+        snapshotOffset = Math.min(snapshotOffset, snapshots.latest());
     }
 }

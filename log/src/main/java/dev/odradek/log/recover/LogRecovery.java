@@ -98,7 +98,7 @@ public final class LogRecovery {
         recordedStart = Math.max(request.logStartOffset(), markedStart);
         lost.markMissing(files.segments(), files.orphanOffsets(), recordedStart, trust);
         leftovers.deleteOrphans(files);
-        producers.setSnapshots(files.snapshots());
+        producers.snapshots().addAll(files.snapshots());
         epochs.readCheckpoint();
         List<Segment> found = new ArrayList<>();
         for (long baseOffset : files.segments()) {
@@ -302,7 +302,7 @@ public final class LogRecovery {
     private void rebuild(SegmentIndexer indexer, Segment segment, long nextBaseOffset)
             throws IOException {
         // The snapshot after the segment also covers the batches that the damage has destroyed.
-        List<Long> laterSnapshots = producers.setAsideSnapshotsFrom(nextBaseOffset);
+        List<Long> laterSnapshots = producers.snapshots().setAsideFrom(nextBaseOffset);
         startScan(segment);
         SegmentRecovery.startRebuild(segment, true);
         indexer.indexAroundDamage(segment, nextBaseOffset, !laterSnapshots.isEmpty());
@@ -313,7 +313,7 @@ public final class LogRecovery {
         }
         SegmentRecovery.commitRebuild(segment);
         if (!laterSnapshots.isEmpty()) {
-            producers.addSnapshots(laterSnapshots);
+            producers.snapshots().addAll(laterSnapshots);
             lastScanned = null;
         }
     }
@@ -327,7 +327,7 @@ public final class LogRecovery {
 
     /// Rebuilds the producer state as of `offset`.
     private void rebuildProducersTo(long offset) throws IOException {
-        boolean nothingToReplay = offset == 0 && !producers.hasSnapshots();
+        boolean nothingToReplay = offset == 0 && producers.snapshots().isEmpty();
         boolean upToDate = !segments.isEmpty() && segments.getLast().equals(lastScanned);
         if (nothingToReplay || upToDate) {
             return;
@@ -389,7 +389,7 @@ public final class LogRecovery {
     private void finishProducers(long startOffset, long endOffset, boolean scanned)
             throws IOException {
         // A scan deletes snapshots, and leaves the state at the end of its segment.
-        boolean hadSnapshots = producers.hasSnapshots() || lost.hadSnapshots();
+        boolean hadSnapshots = !producers.snapshots().isEmpty() || lost.hadSnapshots();
         if (trust == Trust.CLEAN_STOP && !hadSnapshots && lastScanned == null) {
             // A clean shutdown leaves a snapshot unless there was no producer state.
             producers.endOffset(endOffset);
@@ -400,7 +400,7 @@ public final class LogRecovery {
             producers.deleteSnapshotsAfter(endOffset);
             producers.snapshot(trust == Trust.FLUSHED && request.recoveryPoint() < endOffset);
         }
-        producers.deleteStraySnapshots(segments.stream().map(Segment::baseOffset).toList());
+        producers.snapshots().deleteStrays(segments.stream().map(Segment::baseOffset).toList());
         producers.logStartOffset(startOffset);
     }
 

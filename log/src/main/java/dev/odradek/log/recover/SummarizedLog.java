@@ -53,11 +53,11 @@ public final class SummarizedLog {
             return null;
         }
         var producers = new ProducerStates(disk, request.directory(), request.producers());
-        producers.setSnapshots(summary.snapshots());
+        producers.snapshots().addAll(summary.snapshots());
         if (!producers.resume(summary.producers(), summary.logEndOffset(), request.nowMs())) {
             return null;
         }
-        producers.deleteStraySnapshots(segments.stream().map(Segment::baseOffset).toList());
+        producers.snapshots().deleteStrays(segments.stream().map(Segment::baseOffset).toList());
         producers.logStartOffset(startOffset);
         return new RecoveredLog(
                 List.copyOf(segments),

@@ -195,7 +195,7 @@ final class PlantedLogBugs {
                                     dropCall(
                                             "log.producer.ProducerStates",
                                             "restartAt",
-                                            "deleteSnapshot"))
+                                            "deleteUpTo"))
                             .foundBy(PRODUCERS_MATCH, 1366, LONG)
                             .missedByUnitTests(),
                     bug(17, "SNAPSHOT_NOT_FLUSHED")

@@ -90,7 +90,7 @@ final class PlantedTieredLogBugs {
                     bug(17, "RESTART_WITHOUT_DURABLE_PRODUCERS")
                             .describedAs(
                                     "like KAFKA-9892: a follower loses the producers that it took from remote storage")
-                            .plantedBy(dropCall("log.LogTrimmer", "restartFrom", "addSnapshot"))
+                            .plantedBy(dropCall("log.LogTrimmer", "restartFrom", "add"))
                             .foundBy(PRODUCERS_MATCH, 1, BUILD),
                     bug(30, "SNAPSHOT_REBUILT_FROM_LOCAL_RECORDS_ONLY")
                             .describedAs(

@@ -4,6 +4,7 @@ import static dev.odradek.log.Batches.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.disk.RealDisk;
+import dev.odradek.log.Batches;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.record.RecordBatchView;
 import io.netty.buffer.ByteBuf;
@@ -62,6 +63,29 @@ final class ProducerStatesTest {
                 .isInstanceOf(ProducerDecision.Accepted.class);
         assertThat(append(exact, batch().offset(1).producer(1, 0, last).of("a")))
                 .isEqualTo(new ProducerDecision.Duplicate(new SequenceRange(last, 0, 0, 1000)));
+    }
+
+    @Test
+    void onlyBatchesWithinAnOpenTransactionContinueATransactionalProducer() {
+        ProducerStates states = states(false);
+        assertThat(continues(states, batch().producer(1, 0, 0).transactional())).isFalse();
+
+        append(states, batch().producer(1, 0, 0).transactional().of("a"));
+        assertThat(continues(states, batch().producer(1, 0, 1).transactional())).isTrue();
+        assertThat(continues(states, batch().producer(1, 0, 1))).isFalse();
+        assertThat(continues(states, batch().producer(1, 0, 2).transactional())).isFalse();
+        assertThat(continues(states, batch().producer(1, 1, 1).transactional())).isFalse();
+
+        var marker =
+                new RecordBatchView().wrap(batch().offset(1).producer(1, 0, -1).marker(true, 0), 0);
+        assertThat(states.isContinuedBy(marker)).isFalse();
+        states.complete(states.replay(marker));
+        assertThat(continues(states, batch().producer(1, 0, 1).transactional())).isFalse();
+        assertThat(continues(states, batch().producer(1, 0, 1))).isFalse();
+    }
+
+    private static boolean continues(ProducerStates states, Batches next) {
+        return states.isContinuedBy(new RecordBatchView().wrap(next.of("x"), 0));
     }
 
     @Test
@@ -181,7 +205,7 @@ final class ProducerStatesTest {
                 .containsExactlyInAnyOrder("1 3 1 500 -1", "2 0 2 600 2");
 
         ProducerStates again = states(false);
-        again.setSnapshots(List.of(3L));
+        again.snapshots().addAll(List.of(3L));
         again.reload(0, 3, 1_000);
         assertThat(again.endOffset()).isEqualTo(3);
         assertThat(again.firstUnstableOffset()).isEqualTo(2);
@@ -211,7 +235,7 @@ final class ProducerStatesTest {
         assertThat(file).isNotNull();
 
         ProducerStates again = states(false);
-        again.setSnapshots(List.of(11L));
+        again.snapshots().addAll(List.of(11L));
         again.reload(0, 11, 1_000);
         for (int sequence = 1; sequence < 11; sequence++) {
             assertThat(append(again, batch().at(900).producer(1, 3, sequence).of("a")))
@@ -251,7 +275,7 @@ final class ProducerStatesTest {
         append(states, batch().at(500).offset(2).producer(2, 0, 0).transactional().of("c"));
         states.snapshot(true);
         ProducerStates again = states(false);
-        again.setSnapshots(List.of(3L));
+        again.snapshots().addAll(List.of(3L));
         again.reload(0, 3, 1_500);
         assertThat(again.entry(1)).isNull();
         assertThat(again.entry(2)).isNotNull();
@@ -271,7 +295,7 @@ final class ProducerStatesTest {
             damaged[at] ^= 0x10;
             Files.write(newest, damaged);
             ProducerStates again = states(false);
-            again.setSnapshots(List.of(1L, 2L));
+            again.snapshots().addAll(List.of(1L, 2L));
             again.reload(0, 2, 600);
             assertThat(again.endOffset()).as("byte %d", at).isEqualTo(1);
             assertThat(newest).doesNotExist();
