@@ -42,7 +42,7 @@ public final class ColdReads implements AutoCloseable {
     private static final long LOAD_BYTES_MIN = 1024 * 1024;
 
     /// The read-ahead distance for a sequential reader.
-    static final long READ_AHEAD_BYTES = 4 * 1024 * 1024;
+    static final long READ_AHEAD_BYTES = 8 * 1024 * 1024;
 
     /// The maximum number of queued read-ahead ranges per directory. Further ranges are dropped.
     private static final int MAX_QUEUED_READ_AHEADS = 64;

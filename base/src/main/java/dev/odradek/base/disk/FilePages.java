@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe.
 final class FilePages {
-    private static final int LOAD_BYTES = 128 * 1024;
+    private static final int COPY_BYTES = 128 * 1024;
     // The size of each read-ahead hint, small enough for a device to accept at once.
     private static final long ADVICE_BYTES = 512 * 1024;
     // Sentinels that cannot collide with negated error numbers, which are small.
@@ -172,16 +172,21 @@ final class FilePages {
         LinuxPages linux = LinuxPages.get();
         long end = Math.min(position + sizeBytes, channel.size());
         int fd = linux == null ? UNAVAILABLE : descriptor(linux);
+        // Successive ranges of read-ahead overlap.
+        long from = position;
+        while (from < end && areResident(from, Math.min(ADVICE_BYTES, end - from))) {
+            from += ADVICE_BYTES;
+        }
         if (linux != null && fd >= 0) {
-            for (long at = position; at < end; at += ADVICE_BYTES) {
+            for (long at = from; at < end; at += ADVICE_BYTES) {
                 linux.willNeed(fd, at, Math.min(ADVICE_BYTES, end - at));
             }
         }
         // Wait for only one page of each chunk. Reading every page would copy the data and make the
         // kernel treat the pages as more frequently used than they are.
         var one = ByteBuffer.allocateDirect(1);
-        for (long at = position; at < end; at += LOAD_BYTES) {
-            long until = Math.min(at + LOAD_BYTES, end);
+        for (long at = from; at < end; at += ADVICE_BYTES) {
+            long until = Math.min(at + ADVICE_BYTES, end);
             channel.read(one.clear(), until - 1);
             if (!areResident(at, until - at)) {
                 readThrough(at, until);
@@ -190,11 +195,11 @@ final class FilePages {
     }
 
     private void readThrough(long from, long until) throws IOException {
-        var target = ByteBuffer.allocateDirect(LOAD_BYTES);
+        var target = ByteBuffer.allocateDirect(COPY_BYTES);
         long at = from;
         while (at < until) {
             int count =
-                    channel.read(target.clear().limit((int) Math.min(LOAD_BYTES, until - at)), at);
+                    channel.read(target.clear().limit((int) Math.min(COPY_BYTES, until - at)), at);
             if (count < 0) {
                 break;
             }
