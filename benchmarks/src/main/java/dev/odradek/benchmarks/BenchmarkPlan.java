@@ -101,7 +101,12 @@ final class BenchmarkPlan {
                 new MonitoringOverhead("watched"),
                 new ConsoleSearch("console-search", 1000, Duration.ofSeconds(20)),
                 BALANCER_MOVES,
-                new Backlog("backlog", BULK, 4, 6 * GB, oneRecord("cold-reader", 1)),
+                new Backlog(
+                        "backlog",
+                        BULK,
+                        4,
+                        6 * GB,
+                        oneRecord("cold-reader", 1).at(new Rate.Requests(1000))),
                 new Scrub("scrub", BULK, GB, oneRecord("scrub", 1)),
                 new Tiering("tiering", BULK, 4, 3 * GB, oneRecord("tiering", 1)),
                 new Tiering(

@@ -28,8 +28,9 @@ final class ClusterPlan {
                 new Replicated(
                         "cluster",
                         List.of(
-                                new ClusterLoad("cluster-bulk", BULK, 10_000, 12, 1),
+                                // The nodes still compile during the first load, which has no goal.
                                 new ClusterLoad("cluster-groups", BULK, 10_000, 12, 3),
+                                new ClusterLoad("cluster-bulk", BULK, 10_000, 12, 1),
                                 new HighestRate(
                                         new ClusterLoad("cluster-max", BULK, 10_000, 12, 1),
                                         Duration.ofMillis(50)),
@@ -38,7 +39,7 @@ final class ClusterPlan {
                                         new ClusterLoad("cluster-sparse", KEYED, 500, 12, 1),
                                         6_000)),
                         Duration.ZERO),
-                new SecuredCluster(new ClusterLoad("cluster-secured", COMPRESSED, 10_000, 12, 3)),
+                new SecuredCluster(new ClusterLoad("cluster-secured", COMPRESSED, 5_000, 12, 3)),
                 new IsolatedStage(
                         "first-gigabyte",
                         List.of(

@@ -46,6 +46,10 @@ public record FixedRate(String name, Producers producers, int partitions, Rate r
         return reading;
     }
 
+    public FixedRate at(Rate other) {
+        return new FixedRate(name, producers, partitions, other, times);
+    }
+
     double perSecond(Topic topic) {
         return rate.requestsPerSecond(producers, topic);
     }

@@ -6,9 +6,11 @@ import dev.odradek.benchmarks.result.FigureUnit;
 import java.time.Duration;
 
 /// Raises the rate of a load in steps, and reports the last one that keeps the end-to-end p99 below
-/// a limit. A step has two attempts, because one stall of the machine can fail it.
+/// a limit. Lowers the rate if the first one fails. A step has two attempts, because one stall of
+/// the machine can fail it.
 public record HighestRate(ClusterLoad load, Duration p99Max) implements Workload {
     private static final double STEP = 1.25;
+    private static final int STEPS_DOWN_MAX = 6;
     private static final int ATTEMPTS = 2;
 
     @Override
@@ -25,6 +27,10 @@ public record HighestRate(ClusterLoad load, Duration p99Max) implements Workload
             while (isSustained(broker, traffic, rate)) {
                 highest = rate;
                 rate *= STEP;
+            }
+            for (int i = 0; highest == 0 && i < STEPS_DOWN_MAX; i++) {
+                rate /= STEP;
+                highest = isSustained(broker, traffic, rate) ? rate : 0;
             }
         } finally {
             broker.delete(topic);
