@@ -27,7 +27,7 @@ class ClusterPlanIT {
         assertThat(findings.figures().stream().map(Figure::key))
                 .contains(
                         "cluster-max/rate",
-                        "cluster-sparse/cpu",
+                        "cluster-sparse-12/cpu",
                         "cluster-secured/settled",
                         "first-gigabyte/cpu");
     }

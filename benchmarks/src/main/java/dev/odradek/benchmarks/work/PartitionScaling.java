@@ -2,7 +2,8 @@ package dev.odradek.benchmarks.work;
 
 import dev.odradek.benchmarks.result.FigureUnit;
 
-/// Runs a load on few and then on many partitions, and compares the two.
+/// Runs a load on few and then on many partitions, and compares the two. Each has its own name, so
+/// the first keeps its figures if the second is rejected.
 public record PartitionScaling(ClusterLoad load, int manyPartitions) implements Workload {
     @Override
     public String name() {
@@ -12,7 +13,7 @@ public record PartitionScaling(ClusterLoad load, int manyPartitions) implements 
     @Override
     public void run(MeasuredBroker broker) throws MeasurementRejectedException {
         int count = (int) broker.pace().scaled(manyPartitions, load.partitions() + 1);
-        ClusterLoad.Cost few = load.measure(broker);
+        ClusterLoad.Cost few = load.withPartitions(load.partitions()).measure(broker);
         ClusterLoad.Cost many = load.withPartitions(count).measure(broker);
         String title = " with %d partitions, relative to %d".formatted(count, load.partitions());
         broker.recordFigure(
