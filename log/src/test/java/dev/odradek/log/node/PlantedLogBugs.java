@@ -159,7 +159,7 @@ final class PlantedLogBugs {
                             .plantedBy(
                                     replaceCall(
                                             "log.recover.RecoveredEpochs",
-                                            "recordEpoch",
+                                            "onBatch",
                                             "confirm",
                                             "log.node.PlantedCode#onlyLaterEpochs"))
                             .foundBy(EPOCHS_MATCH, 6, BUILD),
