@@ -486,7 +486,7 @@ public final class LogDirectories {
         }
     }
 
-    /// Removes a log that belongs to no topic of this cluster, and keeps its files under a `-stray`
+    /// Removes a log that matches no replica of this broker, and keeps its files under a `-stray`
     /// name.
     ///
     /// @return false if the partition has no log
@@ -500,8 +500,7 @@ public final class LogDirectories {
             Path renamed = strays.add(stray);
             cleanerOffsets.removed(partition);
             log.warn(
-                    "Found stray log {}, which belongs to no topic of this cluster; renamed it"
-                            + " to {}",
+                    "Found stray log {}, which matches no replica of this broker; renamed it to {}",
                     partition,
                     renamed);
             return true;

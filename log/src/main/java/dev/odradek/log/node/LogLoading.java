@@ -218,7 +218,7 @@ final class LogLoading {
                 case DELETE -> dropped.computeIfAbsent(directory, _ -> new ArrayList<>()).add(path);
                 case STRAY ->
                         log.warn(
-                                "Ignoring stray log {}, which belongs to no topic of this cluster",
+                                "Ignoring stray log {}, which matches no replica of this broker",
                                 path);
                 case CURRENT, FUTURE -> {
                     var found =

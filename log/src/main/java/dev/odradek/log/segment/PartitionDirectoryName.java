@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// ```
 /// topic-partition                       in use
 /// topic-partition.<32 hex>-delete       awaiting deletion
-/// topic-partition.<32 hex>-stray        belongs to no topic of this cluster
+/// topic-partition.<32 hex>-stray        matches no replica of this broker
 /// topic-partition.<32 hex>-future       a copy that will replace the log in another directory
 /// ```
 ///

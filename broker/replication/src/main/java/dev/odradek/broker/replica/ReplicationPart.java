@@ -208,8 +208,8 @@ public final class ReplicationPart implements NodePart {
         spaceReview.subscribe(listener);
     }
 
-    /// Marks as stray the logs of topics that were deleted while the broker was down, and starts
-    /// the background work that needs the configs of all topics.
+    /// Marks as stray the logs that were deleted or moved away while the broker was down, and
+    /// starts the background work that needs the configs of all topics.
     public void onFirstImage(ClusterImage first) {
         node.metadata()
                 .tryBetweenImages(() -> {
