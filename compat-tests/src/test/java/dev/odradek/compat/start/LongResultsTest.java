@@ -20,7 +20,7 @@ class LongResultsTest {
             mkdir -p .ci package
             cp "$CHECKOUT"/.ci/{steps,results,engine} .ci; cp "$CHECKOUT/package/commit.sh" package
             stubs='all_steps() { for x in a b c; do step $x bash -c "echo $x >>ran; touch $x.sh; . $x.sh"; done; }
-              prepare() { true; }; step_limit=${LIMIT:-1m}'
+              prepare() { built=$ODRADEK_COMMIT; }; step_limit=${LIMIT:-1m}'
             while IFS= read -r line; do
               [[ $line != form=default* ]] || echo "$stubs"
               printf '%s\\n' "$line"
