@@ -1,5 +1,6 @@
 package dev.odradek.compat.kubernetes;
 
+import dev.odradek.compat.harness.CondaTools;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Child;
@@ -30,6 +31,6 @@ final class Chart {
     static Child.Ended run(String helm, String action, String... options) {
         var command = new ArrayList<>(List.of("env", helm, action, DIRECTORY.toString()));
         command.addAll(List.of(options));
-        return Child.run(Home.work(), Tools.require(helm), command);
+        return Child.run(Home.work(), CondaTools.HELM.require(helm), command);
     }
 }

@@ -1,5 +1,6 @@
 package dev.odradek.compat.kubernetes;
 
+import dev.odradek.compat.harness.CondaTools;
 import static dev.odradek.compat.kubernetes.Chart.helm;
 import static dev.odradek.compat.kubernetes.Chart.render;
 import static dev.odradek.compat.kubernetes.Chart.run;
@@ -242,7 +243,7 @@ class ChartTest {
                 Chart.DIRECTORY);
         var command = List.of("env", "helm", "template", parent.toString(), option);
 
-        assertThat(succeeded(Child.run(Home.work(), Tools.require("helm"), command)))
+        assertThat(succeeded(Child.run(Home.work(), CondaTools.HELM.require("helm"), command)))
                 .contains("runAsNonRoot: true")
                 .doesNotContain("runAsUser", "runAsGroup", "fsGroup:");
     }

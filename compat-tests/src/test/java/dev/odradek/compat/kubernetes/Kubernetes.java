@@ -1,5 +1,6 @@
 package dev.odradek.compat.kubernetes;
 
+import dev.odradek.compat.harness.CondaTools;
 import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Folders;
 import dev.odradek.compat.harness.Home;
@@ -39,7 +40,7 @@ final class Kubernetes implements AutoCloseable {
         }
         var environment =
                 new HashMap<>(
-                        Tools.require("helm", "kubelet", "kube-apiserver", "etcd", "coredns"));
+                        CondaTools.KUBERNETES.require("helm", "kubelet", "kube-apiserver", "etcd", "coredns"));
         Requirement.program("containerd", "containerd");
         Requirement.program("iptables", "iptables");
         if (!Files.exists(Path.of("/usr/lib/cni/bridge"))) {

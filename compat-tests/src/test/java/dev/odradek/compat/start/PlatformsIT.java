@@ -62,21 +62,15 @@ class PlatformsIT {
                     Clients.of(node.bootstrap())
                             .with(certificates.trust())
                             .with("security.protocol", "SSL");
-            start(node);
+            node.start(Node.Kind.ODRADEK);
             CODECS.forEach(codec -> produce(clients, codec));
             String maps = Files.readString(Path.of("/proc/" + node.process().pid() + "/maps"));
             assertThat(node.process().printed()).doesNotContain(" ERROR ");
-            start(node.kill());
+            node.kill().start(Node.Kind.ODRADEK);
             CODECS.forEach(codec -> consume(clients, codec));
-            node.stop(TIMEOUT);
+            node.stop();
             return maps;
         }
-    }
-
-    /// Emulation takes longer than [Node#start] waits.
-    private static void start(Node node) {
-        node.launch(Node.Kind.ODRADEK)
-                .awaitOutput("startup", out -> out.contains("Kafka Server started"), TIMEOUT);
     }
 
     private static void produce(Clients clients, String codec) {

@@ -1,5 +1,6 @@
 package dev.odradek.compat.start;
 
+import dev.odradek.compat.harness.CondaTools;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Child;
@@ -102,12 +103,13 @@ class ReleaseFilesTest {
 
     @Test
     void actionlintAcceptsTheWorkflows() {
-        Path installed = Home.checkout().resolve("compat-tests/target/actionlint/bin/actionlint");
-        if (!Files.isExecutable(installed)) {
-            Requirement.missing("actionlint", ".ci/clients, which needs micromamba");
-        }
+        String script = "cd '" + Home.checkout() + "'; actionlint .github/workflows/*.yml";
 
-        Child.Ended ended = run("'" + installed + "' \"$CHECKOUT\"/.github/workflows/*.yml");
+        Child.Ended ended =
+                Child.run(
+                        directory,
+                        CondaTools.ACTIONLINT.require("actionlint"),
+                        List.of("bash", "-ec", script));
 
         assertThat(ended.lines()).isEmpty();
         assertThat(ended.status()).isZero();

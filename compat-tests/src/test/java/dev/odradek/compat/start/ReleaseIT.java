@@ -1,5 +1,7 @@
 package dev.odradek.compat.start;
 
+import java.util.HashMap;
+import dev.odradek.compat.harness.CondaTools;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Child;
@@ -88,8 +90,10 @@ class ReleaseIT {
     }
 
     @Test
-    void namesACommit() {
-        assertThat(build.commit()).matches("\\p{XDigit}{12}");
+    void isBuiltFromTheCommitUnderTest() {
+        String head = run("'" + Home.checkout() + "/package/commit.sh'").strip();
+
+        assertThat(build.commit()).as("the commit on which package/release.sh ran").matches("\\p{XDigit}{12}").isEqualTo(head);
     }
 
     /// The build itself fails if the SBOM lacks a jar. The notices list the SBOM's libraries.
@@ -117,12 +121,9 @@ class ReleaseIT {
 
     @Test
     void chartPackageRunsTheImageOfThisVersion() {
-        Path helm = Home.checkout().resolve("compat-tests/target/kubernetes/bin/helm");
-        if (!Files.isExecutable(helm)) {
-            Requirement.missing("helm", ".ci/kubernetes, which needs micromamba");
-        }
+        String script = "helm template \"$RELEASE\"/odradek-chart-*.tgz";
 
-        assertThat(run("'" + helm + "' template \"$RELEASE\"/odradek-chart-*.tgz"))
+        assertThat(run(CondaTools.HELM.require("helm"), script))
                 .containsPattern("image: \"?odradek:" + Pattern.quote(build.version()));
     }
 
@@ -166,13 +167,14 @@ class ReleaseIT {
     }
 
     private static String run(String script) {
-        Child.Ended ended =
-                Child.run(
-                        directory,
-                        Map.of(
-                                "RELEASE", Home.packages().toString(),
-                                "JAVA_HOME", System.getProperty("java.home")),
-                        List.of("bash", "-ec", script));
+        return run(Map.of(), script);
+    }
+
+    private static String run(Map<String, String> tools, String script) {
+        var environment = new HashMap<>(tools);
+        environment.put("RELEASE", Home.packages().toString());
+        environment.put("JAVA_HOME", System.getProperty("java.home"));
+        Child.Ended ended = Child.run(directory, environment, List.of("bash", "-ec", script));
         assertThat(ended.status()).as(ended::toString).isZero();
         return ended.out();
     }
