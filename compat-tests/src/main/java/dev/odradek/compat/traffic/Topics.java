@@ -1,5 +1,7 @@
 package dev.odradek.compat.traffic;
 
+import org.apache.kafka.clients.admin.PartitionReassignment;
+import java.util.ArrayList;
 import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Clients;
 import java.time.Duration;
@@ -112,6 +114,32 @@ public record Topics(String bootstrap) {
                                 all.stream()
                                         .allMatch(
                                                 one -> one.isr().size() == one.replicas().size()));
+    }
+
+    /// Waits as an operator does between two restarts: replicas that a reassignment adds may lag.
+    public void awaitNoneUnderReplicated(Duration within) {
+        Await.within(within)
+                .until("no under-replicated partition", this::underReplicated, List::isEmpty);
+    }
+
+    private List<TopicPartition> underReplicated() {
+        var moves = execute(admin -> admin.listPartitionReassignments().reassignments());
+        Set<String> names = names();
+        var found = new ArrayList<TopicPartition>();
+        for (var topic : execute(admin -> admin.describeTopics(names).allTopicNames()).values()) {
+            for (TopicPartitionInfo partition : topic.partitions()) {
+                var id = new TopicPartition(topic.name(), partition.partition());
+                var missing = new ArrayList<>(partition.replicas());
+                missing.removeAll(partition.isr());
+                if (moves.get(id) instanceof PartitionReassignment move) {
+                    missing.removeIf(replica -> move.addingReplicas().contains(replica.id()));
+                }
+                if (!missing.isEmpty()) {
+                    found.add(id);
+                }
+            }
+        }
+        return found;
     }
 
     /// Elects the preferred leader of each partition of the topic.

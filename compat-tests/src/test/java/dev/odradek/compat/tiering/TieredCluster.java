@@ -142,9 +142,9 @@ final class TieredCluster implements AutoCloseable {
                         start -> start >= end);
     }
 
-    /// Waits until all replicas are in sync and the preferred ones lead, and checks the clients.
+    /// Waits until the replicas have caught up and the preferred ones lead, and checks the clients.
     void awaitHealthy(String when) {
-        topics.awaitInSync(topics.names(), Duration.ofMinutes(3));
+        topics.awaitNoneUnderReplicated(Duration.ofMinutes(3));
         topics.electPreferredLeaders();
         traffic.awaitFlow();
         transactor.awaitCommit();

@@ -24,8 +24,10 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 class TieredUpgradeIT {
     private static final int PARTITIONS = 12;
 
-    /// Slow enough for the moves to overlap the restarts.
-    private static final long BYTES_PER_SECOND = 512 << 10;
+    /// Bytes per second at which the moves outlast all restarts.
+    private static final long SLOW = 128 << 10;
+
+    private static final long FAST = 16 << 20;
 
     @Test
     void recordsSurviveAnUpgradeAndTheWayBack() throws InterruptedException {
@@ -40,8 +42,6 @@ class TieredUpgradeIT {
                                 id -> Map.of("broker.rack", id == 3 ? "b" : "a"),
                                 Kind.ODRADEK);
                 var admin = new ClusterAdmin(cluster.bootstrap())) {
-            admin.enableBalancer("balance", BYTES_PER_SECOND);
-
             Bulk up = replaceDuringMoves(cluster, admin, Home.checkout(), "skewed-up");
             cluster.traffic().checkReadableFromStart();
             Bulk back = replaceDuringMoves(cluster, admin, released, "skewed-back");
@@ -58,19 +58,25 @@ class TieredUpgradeIT {
     private static Bulk replaceDuringMoves(
             TieredCluster cluster, ClusterAdmin admin, Path home, String topic) {
         var bulk = new Bulk(topic, PARTITIONS, 6_000, 10_000, 0);
-        admin.setBalancer("mode", "advise");
+        admin.enableBalancer("advise", SLOW);
         admin.create(topic, PARTITIONS, List.of(List.of(1, 2), List.of(2, 1)));
         new Topics(cluster.bootstrap()).awaitInSync(topic, Duration.ofMinutes(1));
         bulk.write(cluster.bootstrap(), 1);
         admin.setBalancer("mode", "balance");
-        Await.until("the balancer to move a replica", () -> !admin.reassignments().isEmpty());
+        awaitMove(admin);
 
         cluster.replaceAll(member -> member.node().odradekHome(home));
 
+        awaitMove(admin);
+        admin.setBalancer("bytes.per.second", FAST);
         var _ =
                 admin.awaitPlacement(
                         topic + " to span both racks",
                         _ -> admin.sizes(3, topic).size() == PARTITIONS);
         return bulk;
+    }
+
+    private static void awaitMove(ClusterAdmin admin) {
+        Await.until("the balancer to move a replica", () -> !admin.reassignments().isEmpty());
     }
 }
