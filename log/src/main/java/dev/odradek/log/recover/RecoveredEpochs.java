@@ -72,14 +72,22 @@ final class RecoveredEpochs {
     void onBatch(BatchFileScan scan) throws IOException {
         RecordBatchView batch = scan.batch();
         int epoch = batch.partitionLeaderEpoch();
-        if (readsToTheEnd && epoch >= 0 && !hasDamagedEpoch(scan)) {
+        if (readsToTheEnd
+ && epoch >= 0 && !precedesKnownEpochs(batch.lastOffset()) && !hasDamagedEpoch(scan)) {
             // An epoch of truncated records may start inside the batch that replaced them.
             epochs = epochs.confirm(epoch, batch.baseOffset()).confirm(epoch, batch.lastOffset());
         }
     }
 
     boolean agreesWith(Header header) {
-        return epochs.epochForOffset(header.baseOffset()) == header.leaderEpoch();
+        return precedesKnownEpochs(header.baseOffset())
+                || epochs.epochForOffset(header.baseOffset()) == header.leaderEpoch();
+    }
+
+    /// The checkpoint omits the epochs of deleted records, so their batches cannot contradict it.
+    /// [EarlierEpochs] reads those that turn out not to be deleted.
+    private boolean precedesKnownEpochs(long offset) {
+        return epochs.earliest() instanceof EpochEntry earliest && offset < earliest.startOffset();
     }
 
     /// Whether the epoch of the current batch is out of order, while the checkpoint agrees with the
@@ -90,6 +98,7 @@ final class RecoveredEpochs {
         return offset < request.recoveryPoint()
                 && epoch != epochs.epochForOffset(offset)
                 && scan.headerAt(scan.nextPosition()) instanceof Header next
+                && next.baseOffset() > offset
                 && agreesWith(next)
                 && isOutlier(epochs.epochForOffset(offset - 1), epoch, next.leaderEpoch());
     }

@@ -90,6 +90,31 @@ class DamageAfterCrashTest {
     }
 
     @Test
+    void damageInAPartlyDeletedSegmentLosesNothing() {
+        Seeds.forEach(
+                SEEDS,
+                seed -> {
+                    Replicas replicas = replicas(seed, 2);
+                    Replica replica = replicas.get(1);
+                    long start = activeBatches(replica).reversed().get(6).baseOffset();
+                    replicas.all.forEach(each -> each.log().deleteRecordsBefore(start));
+                    replica.log().maintenance().flush();
+                    replicas.tasks.runForMs(2_000);
+                    crashAndDamage(replica, 1 + (int) (seed % 11));
+
+                    replicas.start(replica);
+
+                    assertThat(replica.log().logEndOffset())
+                            .isEqualTo(replicas.records.endOffset());
+                    replicas.tasks.runForMs(10_000);
+                    assertThat(replica.log().isDamaged()).isFalse();
+                    assertThat(replicas.records.batches().tailMap(start).keySet())
+                            .allMatch(each ->
+                                    Replicas.fetch(replica.log(), each, ReadBound.LOG_END) != null);
+                });
+    }
+
+    @Test
     void lateRepairCorrectsTheSegmentsThatWereWrittenMeanwhile() {
         Seeds.forEach(
                 SEEDS,
