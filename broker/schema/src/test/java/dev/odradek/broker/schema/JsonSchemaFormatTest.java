@@ -382,6 +382,15 @@ class JsonSchemaFormatTest {
     }
 
     @Test
+    void uniqueItemsRestrictsOnlyArrays() {
+        ParsedSchema unique = JSON.parse("{'uniqueItems':true}");
+
+        assertThat(accepts(unique, "{'a':1,'b':1}")).isTrue();
+        assertThat(accepts(unique, "[1,1]")).isFalse();
+        assertThat(accepts(JSON.parse("{'not':{'uniqueItems':true}}"), "{'a':1,'b':1}")).isFalse();
+    }
+
+    @Test
     void normalizedFormIgnoresTheSpellingOfFractions() {
         assertThat(
                         Formats.JSON

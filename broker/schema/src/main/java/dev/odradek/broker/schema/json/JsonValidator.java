@@ -113,6 +113,15 @@ final class JsonValidator {
                         }
                         super.evaluationPathAddLast(keyword);
                     }
+
+                    /// The library also applies `uniqueItems` to the values of an object.
+                    @Override
+                    public void addError(com.networknt.schema.Error error) {
+                        if (!"uniqueItems".equals(error.getKeyword())
+                                || error.getInstanceNode().isArray()) {
+                            super.addError(error);
+                        }
+                    }
                 };
         try {
             schema.validate(context, value);
