@@ -150,6 +150,10 @@ class ConsumerGroupsAgreeWithKafkaTest {
                         names.add(topic);
                     }
                 }
+                // Kafka would assign the other members' topics to a member that has none.
+                if (joins && names.isEmpty() && ours.awaitsAssignment(scenario.log())) {
+                    names.add(TOPICS[0]);
+                }
                 request.subscribedTopicNames(new ArrayList<>(names));
             }
             if (random.nextInt(25) == 0) {

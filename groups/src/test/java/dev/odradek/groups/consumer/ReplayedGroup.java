@@ -1,5 +1,6 @@
 package dev.odradek.groups.consumer;
 
+import org.jspecify.annotations.Nullable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.groups.GroupScenario;
@@ -35,11 +36,8 @@ public final class ReplayedGroup {
     /// @param log the log of the previous call, possibly with more records appended
     /// @return an empty map if there is no consumer group
     Map<String, Object> state(List<CoordinatorRecord> log) {
-        for (; end < log.size(); end++) {
-            store.replay(log.get(end));
-        }
         var state = new TreeMap<String, Object>();
-        ConsumerGroup group = store.get("g");
+        ConsumerGroup group = replay(log);
         if (group != null) {
             state.put("epochs", group.epochs());
             state.put("regexes", Map.copyOf(group.regexes()));
@@ -51,6 +49,18 @@ public final class ReplayedGroup {
             }
         }
         return state;
+    }
+
+    boolean awaitsAssignment(List<CoordinatorRecord> log) {
+        ConsumerGroup group = replay(log);
+        return group != null && group.epochs().assignment() < group.epochs().group();
+    }
+
+    private @Nullable ConsumerGroup replay(List<CoordinatorRecord> log) {
+        for (; end < log.size(); end++) {
+            store.replay(log.get(end));
+        }
+        return store.get("g");
     }
 
     /// Asserts that the states are equal, and reports only the entries that differ.
