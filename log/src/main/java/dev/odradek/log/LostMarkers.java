@@ -70,8 +70,7 @@ final class LostMarkers {
                 committed.add(open);
             }
         }
-        Map<Long, Boolean> commitsNext = committed.isEmpty() ? Map.of() : nextMarkers();
-        committed.removeIf(open -> commitsNext.getOrDefault(open.producerId(), false));
+        removeCommittedLater(committed, lost.untilOffset() - lost.fromOffset() - markers.size());
         long offset = lost.fromOffset();
         for (Open open : committed) {
             while (markers.containsKey(offset)) {
@@ -89,9 +88,8 @@ final class LostMarkers {
     }
 
     private @Nullable AbortedTransaction abortOf(Open open) throws IOException {
-        SegmentList segments = state.segments;
         var overlapping = new ArrayList<AbortedTransaction>();
-        for (Segment segment : from(segments, segments.size())) {
+        for (Segment segment : fromTheDamaged()) {
             if (segment.transactionIndex()
                     .collect(open.firstOffset(), open.firstOffset() + 1, overlapping)) {
                 break;
@@ -109,37 +107,46 @@ final class LostMarkers {
                 && entry.transactionFirstOffset() <= open.firstOffset();
     }
 
-    /// Returns whether each producer's next marker, in this segment or the next, is a commit.
-    private Map<Long, Boolean> nextMarkers() throws IOException {
+    /// Removes the transactions whose producer's next marker is a commit. Reads this segment and
+    /// the next, and further ones only while the markers of the rest would not fit.
+    private void removeCommittedLater(List<Open> committed, long freeOffsets) throws IOException {
         var commits = new HashMap<Long, Boolean>();
-        for (Segment segment : from(state.segments, 2)) {
-            int position = segment.equals(damaged) ? range.untilPosition() : 0;
-            try (var source = SegmentBytes.of(segment);
-                    var scan =
-                            new BatchFileScan(
-                                    source.tolerant(),
-                                    position,
-                                    segment.sizeBytes(),
-                                    BatchFileScan.SCAN_CHUNK_BYTES)) {
-                while (scan.nextVerified()) {
-                    if (scan.batch().isControl()) {
-                        commits.putIfAbsent(
-                                scan.batch().producerId(), !AbortIndexAudit.isAbort(scan.batch()));
-                    }
-                }
-                if (scan.hasEndedEarly()) {
-                    break;
-                }
-            }
+        List<Segment> segments = fromTheDamaged();
+        boolean isIntact = true;
+        for (int i = 0;
+                isIntact && i < segments.size() && committed.size() > (i < 2 ? 0 : freeOffsets);
+                i++) {
+            isIntact = readNextMarkers(segments.get(i), commits);
+            committed.removeIf(open -> commits.getOrDefault(open.producerId(), false));
         }
-        return commits;
     }
 
-    /// Returns up to `count` segments, starting with the damaged one.
-    private List<Segment> from(SegmentList segments, int count) {
+    /// Notes whether the first marker of each further producer is a commit.
+    ///
+    /// @return false if damage hides the rest of the segment
+    private boolean readNextMarkers(Segment segment, Map<Long, Boolean> commits) throws IOException {
+        int position = segment.equals(damaged) ? range.untilPosition() : 0;
+        try (var source = SegmentBytes.of(segment);
+                var scan =
+                        new BatchFileScan(
+                                source.tolerant(),
+                                position,
+                                segment.sizeBytes(),
+                                BatchFileScan.SCAN_CHUNK_BYTES)) {
+            while (scan.nextVerified()) {
+                if (scan.batch().isControl()) {
+                    commits.putIfAbsent(
+                            scan.batch().producerId(), !AbortIndexAudit.isAbort(scan.batch()));
+                }
+            }
+            return !scan.hasEndedEarly();
+        }
+    }
+
+    private List<Segment> fromTheDamaged() {
+        SegmentList segments = state.segments;
         return segments.all().stream()
                 .skip(Math.max(0, segments.floor(damaged.baseOffset())))
-                .limit(count)
                 .toList();
     }
 
