@@ -17,11 +17,17 @@ final class Figures {
     private static final long MAX_SIZE_BYTES = 1L << 50;
     private static final long MAX_BYTES_PER_SECOND = 1L << 36;
 
+    /// Several times the interval at which Kafka brokers are polled.
+    private static final long LATE_MS = 60_000;
+
     private final Projection cluster;
     private final PartitionTable partitions;
 
     /// The positions of the replicas that have a valid size.
     private final BitSet reported = new BitSet();
+
+    /// The partitions for which a live in-sync replica has a valid size.
+    private final BitSet measuredInSync = new BitSet();
 
     private Figures(Projection cluster) {
         this.cluster = cluster;
@@ -80,11 +86,12 @@ final class Figures {
                     } else if (cluster.impaired.get(partition)) {
                         readLeaving(partition, broker, load);
                     }
-                    // The last figures of an absent broker are used only if there are no others.
-                    // Without a leader, the others may be those of an unfinished copy.
-                    if (!broker.isGone
-                            || partitions.sizeBytes[partition] == PartitionTable.UNKNOWN_SIZE
-                            || !partitions.registration(partition).hasLeader()) {
+                    // The last figures of an absent broker are used only if no in-sync replica has
+                    // any. The others may be those of an unfinished copy.
+                    if (!broker.isGone && (cluster.impaired.get(partition) ? cluster.isInSync(partition, broker) : position >= 0)) {
+                        measuredInSync.set(partition);
+                    }
+                    if (!broker.isGone || !measuredInSync.get(partition)) {
                         partitions.sizeBytes[partition] =
                                 Math.max(partitions.sizeBytes[partition], load.sizeBytes());
                         raise(partitions.writeRate, partition, load.bytesInPerSecond());
@@ -139,18 +146,20 @@ final class Figures {
                                     : broker.figures.isComplete());
             if (mayGrow && !cluster.isInOfflineDirectory(partition, broker)) {
                 expectRest(partition, position, broker.figures);
+            } else if (cluster.input.nowMs() - broker.figures.reportedMs() >= LATE_MS) {
+                reserveRest(partition, broker);
             }
         }
         if (isImpaired) {
             for (int brokerId : partitions.registration(partition).removingReplicas()) {
-                reserveLeaving(partition, cluster.broker(brokerId));
+                reserveRest(partition, cluster.broker(brokerId));
             }
         }
     }
 
-    /// A replica that is being removed occupies its volume until then, even if the figures predate
-    /// its arrival.
-    private void reserveLeaving(int partition, ProjectedBroker broker) {
+    /// Keeps moves from starting in the space of a replica that may have been copied since it was
+    /// measured. Even one that is being removed occupies its volume until then.
+    private void reserveRest(int partition, ProjectedBroker broker) {
         Uuid id = partitions.registration(partition).directory(broker.id);
         if (id == null || broker.figures == null || !broker.figures.isComplete()) {
             return;

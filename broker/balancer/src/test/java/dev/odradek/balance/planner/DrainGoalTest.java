@@ -1,5 +1,8 @@
 package dev.odradek.balance.planner;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import static java.util.Objects.requireNonNull;
 import static dev.odradek.balance.InventedCluster.GIB;
 import static dev.odradek.balance.InventedCluster.MINUTE_MS;
 import static dev.odradek.balance.planner.Plans.all;
@@ -210,5 +213,26 @@ class DrainGoalTest {
 
         partition.sizeBytes = GIB / 100;
         assertThat(cluster.plan().ready()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"60, true", "75, false"})
+    void countsACopyThatLateFiguresShowAsEmpty(long copiedGib, boolean starts) {
+        cluster.addBroker(1, null, 1_000 * GIB);
+        cluster.addBroker(2, null, 100 * GIB);
+        cluster.addBroker(3, null, 100 * GIB).directories.getFirst().isCordoned = true;
+        cluster.addPartition("small", 1).size(10 * GIB);
+        var copied = cluster.addPartition("copied", 2, 3).size(0);
+        var late = cluster.loads().get(2);
+        copied.size(copiedGib * GIB);
+        cluster.drain.add(1);
+        cluster.nowMs += 2 * MINUTE_MS;
+        var loads = cluster.loads();
+        loads.put(2, requireNonNull(late));
+
+        Plan plan = Planner.plan(cluster.input(loads));
+
+        assertThat(plan.ready().stream().anyMatch(move -> Plans.added(move).contains(2)))
+                .isEqualTo(starts);
     }
 }

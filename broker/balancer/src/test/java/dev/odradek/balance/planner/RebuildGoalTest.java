@@ -1,5 +1,9 @@
 package dev.odradek.balance.planner;
 
+import java.util.stream.IntStream;
+import static java.util.Objects.requireNonNull;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static dev.odradek.balance.InventedCluster.GIB;
 import static dev.odradek.balance.planner.Plans.added;
 import static dev.odradek.balance.planner.Plans.all;
@@ -324,5 +328,28 @@ class RebuildGoalTest {
         cluster.brokers.keySet().removeAll(List.of(5, 6));
         cluster.settle();
         assertThat(cluster.replicaCount(4)).isZero();
+    }
+
+    /// The only in-sync replica of the running copy reports nothing.
+    @ParameterizedTest
+    @CsvSource({"50, true", "75, false"})
+    void takesTheSizeOfARunningCopyFromTheDeadBroker(long copyingGib, boolean starts) {
+        cluster.addBroker(1, null, 1_000 * GIB).directories.getFirst().isCordoned = true;
+        IntStream.of(2, 4).forEach(id -> cluster.addBroker(id, null, 1_000 * GIB));
+        cluster.addBroker(3, null, 100 * GIB);
+        var copying = cluster.addPartition("copying", 1, 2).size(copyingGib * GIB);
+        cluster.addPartition("next", 4, 2).size(10 * GIB);
+        var last = requireNonNull(cluster.loads().get(2));
+        cluster.fence(2);
+        cluster.nowMs += cluster.deadMs;
+        cluster.reassign(copying, List.of(1, 3));
+        var loads = cluster.loads();
+        loads.remove(1);
+        loads.put(2, last);
+
+        Plan plan = Planner.plan(cluster.input(loads));
+
+        assertThat(plan.ready().stream().anyMatch(move -> Plans.added(move).contains(3)))
+                .isEqualTo(starts);
     }
 }
