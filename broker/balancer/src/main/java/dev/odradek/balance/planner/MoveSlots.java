@@ -104,8 +104,11 @@ public final class MoveSlots {
     /// Whether stalled reassignments hold all slots of a broker that a new reassignment needs.
     boolean areStalled(
             PartitionRegistration partition, List<Integer> added, List<Integer> removed) {
-        return ends(partition, added, removed).stream()
-                .anyMatch(id -> stalled.getOrDefault(id, 0) >= PER_BROKER);
+        return ends(partition, added, removed).stream().anyMatch(this::areStalled);
+    }
+
+    boolean areStalled(int brokerId) {
+        return stalled.getOrDefault(brokerId, 0) >= PER_BROKER;
     }
 
     private boolean tryTake(Move move, List<Integer> ends, boolean isUnpaced) {

@@ -64,11 +64,13 @@ final class Placement {
                 continue;
             }
             wanted--;
+            boolean waits =
+                    isUrgent ? !schedule.hasFreeSlot(goal, target) : schedule.isStalled(target);
             double cost =
                     loadCost(partition, target)
                             + (target.isSuspect ? SUSPECT_COST : 0)
                             + inRack * SHARED_RACK_COST
-                            + (isUrgent && !schedule.hasFreeSlot(goal, target) ? WAITING_COST : 0);
+                            + (waits ? WAITING_COST : 0);
             if (cost >= bestCost) {
                 continue;
             }

@@ -54,6 +54,11 @@ final class Schedule {
         return slots.isFree(goal, broker.id);
     }
 
+    /// Whether the broker's slots may not become free for a long time.
+    boolean isStalled(ProjectedBroker broker) {
+        return slots.areStalled(broker.id);
+    }
+
     /// Adds the move that gives the partition its projected replicas.
     ///
     /// @param copies the new replicas; none if only the order changes

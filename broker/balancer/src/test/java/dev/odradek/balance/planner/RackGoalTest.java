@@ -107,4 +107,19 @@ class RackGoalTest {
         assertThat(cluster.replicaCount(4)).isZero();
         assertTwoReplicasInEachRack();
     }
+
+    @Test
+    void movesAnotherReplicaIfABrokersSlotsWaitForAFencedOne() {
+        cluster.addBrokers(4, "a", "b");
+        cluster.fence(2);
+        for (int i = 0; i < MoveSlots.PER_BROKER; i++) {
+            cluster.reassign(cluster.addPartition("stalled", 1), List.of(2));
+            cluster.addPartition("load", 1);
+        }
+        cluster.addPartition("narrow", 1, 3);
+
+        assertThat(cluster.plan().ready())
+                .singleElement()
+                .satisfies(move -> assertThat(Plans.target(move)).containsExactly(1, 4));
+    }
 }
