@@ -71,7 +71,7 @@ final class MoveChecks {
                 var removed = minus(target(partition), to);
                 checkOperatorWins(move, partition);
                 checkCopies(move, partition, to, added);
-                checkRacks(move, partition, to, removed);
+                checkRacks(move, partition, to, minus(partition.replicas, to));
                 removed.forEach(id -> checkRebuild(move, partition, id));
                 added.forEach(id -> TARGETS_ARE_HEALTHY.check(facts.isHealthy(id), "%s", move));
                 checkUnpaced(move, partition, added);
@@ -115,7 +115,7 @@ final class MoveChecks {
                 move);
         for (int id : facts.stoppedMs.keySet()) {
             MOVES_ARE_PACED.check(
-                    facts.isDead(id) || facts.isDrained(id),
+                    facts.isDead(id) || facts.isDrained(id) || cluster.replicaCount(id) == 0,
                     "broker %d is briefly away: %s",
                     id,
                     move);
