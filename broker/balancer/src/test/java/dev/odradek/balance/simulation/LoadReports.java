@@ -1,5 +1,6 @@
 package dev.odradek.balance.simulation;
 
+import static java.util.Objects.requireNonNull;
 import static dev.odradek.balance.InventedCluster.GIB;
 
 import dev.odradek.balance.BrokerLoad;
@@ -114,9 +115,28 @@ final class LoadReports {
         return flaw != Flaw.WRONG
                 && held.containsKey(brokerId)
                 && held.values().stream().allMatch(load -> load.reportedMs() >= grownMs)
-                && partition.isr.stream()
-                        .map(held::get)
-                        .anyMatch(
-                                load -> load != null && load.replicas().containsKey(partition.id));
+                && revealSize(partition)
+                && cluster.partitions().stream()
+                        .filter(other -> isMissingFromUsage(brokerId, other))
+                        .allMatch(this::revealSize);
+    }
+
+    private boolean revealSize(Partition partition) {
+        return partition.isr.stream().anyMatch(id -> showSize(id, partition));
+    }
+
+    /// Whether the broker's replica may have been copied, or will be, after its report. Incomplete
+    /// figures are current, and their usage includes what they omit.
+    private boolean isMissingFromUsage(int brokerId, Partition partition) {
+        return partition.sizeBytes > 0
+                && partition.replicas.contains(brokerId)
+                && !showSize(brokerId, partition)
+                && (!partition.isr.contains(brokerId) || requireNonNull(held.get(brokerId)).isComplete());
+    }
+
+    private boolean showSize(int brokerId, Partition partition) {
+        return held.get(brokerId) instanceof BrokerLoad load
+                && load.replicas().get(partition.id) instanceof ReplicaLoad replica
+                && replica.sizeBytes() == partition.sizeBytes;
     }
 }
