@@ -77,14 +77,13 @@ final class Encoders {
         };
         target.writeIntLE(Lz4Frame.MAGIC);
         target.writeBytes(descriptor);
-        int hash = XXHashFactory.fastestInstance().hash32().hash(descriptor, 0, 2, 0);
+        int hash = Lz4Library.HASH.hash(descriptor, 0, 2, 0);
         target.writeByte(Lz4Frame.headerChecksum(hash));
         // As in Kafka, the default level selects the fast compressor, which has no levels.
-        LZ4Factory factory = LZ4Factory.fastestInstance();
         LZ4Compressor compressor =
                 level == Compression.LZ4.levelDefault()
-                        ? factory.fastCompressor()
-                        : factory.highCompressor(level);
+                        ? Lz4Library.FACTORY.fastCompressor()
+                        : Lz4Library.FACTORY.highCompressor(level);
         byte[] block = ScratchArrays.acquire(Lz4Frame.BLOCK_BYTES);
         byte[] compressed =
                 ScratchArrays.acquire(compressor.maxCompressedLength(Lz4Frame.BLOCK_BYTES));

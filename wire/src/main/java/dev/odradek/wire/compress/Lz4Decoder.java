@@ -12,8 +12,7 @@ import net.jpountz.xxhash.XXHashFactory;
 /// but not the content checksum, and ignores any bytes after the frame.
 final class Lz4Decoder implements Decoder {
     private static final LZ4SafeDecompressor BLOCKS =
-            LZ4Factory.fastestInstance().safeDecompressor();
-    private static final XXHash32 HASH = XXHashFactory.fastestInstance().hash32();
+            Lz4Library.FACTORY.safeDecompressor();
 
     private static final byte[] NONE = new byte[0];
 
@@ -75,7 +74,7 @@ final class Lz4Decoder implements Decoder {
         need(Lz4Frame.MAGIC_BYTES + descriptorBytes + 1);
         byte[] descriptor = new byte[descriptorBytes];
         source.getBytes(descriptorAt, descriptor);
-        byte checksum = Lz4Frame.headerChecksum(HASH.hash(descriptor, 0, descriptorBytes, 0));
+        byte checksum = Lz4Frame.headerChecksum(Lz4Library.HASH.hash(descriptor, 0, descriptorBytes, 0));
         if (source.getByte(descriptorAt + descriptorBytes) != checksum && !headerChecksumIgnored) {
             throw new IOException("header checksum mismatch");
         }
@@ -115,7 +114,7 @@ final class Lz4Decoder implements Decoder {
         }
         next += size;
         if (Lz4Frame.hasBlockChecksums(flags)) {
-            if (HASH.hash(input, inputAt, size, 0) != source.getIntLE(next)) {
+            if (Lz4Library.HASH.hash(input, inputAt, size, 0) != source.getIntLE(next)) {
                 throw new IOException("block checksum mismatch");
             }
             next += Integer.BYTES;

@@ -1,0 +1,13 @@
+package dev.odradek.wire.compress;
+
+import net.jpountz.lz4.LZ4Factory;
+import net.jpountz.xxhash.XXHash32;
+import net.jpountz.xxhash.XXHashFactory;
+
+/// The fastest implementations of lz4-java, loaded on first use. Each lookup takes a global lock.
+final class Lz4Library {
+    static final LZ4Factory FACTORY = LZ4Factory.fastestInstance();
+    static final XXHash32 HASH = XXHashFactory.fastestInstance().hash32();
+
+    private Lz4Library() {}
+}
