@@ -124,7 +124,8 @@ final class LostMarkers {
     /// Notes whether the first marker of each further producer is a commit.
     ///
     /// @return false if damage hides the rest of the segment
-    private boolean readNextMarkers(Segment segment, Map<Long, Boolean> commits) throws IOException {
+    private boolean readNextMarkers(Segment segment, Map<Long, Boolean> commits)
+            throws IOException {
         int position = segment.equals(damaged) ? range.untilPosition() : 0;
         try (var source = SegmentBytes.of(segment);
                 var scan =

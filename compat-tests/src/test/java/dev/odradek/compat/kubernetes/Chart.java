@@ -1,9 +1,9 @@
 package dev.odradek.compat.kubernetes;
 
-import dev.odradek.compat.harness.CondaTools;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Child;
+import dev.odradek.compat.harness.CondaTools;
 import dev.odradek.compat.harness.Home;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package dev.odradek.compat.kubernetes;
 
-import dev.odradek.compat.harness.CondaTools;
 import static dev.odradek.compat.kubernetes.Chart.helm;
 import static dev.odradek.compat.kubernetes.Chart.render;
 import static dev.odradek.compat.kubernetes.Chart.run;
@@ -8,6 +7,7 @@ import static dev.odradek.compat.kubernetes.Chart.succeeded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Child;
+import dev.odradek.compat.harness.CondaTools;
 import dev.odradek.compat.harness.Home;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

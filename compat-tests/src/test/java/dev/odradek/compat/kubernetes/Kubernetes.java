@@ -1,7 +1,7 @@
 package dev.odradek.compat.kubernetes;
 
-import dev.odradek.compat.harness.CondaTools;
 import dev.odradek.compat.harness.Await;
+import dev.odradek.compat.harness.CondaTools;
 import dev.odradek.compat.harness.Folders;
 import dev.odradek.compat.harness.Home;
 import dev.odradek.compat.harness.Machine;
@@ -40,7 +40,8 @@ final class Kubernetes implements AutoCloseable {
         }
         var environment =
                 new HashMap<>(
-                        CondaTools.KUBERNETES.require("helm", "kubelet", "kube-apiserver", "etcd", "coredns"));
+                        CondaTools.KUBERNETES.require(
+                                "helm", "kubelet", "kube-apiserver", "etcd", "coredns"));
         Requirement.program("containerd", "containerd");
         Requirement.program("iptables", "iptables");
         if (!Files.exists(Path.of("/usr/lib/cni/bridge"))) {

@@ -1,12 +1,11 @@
 package dev.odradek.compat.start;
 
-import dev.odradek.compat.harness.CondaTools;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Child;
+import dev.odradek.compat.harness.CondaTools;
 import dev.odradek.compat.harness.Home;
 import dev.odradek.compat.harness.Requirement;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

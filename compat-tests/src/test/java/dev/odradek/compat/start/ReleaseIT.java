@@ -1,16 +1,15 @@
 package dev.odradek.compat.start;
 
-import java.util.HashMap;
-import dev.odradek.compat.harness.CondaTools;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Child;
+import dev.odradek.compat.harness.CondaTools;
 import dev.odradek.compat.harness.Folders;
 import dev.odradek.compat.harness.Home;
-import dev.odradek.compat.harness.Requirement;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -93,7 +92,10 @@ class ReleaseIT {
     void isBuiltFromTheCommitUnderTest() {
         String head = run("'" + Home.checkout() + "/package/commit.sh'").strip();
 
-        assertThat(build.commit()).as("the commit on which package/release.sh ran").matches("\\p{XDigit}{12}").isEqualTo(head);
+        assertThat(build.commit())
+                .as("the commit on which package/release.sh ran")
+                .matches("\\p{XDigit}{12}")
+                .isEqualTo(head);
     }
 
     /// The build itself fails if the SBOM lacks a jar. The notices list the SBOM's libraries.

@@ -1,6 +1,5 @@
 package dev.odradek.groups.consumer;
 
-import org.jspecify.annotations.Nullable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.groups.GroupScenario;
@@ -15,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The state of consumer group `g` after replaying a log, independent of record order.
 public final class ReplayedGroup {

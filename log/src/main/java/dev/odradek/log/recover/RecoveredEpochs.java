@@ -73,7 +73,9 @@ final class RecoveredEpochs {
         RecordBatchView batch = scan.batch();
         int epoch = batch.partitionLeaderEpoch();
         if (readsToTheEnd
- && epoch >= 0 && !precedesKnownEpochs(batch.lastOffset()) && !hasDamagedEpoch(scan)) {
+                && epoch >= 0
+                && !precedesKnownEpochs(batch.lastOffset())
+                && !hasDamagedEpoch(scan)) {
             // An epoch of truncated records may start inside the batch that replaced them.
             epochs = epochs.confirm(epoch, batch.baseOffset()).confirm(epoch, batch.lastOffset());
         }

@@ -9,8 +9,6 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32;
 import java.util.zip.Deflater;
 import net.jpountz.lz4.LZ4Compressor;
-import net.jpountz.lz4.LZ4Factory;
-import net.jpountz.xxhash.XXHashFactory;
 import org.xerial.snappy.Snappy;
 
 /// The compressors of the four codecs. Each compresses the given range of `source` as one complete

@@ -3,16 +3,12 @@ package dev.odradek.wire.compress;
 import io.netty.buffer.ByteBuf;
 import java.io.EOFException;
 import java.io.IOException;
-import net.jpountz.lz4.LZ4Factory;
 import net.jpountz.lz4.LZ4SafeDecompressor;
-import net.jpountz.xxhash.XXHash32;
-import net.jpountz.xxhash.XXHashFactory;
 
 /// Decodes one lz4 frame, see [Lz4Frame]. Like Kafka, it verifies the header and block checksums
 /// but not the content checksum, and ignores any bytes after the frame.
 final class Lz4Decoder implements Decoder {
-    private static final LZ4SafeDecompressor BLOCKS =
-            Lz4Library.FACTORY.safeDecompressor();
+    private static final LZ4SafeDecompressor BLOCKS = Lz4Library.FACTORY.safeDecompressor();
 
     private static final byte[] NONE = new byte[0];
 
@@ -74,7 +70,8 @@ final class Lz4Decoder implements Decoder {
         need(Lz4Frame.MAGIC_BYTES + descriptorBytes + 1);
         byte[] descriptor = new byte[descriptorBytes];
         source.getBytes(descriptorAt, descriptor);
-        byte checksum = Lz4Frame.headerChecksum(Lz4Library.HASH.hash(descriptor, 0, descriptorBytes, 0));
+        byte checksum =
+                Lz4Frame.headerChecksum(Lz4Library.HASH.hash(descriptor, 0, descriptorBytes, 0));
         if (source.getByte(descriptorAt + descriptorBytes) != checksum && !headerChecksumIgnored) {
             throw new IOException("header checksum mismatch");
         }

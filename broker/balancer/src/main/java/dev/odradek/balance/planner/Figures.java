@@ -88,7 +88,10 @@ final class Figures {
                     }
                     // The last figures of an absent broker are used only if no in-sync replica has
                     // any. The others may be those of an unfinished copy.
-                    if (!broker.isGone && (cluster.impaired.get(partition) ? cluster.isInSync(partition, broker) : position >= 0)) {
+                    if (!broker.isGone
+                            && (cluster.impaired.get(partition)
+                                    ? cluster.isInSync(partition, broker)
+                                    : position >= 0)) {
                         measuredInSync.set(partition);
                     }
                     if (!broker.isGone || !measuredInSync.get(partition)) {

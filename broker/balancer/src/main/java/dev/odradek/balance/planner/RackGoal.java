@@ -95,8 +95,8 @@ final class RackGoal {
         }
     }
 
-    /// Returns the most loaded broker that shares its rack with another replica, and is not
-    /// stalled if possible. A broker that is gone keeps its replica until [RebuildGoal] takes it.
+    /// Returns the most loaded broker that shares its rack with another replica, and is not stalled
+    /// if possible. A broker that is gone keeps its replica until [RebuildGoal] takes it.
     private @Nullable ProjectedBroker redundant(int partition) {
         return cluster.replicas(partition).stream()
                 .filter(broker ->
@@ -104,7 +104,8 @@ final class RackGoal {
                 .filter(broker -> draft.rules.othersIn(broker.rack, partition, broker) > 0)
                 .max(
                         Comparator.comparing(draft.schedule::isStalled, Comparator.reverseOrder())
-                                .thenComparingDouble(broker -> draft.placement.loadCost(partition, broker)))
+                                .thenComparingDouble(
+                                        broker -> draft.placement.loadCost(partition, broker)))
                 .orElse(null);
     }
 }

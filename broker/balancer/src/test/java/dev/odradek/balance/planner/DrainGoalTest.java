@@ -1,12 +1,10 @@
 package dev.odradek.balance.planner;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import static java.util.Objects.requireNonNull;
 import static dev.odradek.balance.InventedCluster.GIB;
 import static dev.odradek.balance.InventedCluster.MINUTE_MS;
 import static dev.odradek.balance.planner.Plans.all;
 import static dev.odradek.balance.planner.Plans.obstacle;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.balance.Goal;
@@ -18,6 +16,8 @@ import dev.odradek.metadata.ConfigsImage;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.pcollections.TreePMap;
 
 class DrainGoalTest {

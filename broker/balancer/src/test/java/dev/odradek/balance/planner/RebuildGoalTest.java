@@ -1,15 +1,12 @@
 package dev.odradek.balance.planner;
 
-import java.util.stream.IntStream;
-import static java.util.Objects.requireNonNull;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static dev.odradek.balance.InventedCluster.GIB;
 import static dev.odradek.balance.planner.Plans.added;
 import static dev.odradek.balance.planner.Plans.all;
 import static dev.odradek.balance.planner.Plans.obstacle;
 import static dev.odradek.balance.planner.Plans.target;
 import static dev.odradek.wire.InternalTopics.REMOTE_LOG_METADATA;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -22,7 +19,10 @@ import dev.odradek.metadata.BalancerMode;
 import dev.odradek.metadata.DirectoryId;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RebuildGoalTest {
     private final InventedCluster cluster = new InventedCluster();

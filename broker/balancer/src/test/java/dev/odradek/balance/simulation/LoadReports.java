@@ -1,7 +1,7 @@
 package dev.odradek.balance.simulation;
 
-import static java.util.Objects.requireNonNull;
 import static dev.odradek.balance.InventedCluster.GIB;
+import static java.util.Objects.requireNonNull;
 
 import dev.odradek.balance.BrokerLoad;
 import dev.odradek.balance.DirectoryLoad;
@@ -131,7 +131,8 @@ final class LoadReports {
         return partition.sizeBytes > 0
                 && partition.replicas.contains(brokerId)
                 && !showSize(brokerId, partition)
-                && (!partition.isr.contains(brokerId) || requireNonNull(held.get(brokerId)).isComplete());
+                && (!partition.isr.contains(brokerId)
+                        || requireNonNull(held.get(brokerId)).isComplete());
     }
 
     private boolean showSize(int brokerId, Partition partition) {
