@@ -115,14 +115,17 @@ final class LoadReports {
         return flaw != Flaw.WRONG
                 && held.containsKey(brokerId)
                 && held.values().stream().allMatch(load -> load.reportedMs() >= grownMs)
-                && revealSize(partition)
-                && cluster.partitions().stream()
-                        .filter(other -> isMissingFromUsage(brokerId, other))
-                        .allMatch(this::revealSize);
+                && partition.isr.stream()
+                        .map(held::get)
+                        .anyMatch(
+                                load -> load != null && load.replicas().containsKey(partition.id));
     }
 
-    private boolean revealSize(Partition partition) {
-        return partition.isr.stream().anyMatch(id -> showSize(id, partition));
+    /// Whether the figures show the size of each replica that a reporting broker's usage lacks.
+    boolean revealArrivals(int brokerId) {
+        return cluster.partitions().stream()
+                .filter(each -> isMissingFromUsage(brokerId, each))
+                .allMatch(each -> each.isr.stream().anyMatch(id -> showSize(id, each)));
     }
 
     /// Whether the broker's replica may have been copied, or will be, after its report. Incomplete

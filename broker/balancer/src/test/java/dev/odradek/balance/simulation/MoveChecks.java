@@ -221,7 +221,9 @@ final class MoveChecks {
     private void checkDirectory(Move move, Partition partition, int brokerId, Directory directory) {
         TARGETS_ARE_HEALTHY.check(!directory.isFailed && !directory.isCordoned, "%s", move);
         if (partition.sizeBytes > 0
-                && !Exemption.SIZES_NOT_REPORTED.appliesIf(!reports.reveal(brokerId, partition))) {
+                && !Exemption.SIZES_NOT_REPORTED.appliesIf(
+                        !reports.reveal(brokerId, partition)
+                                || !reports.revealArrivals(brokerId))) {
             double percent = facts.committedPercent(directory);
             MOVES_FIT_DISKS.check(
                     percent <= cluster.diskPercent + 1e-6,
