@@ -112,12 +112,12 @@ final class LostMarkers {
     private void removeCommittedLater(List<Open> committed, long freeOffsets) throws IOException {
         var commits = new HashMap<Long, Boolean>();
         List<Segment> segments = fromTheDamaged();
-        boolean isIntact = true;
-        for (int i = 0;
-                isIntact && i < segments.size() && committed.size() > (i < 2 ? 0 : freeOffsets);
-                i++) {
-            isIntact = readNextMarkers(segments.get(i), commits);
+        for (int i = 0; i < segments.size() && !committed.isEmpty(); i++) {
+            boolean isIntact = readNextMarkers(segments.get(i), commits);
             committed.removeIf(open -> commits.getOrDefault(open.producerId(), false));
+            if (!isIntact || (i > 0 && committed.size() <= freeOffsets)) {
+                return;
+            }
         }
     }
 
