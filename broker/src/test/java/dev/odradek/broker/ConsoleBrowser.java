@@ -2,8 +2,6 @@ package dev.odradek.broker;
 
 import dev.odradek.base.json.Json;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -54,10 +52,9 @@ final class ConsoleBrowser {
 
     /// Configures the node to open its HTTP port at startup, and returns a client for that port.
     static ConsoleBrowser of(RunningNode node) throws IOException {
-        try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            node.with("odradek.http.port", Integer.toString(free.getLocalPort()));
-            return new ConsoleBrowser(free.getLocalPort());
-        }
+        int port = ReservedPorts.next();
+        node.with("odradek.http.port", Integer.toString(port));
+        return new ConsoleBrowser(port);
     }
 
     /// Returns a second client of the same node, with its own session.

@@ -85,7 +85,7 @@ class DynamicListenersTest {
 
     @Test
     void storedListenerWhosePortIsTakenDoesNotPreventStartupOrOtherUpdates() throws Exception {
-        int port = freePort();
+        int port = ReservedPorts.next();
         node.start();
         set(extra("PLAINTEXT", port));
         awaitAdvertised(true);
@@ -108,7 +108,7 @@ class DynamicListenersTest {
 
     @Test
     void advertisedListenerMovesAtTheNextRestart() throws Exception {
-        int port = freePort();
+        int port = ReservedPorts.next();
         node.start();
         set(Map.of("listeners", "PLAINTEXT://127.0.0.1:" + port + ",CONTROLLER://127.0.0.1:0"));
 
@@ -125,19 +125,13 @@ class DynamicListenersTest {
 
     @Test
     void failedStartupReleasesItsPorts() throws Exception {
-        int port = freePort();
+        int port = ReservedPorts.next();
         node.with("listeners", "PLAINTEXT://127.0.0.1:" + port + ",CONTROLLER://127.0.0.1:0")
                 .with("authorizer.class.name", "com.example.Absent");
 
         assertThatThrownBy(node::startAsync).hasMessageContaining("com.example.Absent");
 
         new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
-    }
-
-    private static int freePort() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     private static Map<String, String> extra(String protocol, int port) {

@@ -8,8 +8,6 @@ import dev.odradek.wire.message.MetadataRequest;
 import dev.odradek.wire.message.MetadataRequest.MetadataRequestTopic;
 import dev.odradek.wire.message.MetadataResponse.MetadataResponsePartition;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -24,10 +22,11 @@ final class RunningCluster implements AutoCloseable {
 
     /// Configures nodes 1 to `count` without starting them.
     RunningCluster(Path root, int count) throws IOException {
-        List<Integer> ports = freePorts(count);
+        var ports = new ArrayList<Integer>();
         var voters = new ArrayList<String>();
         for (int id = 1; id <= count; id++) {
-            voters.add(id + "@127.0.0.1:" + ports.get(id - 1));
+            ports.add(ReservedPorts.next());
+            voters.add(id + "@127.0.0.1:" + ports.getLast());
         }
         for (int id = 1; id <= count; id++) {
             var node =
@@ -136,21 +135,6 @@ final class RunningCluster implements AutoCloseable {
         nodes.values().forEach(RunningNode::beginShutdown);
         for (RunningNode node : nodes.values()) {
             node.close();
-        }
-    }
-
-    /// Returns distinct ports that were free a moment ago.
-    private static List<Integer> freePorts(int count) throws IOException {
-        var held = new ArrayList<ServerSocket>();
-        try {
-            for (int i = 0; i < count; i++) {
-                held.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-            }
-            return held.stream().map(ServerSocket::getLocalPort).toList();
-        } finally {
-            for (ServerSocket socket : held) {
-                socket.close();
-            }
         }
     }
 }

@@ -9,7 +9,6 @@ import dev.odradek.broker.security.tls.TestAuthority;
 import dev.odradek.metadata.ConfigResource;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.security.KeyStore;
@@ -42,6 +41,7 @@ abstract class SecuredNodeFixture {
 
     record Response(String text) {
         int status() {
+            assertThat(text).startsWith("HTTP/");
             return Integer.parseInt(text.split(" ", 3)[1]);
         }
 
@@ -55,9 +55,7 @@ abstract class SecuredNodeFixture {
     @BeforeEach
     void configure(@TempDir Path directory) throws IOException {
         root = directory;
-        try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        port = ReservedPorts.next();
         Path trusted = authority.writeTrust(root.resolve("trust.jks"), "JKS", SECRET);
         String modules = "org.apache.kafka.common.security.";
         node =
