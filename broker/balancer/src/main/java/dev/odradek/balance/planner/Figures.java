@@ -17,8 +17,9 @@ final class Figures {
     private static final long MAX_SIZE_BYTES = 1L << 50;
     private static final long MAX_BYTES_PER_SECOND = 1L << 36;
 
-    /// Several times the interval at which Kafka brokers are polled.
-    private static final long LATE_MS = 60_000;
+    /// The time within which a change shows in a broker's figures, unless they are late. Several
+    /// times the interval at which Kafka brokers are polled.
+    static final long LATE_MS = 60_000;
 
     private final Projection cluster;
     private final PartitionTable partitions;

@@ -15,9 +15,6 @@ import java.util.stream.Stream;
 /// Carries the sizes of moving partitions from plan to plan, until their new replicas have had time
 /// to report their full size.
 final class SourceSizes {
-    /// Several times the interval at which Kafka brokers are polled.
-    private static final long HOLD_MS = 60_000;
-
     private final Projection cluster;
     private final PartitionTable partitions;
 
@@ -58,6 +55,7 @@ final class SourceSizes {
     /// Returns the sizes for the next plan. The moves of `schedule` may have finished by then.
     Map<PartitionId, SourceSize> next(Schedule schedule) {
         long nowMs = cluster.input.nowMs();
+        long expiresMs = nowMs + Figures.LATE_MS;
         var sizes = new LinkedHashMap<>(cluster.input.memory().sizes());
         sizes.values().removeIf(size -> size.expiresMs() <= nowMs);
         IntStream planned =
@@ -72,7 +70,7 @@ final class SourceSizes {
                     PartitionId id = partitions.id(partition);
                     long bytes = partitions.sizeBytes[partition];
                     if (bytes > 0 && !held.containsKey(id)) {
-                        sizes.put(id, new SourceSize(bytes, sources(partition), nowMs + HOLD_MS));
+                        sizes.put(id, new SourceSize(bytes, sources(partition), expiresMs));
                     }
                 });
         return Collections.unmodifiableMap(sizes);
