@@ -121,11 +121,12 @@ final class LoadReports {
                                 load -> load != null && load.replicas().containsKey(partition.id));
     }
 
-    /// Whether the figures show the size of each replica that a reporting broker's usage lacks.
+    /// Whether the figures show the size of each replica that a reporting broker's usage lacks. The
+    /// last figures of an absent broker count too.
     boolean revealArrivals(int brokerId) {
         return cluster.partitions().stream()
                 .filter(each -> isMissingFromUsage(brokerId, each))
-                .allMatch(each -> each.isr.stream().anyMatch(id -> showSize(id, each)));
+                .allMatch(each -> each.replicas.stream().anyMatch(id -> showSize(id, each)));
     }
 
     /// Whether the broker's replica may have been copied, or will be, after its report. Incomplete

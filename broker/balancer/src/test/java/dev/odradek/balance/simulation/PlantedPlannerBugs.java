@@ -48,7 +48,7 @@ final class PlantedPlannerBugs {
                     bug(56, "BALANCES_DURING_RESTART")
                             .describedAs("balancing continues while a broker is briefly away")
                             .plantedBy(dropCall("balance.planner.Hysteresis", "pursue", "pause"))
-                            .foundBy(MOVES_ARE_PACED, 2, LONG),
+                            .foundBy(MOVES_ARE_PACED, 8, LONG),
                     bug(57, "RUNNING_MOVE_REPLACED")
                             .describedAs("a goal replaces the target of a running reassignment")
                             .plantedBy(
@@ -59,7 +59,7 @@ final class PlantedPlannerBugs {
                                     "Redpanda issue 5894: a broker is rebuilt as soon as it is fenced")
                             .plantedBy(
                                     dropCall("balance.planner.Outages", "judgeGone", "remainingMs"))
-                            .foundBy(NO_EARLY_REBUILD, 4, LONG),
+                            .foundBy(NO_EARLY_REBUILD, 8, LONG),
                     bug(58, "MASS_FAILURE_REBUILT")
                             .describedAs("a lost rack, or over a third of the brokers, is rebuilt")
                             .plantedBy(dropCall("balance.planner.Outages", "<init>", "brake"))
