@@ -3,10 +3,6 @@ import assert from 'node:assert/strict'
 
 const ROUNDS = 10
 const LOADS = 5
-const LIMIT_MS = 100
-// Kafka has no request for the groups of a topic, so that page reads the offsets of all groups.
-const TOPIC_GROUPS_LIMIT_MS = 250
-const limitMs = route => (route.endsWith('/groups') ? TOPIC_GROUPS_LIMIT_MS : LIMIT_MS)
 
 /** Each page with its minimum row count when fully loaded. Consecutive pages share no content. */
 const PAGES = {
@@ -79,7 +75,7 @@ const print = (name, times) =>
       [times[0], median(times), Math.max(...times.slice(1))].map(ms => ms.toFixed(0).padStart(6)).join('')
   )
 
-/** Prints the load times, and fails if the median of any page exceeds the limit. */
+/** Prints the load times, and fails if a page lacks rows or shows a problem. */
 export async function measure(page, driver) {
   await page.addInitScript(installPaintTimer)
   await driver.goto('#/nowhere')
@@ -110,9 +106,4 @@ export async function measure(page, driver) {
     }
     print(`reload ${route || 'overview'}`, loads)
   }
-  assert.deepEqual(
-    [...times.keys()].filter(route => median(times.get(route)) > limitMs(route)),
-    [],
-    'pages exceed their time limit'
-  )
 }

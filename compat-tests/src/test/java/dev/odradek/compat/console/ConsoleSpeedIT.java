@@ -55,8 +55,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// Prints the console's latency for each API response and page, starting with the first request
 /// after startup. Runs only with `-Dodradek.console.topics=10000`, which sets the number of topics.
-/// Each topic has ten partitions, and every second topic has a consumer group. Fails if a page's
-/// median exceeds 100 ms, or 250 ms for a topic's groups.
+/// Each topic has ten partitions, and every second topic has a consumer group. The times depend on
+/// the machine and are not asserted.
 @Tag("alone")
 @EnabledIfSystemProperty(named = "odradek.console.topics", matches = ".+")
 class ConsoleSpeedIT {
