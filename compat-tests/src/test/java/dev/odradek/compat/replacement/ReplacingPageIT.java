@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -29,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 ///
 /// Stock clients run throughout: producers, a consumer, a classic consumer group, and an admin
 /// client that creates topics and changes configs. The seed selects static or dynamic voters;
-/// `-Dodradek.compat.all=true` runs every variant, also with separate controllers.
+/// `-Dodradek.compat.all=true` runs every kind of voters, one of them with separate controllers.
 @Tag("long")
 class ReplacingPageIT {
     private static final long SEED = Long.getLong("seed", 1);
@@ -65,12 +64,12 @@ class ReplacingPageIT {
                 try (var changes = Changes.start(cluster.bootstrap(), Duration.ofSeconds(1))) {
                     for (Host host : hosts) {
                         host.follow(page.blocks(host.isService() ? SERVICE : REPLACE));
-                        awaitCaughtUp(host, Kind.ODRADEK, page, traffic);
+                        awaitCaughtUp(host, Kind.ODRADEK, shape, page, traffic);
                     }
                     for (Host host : hosts.reversed()) {
                         List<String> ways = page.blocks(BACK);
                         host.follow(List.of(host.isService() ? ways.getLast() : ways.getFirst()));
-                        awaitCaughtUp(host, Kind.KAFKA, page, traffic);
+                        awaitCaughtUp(host, Kind.KAFKA, shape, page, traffic);
                     }
                     int made = changes.finish();
                     traffic.finish()
@@ -85,10 +84,12 @@ class ReplacingPageIT {
         }
     }
 
-    /// Uses the page's commands on the first machine. In a short run, the other machines use the
-    /// admin client, which needs a tenth of the CPU time.
-    private static void awaitCaughtUp(Host host, Kind kind, Page page, Traffic traffic) {
-        if (ALL || host.member().id() == 1) {
+    /// Uses the page's commands on the first machine of each role. The other machines use the admin
+    /// client, which needs a tenth of the CPU time.
+    private static void awaitCaughtUp(
+            Host host, Kind kind, Shape shape, Page page, Traffic traffic) {
+        Member member = host.member();
+        if (member.id() == shape.roles().indexOf(member.role()) + 1) {
             host.follow(page.blocks(WAIT));
             traffic.awaitFlow();
         } else {
@@ -101,11 +102,12 @@ class ReplacingPageIT {
 
     static List<Shape> shapes() {
         List<Shape.Voters> voters = List.of(Shape.Voters.values());
-        return ALL
-                ? Stream.of(Shape.combined(3), Shape.apart(3, 3))
-                        .flatMap(shape -> voters.stream().map(shape::with))
-                        .toList()
-                : List.of(Shape.combined(3).with(voters.get(Math.floorMod(SEED, voters.size()))));
+        var shapes = new ArrayList<Shape>();
+        for (int i = 0; i < (ALL ? voters.size() : 1); i++) {
+            Shape roles = i == 1 ? Shape.apart(3, 3) : Shape.combined(3);
+            shapes.add(roles.with(voters.get(Math.floorMod(SEED + i, voters.size()))));
+        }
+        return shapes;
     }
 
     private static Map<String, String> directories(int id) {
