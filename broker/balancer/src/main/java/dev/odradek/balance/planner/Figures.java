@@ -89,10 +89,7 @@ final class Figures {
                     }
                     // The last figures of an absent broker are used only if no in-sync replica has
                     // any. The others may be those of an unfinished copy.
-                    if (!broker.isGone
-                            && (cluster.impaired.get(partition)
-                                    ? cluster.isInSync(partition, broker)
-                                    : position >= 0)) {
+                    if (isLiveAndInSync(partition, broker, position)) {
                         measuredInSync.set(partition);
                     }
                     if (!broker.isGone || !measuredInSync.get(partition)) {
@@ -102,6 +99,16 @@ final class Figures {
                         raise(partitions.readRate, partition, load.bytesOutPerSecond());
                     }
                 });
+    }
+
+    /// Looks up the ISR only for an impaired partition: in the others, every replica is in sync.
+    private boolean isLiveAndInSync(int partition, ProjectedBroker broker, int position) {
+        if (broker.isGone) {
+            return false;
+        }
+        return cluster.impaired.get(partition)
+                ? cluster.isInSync(partition, broker)
+                : position >= 0;
     }
 
     private static double maxBytes(ProjectedBroker broker) {

@@ -1,7 +1,6 @@
 package dev.odradek.balance.simulation;
 
 import static dev.odradek.balance.InventedCluster.GIB;
-import static java.util.Objects.requireNonNull;
 
 import dev.odradek.balance.BrokerLoad;
 import dev.odradek.balance.DirectoryLoad;
@@ -121,22 +120,24 @@ final class LoadReports {
                                 load -> load != null && load.replicas().containsKey(partition.id));
     }
 
-    /// Whether the figures show the size of each replica that a reporting broker's usage lacks. The
-    /// last figures of an absent broker count too.
+    /// Whether a broker reports, and the figures show the size of each replica that its usage
+    /// lacks. The last figures of an absent broker count too.
     boolean revealArrivals(int brokerId) {
-        return cluster.partitions().stream()
-                .filter(each -> isMissingFromUsage(brokerId, each))
-                .allMatch(each -> each.replicas.stream().anyMatch(id -> showSize(id, each)));
+        BrokerLoad load = held.get(brokerId);
+        return load != null
+                && cluster.partitions().stream()
+                        .filter(each -> isMissingFromUsage(brokerId, load, each))
+                        .allMatch(
+                                each -> each.replicas.stream().anyMatch(id -> showSize(id, each)));
     }
 
     /// Whether the broker's replica may have been copied, or will be, after its report. Incomplete
     /// figures are current, and their usage includes what they omit.
-    private boolean isMissingFromUsage(int brokerId, Partition partition) {
+    private boolean isMissingFromUsage(int brokerId, BrokerLoad load, Partition partition) {
         return partition.sizeBytes > 0
                 && partition.replicas.contains(brokerId)
                 && !showSize(brokerId, partition)
-                && (!partition.isr.contains(brokerId)
-                        || requireNonNull(held.get(brokerId)).isComplete());
+                && (!partition.isr.contains(brokerId) || load.isComplete());
     }
 
     private boolean showSize(int brokerId, Partition partition) {
