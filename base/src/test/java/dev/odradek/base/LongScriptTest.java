@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -145,6 +146,21 @@ class LongScriptTest {
                                                 && SOURCES.getOrDefault(name, "")
                                                         .contains("Tag(\"long\")"))
                                 .toList());
+    }
+
+    /// `.ci/released` puts the sources of other versions there.
+    @Test
+    void sharesIgnoreTheBuildDirectory(@TempDir Path clone) throws Exception {
+        Path script = Files.createDirectory(clone.resolve(".ci")).resolve("share");
+        Files.copy(ROOT.resolve(".ci/share"), script);
+        for (String directory : List.of("log", "target/released/log")) {
+            Files.writeString(
+                    Files.createDirectories(clone.resolve(directory)).resolve("SlowTest.java"),
+                    "class SlowTest extends PlantedBugSuite {}");
+        }
+
+        assertThat(output(script + " --list --of 1 OtherTest 0"))
+                .containsExactly("Share 0 of 1", "log/SlowTest.java");
     }
 
     private static List<String> commands(String arguments)
