@@ -48,6 +48,11 @@ final class LogBatches {
         return false;
     }
 
+    /// Returns the offset after the current batch.
+    long nextOffset() {
+        return nextOffset;
+    }
+
     boolean isControl() {
         return scanner.batch().isControl();
     }
