@@ -45,7 +45,7 @@ class ImageIT {
         String name = "odradek-page-" + port;
         String script =
                 ("cd \"$1\"\n" + String.join("", page.blocks(heading)))
-                        .replace("odradek-1", name)
+                        .replaceAll("odradek-1(?=\\s)", name)
                         .replace("127.0.0.1:9092:", "127.0.0.1:" + port + ":");
         Path directory = Home.work().resolve("container-page");
         var command = List.of("bash", "-ec", script, "bash", Home.checkout().toString());
