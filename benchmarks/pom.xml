@@ -14,8 +14,10 @@
   <properties>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
-    <test.jvm.args>-Xmx1g -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Djava.util.logging.config.file="${project.basedir}/logging.properties"</test.jvm.args>
     <!-- JMH and Apache Kafka's libraries access memory through sun.misc.Unsafe. -->
+    <test.jvm.args>-Xmx1g -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Djava.util.logging.config.file="${project.basedir}/logging.properties"</test.jvm.args>
+    <!-- Process tests that are selected with -Dtest= share the directory of the measured node. -->
+    <test.forks>1</test.forks>
   </properties>
 
   <dependencies>
