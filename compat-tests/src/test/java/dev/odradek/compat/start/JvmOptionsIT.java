@@ -31,6 +31,9 @@ class JvmOptionsIT {
     private static final String NODE = "kafka.Kafka";
     private static final String TOOL = "org.apache.kafka.tools.TopicCommand";
 
+    /// The JVM reports this unless the scripts have found an AOT cache, and turned that log off.
+    private static final String MISSING_ARCHIVE = "Not a valid shared archive file (kafka.jsa)";
+
     @TempDir private Path directory = Path.of("");
 
     @Tag("long")
@@ -161,7 +164,9 @@ class JvmOptionsIT {
     private List<String> flags(String program, Map<String, String> environment) {
         Child.Ended ended = version(program, environment);
         assertThat(ended.status()).as(ended.toString()).isZero();
-        assertThat(ended.out().lines()).as("the flags and the version").hasSize(2);
+        assertThat(ended.out().lines().filter(line -> !line.endsWith(MISSING_ARCHIVE)))
+                .as("the flags and the version")
+                .hasSize(2);
         return List.of(ended.out().split("\\s+"));
     }
 
