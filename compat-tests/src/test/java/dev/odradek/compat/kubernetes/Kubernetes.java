@@ -93,6 +93,21 @@ final class Kubernetes implements AutoCloseable {
         Await.until(command, () -> attempt(command).output(), output -> output.contains(text));
     }
 
+    /// Deletes pods and waits until they are gone. kubectl's own wait can hang if a StatefulSet
+    /// replaces a pod just as that wait begins.
+    void deletePods(String selector) {
+        String list =
+                "kubectl get pod %s --ignore-not-found --no-headers -o custom-columns=UID:.metadata.uid"
+                        .formatted(selector);
+        List<String> deleted = output(list).lines().toList();
+        run("kubectl delete pod %s --ignore-not-found --wait=false".formatted(selector));
+        Await.within(COMMAND_TIMEOUT)
+                .until(
+                        "the deletion of " + deleted,
+                        () -> output(list),
+                        uids -> uids.lines().noneMatch(deleted::contains));
+    }
+
     void follow(List<String> blocks) {
         blocks.forEach(block -> Page.follow(block, shell));
     }

@@ -195,11 +195,11 @@ class KubernetesPageIT {
     }
 
     private void restartsWholeCluster() {
-        kubernetes.run("kubectl delete pod odradek-broker-0 --ignore-not-found");
+        kubernetes.deletePods("odradek-broker-0");
         awaitRollout("broker");
         String before = kubernetes.output(OFFSETS + " 2>/dev/null");
 
-        kubernetes.run("kubectl delete pod -l app.kubernetes.io/name=odradek");
+        kubernetes.deletePods("-l app.kubernetes.io/name=odradek");
         awaitRollout("broker");
 
         kubernetes.await(OFFSETS, before);
