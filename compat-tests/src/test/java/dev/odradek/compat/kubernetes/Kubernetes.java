@@ -93,8 +93,8 @@ final class Kubernetes implements AutoCloseable {
         Await.until(command, () -> attempt(command).output(), output -> output.contains(text));
     }
 
-    /// Deletes pods and waits until they are gone. kubectl's own wait can hang if a StatefulSet
-    /// replaces a pod just as that wait begins.
+    /// Deletes pods and waits until they are gone. It compares UIDs, because a StatefulSet reuses
+    /// the names, and kubectl's own wait does not always return then.
     void deletePods(String selector) {
         String list =
                 "kubectl get pod %s --ignore-not-found --no-headers -o custom-columns=UID:.metadata.uid"

@@ -31,9 +31,6 @@ class JvmOptionsIT {
     private static final String NODE = "kafka.Kafka";
     private static final String TOOL = "org.apache.kafka.tools.TopicCommand";
 
-    /// The JVM reports this unless the scripts have found an AOT cache, and turned that log off.
-    private static final String MISSING_ARCHIVE = "Not a valid shared archive file (kafka.jsa)";
-
     @TempDir private Path directory = Path.of("");
 
     @Tag("long")
@@ -73,7 +70,6 @@ class JvmOptionsIT {
                     -Xshare:off,                            -XX:+UseSerialGC
                     -Xshare:auto,                           -XX:+UseSerialGC
                     -Xshare:on,                             -XX:+UseSerialGC
-                    -XX:SharedArchiveFile=kafka.jsa,        -XX:SharedArchiveFile=kafka.jsa
                     -XX:AOTMode=off,                        -XX:AOTMode=off
                     """)
     void optionReplacesConflictingDefaults(String options, String expected) {
@@ -82,6 +78,19 @@ class JvmOptionsIT {
                     .as(program)
                     .contains(expected);
         }
+    }
+
+    /// The archive does not exist, so the JVM may also print an error.
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(strings = {NODE, TOOL})
+    void sharedArchiveReplacesAotCache(String program) {
+        String option = "-XX:SharedArchiveFile=kafka.jsa";
+
+        Child.Ended ended = version(program, Map.of("KAFKA_OPTS", option));
+
+        assertThat(ended.status()).as(ended.toString()).isZero();
+        assertThat(ended.out()).contains(option).doesNotContain("-XX:AOTCache=");
     }
 
     @Tag("long")
@@ -164,9 +173,7 @@ class JvmOptionsIT {
     private List<String> flags(String program, Map<String, String> environment) {
         Child.Ended ended = version(program, environment);
         assertThat(ended.status()).as(ended.toString()).isZero();
-        assertThat(ended.out().lines().filter(line -> !line.endsWith(MISSING_ARCHIVE)))
-                .as("the flags and the version")
-                .hasSize(2);
+        assertThat(ended.out().lines()).as("the flags and the version").hasSize(2);
         return List.of(ended.out().split("\\s+"));
     }
 
