@@ -96,8 +96,23 @@ const STEPS = {
     await expectText('Shown undecoded.')
     await expectText('00 00 00 00 07 64 61 74 61')
     await page.getByRole('button', { name: 'damaged' }).click()
-    await expectText('The batch with offsets 0 to 0 cannot be read. Its checksum')
+    await expectText('The records at offsets 0 to 0 cannot be read.')
     await driver.checkAll('marks')
+  },
+
+  async 'show the records after damage that the leader withholds'(page, driver, { row, expectText }) {
+    // The leader verifies an offset that is fetched repeatedly.
+    const url = `${driver.base}/console/api/records?topic=odd&partition=0&offset=0`
+    const deadlineMs = Date.now() + 30_000
+    while (!(await (await page.request.get(url)).text()).includes('withholds')) {
+      assert.ok(Date.now() < deadlineMs, 'the leader has not found the damage')
+    }
+    await page.reload()
+    await row('large').waitFor()
+    await page.getByRole('button', { name: 'damaged' }).click()
+    await expectText('The leader withholds these damaged records')
+    assert.equal(await page.getByText('Raw batch').count(), 0)
+    await driver.check('withheld')
   },
 
   async 'copy and download'(page, driver, { button, expand, download, expectText }) {

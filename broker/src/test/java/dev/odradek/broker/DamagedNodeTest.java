@@ -1,6 +1,7 @@
 package dev.odradek.broker;
 
 import static dev.odradek.broker.RunningCluster.await;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.wire.ErrorCode;
@@ -8,15 +9,17 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests a whole node whose only replica of a partition is damaged.
+/// Tests whole nodes while the only replica of a partition is damaged.
 @SuppressWarnings("NullAway.Init") // JUnit sets the field
 final class DamagedNodeTest {
     private static final String TOPIC = "orders";
@@ -54,10 +57,14 @@ final class DamagedNodeTest {
     /// @return the original content
     private byte[] damage() throws IOException {
         byte[] original = Files.readAllBytes(firstSegment());
-        try (var file = FileChannel.open(firstSegment(), StandardOpenOption.WRITE)) {
-            file.write(ByteBuffer.wrap(new byte[] {1}), VALUE_BYTES / 2);
-        }
+        overwrite(firstSegment(), VALUE_BYTES / 2);
         return original;
+    }
+
+    private static void overwrite(Path segment, int position) throws IOException {
+        try (var file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
+            file.write(ByteBuffer.wrap(new byte[] {1}), position);
+        }
     }
 
     private static String get(ConsoleBrowser http, String path) throws Exception {
@@ -92,6 +99,71 @@ final class DamagedNodeTest {
                     "the recovery",
                     () -> http.send(http.request("/health/storage")).statusCode() == 200);
         }
+    }
+
+    @Test
+    void consoleOfAnotherBrokerListsTheRecordsAroundKnownDamage() throws Exception {
+        try (var cluster = new RunningCluster(root, 2)) {
+            ConsoleBrowser browser = ConsoleBrowser.of(cluster.node(1));
+            cluster.with("log.initial.task.delay.ms", "0")
+                    .with("odradek.scrub.interval.ms", "100")
+                    .start();
+            browser.awaitOpen();
+            cluster.createTopic(TOPIC, 2, 1);
+            int remote = cluster.leader(TOPIC, 0) == 2 ? 0 : 1;
+            long nowMs = System.currentTimeMillis();
+            for (int i = 0; i < 6; i++) {
+                int partition = i % 2 == 0 ? 1 - remote : remote;
+                byte[] value = ("record " + i).getBytes(StandardCharsets.UTF_8);
+                assertThat(
+                                cluster.node(1 + i % 2)
+                                        .produce(TOPIC, partition, nowMs + i, null, value)
+                                        .errorCode())
+                        .isZero();
+            }
+            Path segment = root.resolve("node-2/data/orders-%d/%020d.log".formatted(remote, 0));
+            overwrite(
+                    segment,
+                    Files.readString(segment, StandardCharsets.ISO_8859_1).indexOf("record 3"));
+            await("the scrub", () -> cluster.node(2).fetch(TOPIC, remote, 1).errorCode() != 0);
+
+            assertThat(cluster.node(2).fetch(TOPIC, remote, 1).unknownTaggedFields())
+                    .as("without a request for them")
+                    .isEmpty();
+            assertThat(rows(browser.get("records?topic=orders&time=0")))
+                    .containsExactly(
+                            "record 0",
+                            "record 1",
+                            "damaged 1 to 1",
+                            "record 2",
+                            "record 4",
+                            "record 5");
+            assertThat(rows(browser.get("records?topic=orders&before=end")))
+                    .containsExactly(
+                            "record 0",
+                            "record 1",
+                            "record 2",
+                            "record 4",
+                            "damaged 1 to 1",
+                            "record 5");
+            assertThat(rows(browser.post("records/search", "{'topic':'orders','text':'record 1'}")))
+                    .containsExactly("damaged 1 to 1", "record 1");
+            String resend =
+                    "{'source':{'topic':'orders','partition':%d,'offset':1},'topic':'orders'}";
+            assertThat(browser.post("records/resend", resend.formatted(remote)).json().toString())
+                    .contains("cannot be resent", "withholds these damaged records");
+        }
+    }
+
+    private static List<String> rows(ConsoleBrowser.Response response) {
+        assertThat(response.list("unavailable")).isEmpty();
+        return response.list("records").stream().map(each -> row((Map<?, ?>) each)).toList();
+    }
+
+    private static String row(Map<?, ?> record) {
+        return record.get("damaged") instanceof Map<?, ?> damage
+                ? "damaged " + record.get("offset") + " to " + damage.get("lastOffset")
+                : String.valueOf(((Map<?, ?>) requireNonNull(record.get("value"))).get("text"));
     }
 
     @Test

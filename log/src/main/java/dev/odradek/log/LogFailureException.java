@@ -1,5 +1,7 @@
 package dev.odradek.log;
 
+import dev.odradek.log.segment.DamagedRange;
+import dev.odradek.log.segment.DamagedSegmentException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -18,5 +20,10 @@ public final class LogFailureException extends RuntimeException {
     /// Returns the partition directory or log directory that failed.
     public Path directory() {
         return directory;
+    }
+
+    /// Returns the known damage at the offset of a failed read, or null if it had another cause.
+    public @Nullable DamagedRange damagedRange() {
+        return getCause() instanceof DamagedSegmentException damage ? damage.range() : null;
     }
 }

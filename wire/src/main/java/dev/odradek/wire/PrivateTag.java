@@ -29,7 +29,9 @@ public enum PrivateTag {
     /// BrokerHeartbeat and AlterPartition: the steps of a planned leader change.
     HANDOVER(0x4F50),
     /// ReadShareGroupState and its snapshot record: detects a truncation of the partition's log.
-    LEADER_EPOCHS(0x4F51);
+    LEADER_EPOCHS(0x4F51),
+    /// Fetch: the damaged offsets that have failed a read, for the console.
+    DAMAGE(0x4F52);
 
     private final int number;
 

@@ -1,6 +1,7 @@
 package dev.odradek.log.segment;
 
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -12,29 +13,44 @@ public final class DamagedSegmentException extends IOException {
     private final transient Segment segment;
     private final int position;
     private final boolean isKnown;
+    private final transient @Nullable DamagedRange range;
 
     public DamagedSegmentException(Segment segment, int position, String problem) {
-        this(segment, position, false, corruptAt(position, problem));
+        this(segment, position, false, null, corruptAt(position, problem));
     }
 
-    private DamagedSegmentException(Segment segment, int position, boolean isKnown, String text) {
+    private DamagedSegmentException(
+            Segment segment,
+            int position,
+            boolean isKnown,
+            @Nullable DamagedRange range,
+            String text) {
         super("Segment " + segment.logFile() + " " + text);
         this.segment = segment;
         this.position = position;
         this.isKnown = isKnown;
+        this.range = range;
     }
 
+    /// Returns the failure of a read that starts in `range`.
     static DamagedSegmentException known(Segment segment, DamagedRange range) {
-        String text = corruptAt(range.fromPosition(), range.problem() + "; " + range.offsets());
-        return new DamagedSegmentException(segment, range.fromPosition(), true, text);
+        return new DamagedSegmentException(
+                segment, range.fromPosition(), true, range, describe(range));
     }
 
+    /// Returns the failure of an operation that needs the whole segment.
     static DamagedSegmentException known(Segment segment, SegmentDamage damage) {
         if (!damage.ranges().isEmpty()) {
-            return known(segment, damage.ranges().getFirst());
+            DamagedRange first = damage.ranges().getFirst();
+            return new DamagedSegmentException(
+                    segment, first.fromPosition(), true, null, describe(first));
         }
         String text = damage.indexes().isEmpty() ? "is corrupt" : "has a damaged index";
-        return new DamagedSegmentException(segment, 0, true, text);
+        return new DamagedSegmentException(segment, 0, true, null, text);
+    }
+
+    private static String describe(DamagedRange range) {
+        return corruptAt(range.fromPosition(), range.problem() + "; " + range.offsets());
     }
 
     private static String corruptAt(int position, String problem) {
@@ -48,6 +64,11 @@ public final class DamagedSegmentException extends IOException {
     /// Returns the position in the file after the last valid batch.
     public int position() {
         return position;
+    }
+
+    /// Returns the known damage in which a read has started, or null for any other failure.
+    public @Nullable DamagedRange range() {
+        return range;
     }
 
     /// Marks the segment as damaged, and logs its first damage. The caller must have ruled out a

@@ -107,7 +107,8 @@ public final class FetchService {
                         replicaId == ReplicaIds.DEBUGGING_CONSUMER
                                 || (replicaId == ReplicaIds.CONSUMER
                                         && version >= FIRST_VERSION_WITH_RACK),
-                        request.rackId());
+                        request.rackId(),
+                        DamageTag.isRequested(request));
         FetchContext context =
                 FetchContext.open(
                         sessions,

@@ -23,6 +23,7 @@ import dev.odradek.log.ReadBound;
 import dev.odradek.log.ReleasableRecords;
 import dev.odradek.log.epoch.EpochEndOffset;
 import dev.odradek.log.index.AbortedTransaction;
+import dev.odradek.log.segment.DamagedRange;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.codec.Uuid;
@@ -195,7 +196,12 @@ final class PartitionReader {
                     () ->
                             "Failed to read partition %s, returning KAFKA_STORAGE_ERROR: %s"
                                     .formatted(partition.topicPartition(), e.getMessage()));
-            return failed(requested, ErrorCode.KAFKA_STORAGE_ERROR);
+            PartitionRead read = failed(requested, ErrorCode.KAFKA_STORAGE_ERROR);
+            if (fetcher.wantsDamage() && e.damagedRange() instanceof DamagedRange range) {
+                long untilOffset = Math.min(range.untilOffset(), partition.log().logEndOffset());
+                new DamageTag(range.fromOffset(), untilOffset).addTo(read.data());
+            }
+            return read;
         } catch (NotResidentException e) {
             // The caller repeats the read on a thread that may block.
             throw e;

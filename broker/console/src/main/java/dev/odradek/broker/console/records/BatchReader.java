@@ -68,11 +68,14 @@ final class BatchReader {
             long from,
             long until,
             Predicate<ScannedRecord> found) {
+        if (batches.isWithheld()) {
+            return "The leader withholds these damaged records until they are repaired; see its log";
+        }
         scannedBytes += batches.sizeBytes(index);
         try {
             RecordBatchView batch = batches.batch(index);
             if (!batch.isCrcValid()) {
-                return "Its checksum is %08x, but its bytes have the checksum %08x"
+                return "The checksum of the batch is %08x, but its bytes have the checksum %08x"
                         .formatted(batch.crc(), batch.computeCrc());
             }
             boolean isLegacy = batch.magic() != BatchLayout.MAGIC;

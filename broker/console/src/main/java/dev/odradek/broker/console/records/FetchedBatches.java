@@ -1,6 +1,7 @@
 package dev.odradek.broker.console.records;
 
 import dev.odradek.broker.client.AbortedBatches;
+import dev.odradek.broker.fetch.DamageTag;
 import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.message.FetchResponse.PartitionData;
 import dev.odradek.wire.record.BatchLayout;
@@ -10,6 +11,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.Arrays;
 import java.util.BitSet;
+import org.jspecify.annotations.Nullable;
 
 /// The batches that one fetch returned for a partition, accessible in any order.
 final class FetchedBatches {
@@ -26,8 +28,10 @@ final class FetchedBatches {
 
     private int count;
 
-    /// Whether the bytes begin with an invalid length or magic. They then count as one batch.
-    private boolean isUnframed;
+    /// The offsets of the only batch, if it is withheld, or begins with an invalid length or magic.
+    private @Nullable OffsetRange unframed;
+
+    private final boolean isWithheld;
 
     /// @param isCommitted whether the fetch had the isolation level `read_committed`
     FetchedBatches(PartitionData data, long fetchOffset, boolean isCommitted) {
@@ -37,7 +41,19 @@ final class FetchedBatches {
                         : Unpooled.EMPTY_BUFFER;
         this.fetchOffset = fetchOffset;
         this.isCommitted = isCommitted;
-        index(new AbortedBatches(data.abortedTransactions()));
+        DamageTag damage = DamageTag.find(data);
+        this.isWithheld = damage != null;
+        if (damage == null) {
+            index(new AbortedBatches(data.abortedTransactions()));
+        } else {
+            unframed = new OffsetRange(damage.fromOffset(), damage.untilOffset());
+            addBatchEndingAt(0);
+        }
+    }
+
+    /// Whether a result has batches to read, or names the damage that has failed it.
+    static boolean isUsable(PartitionData data) {
+        return data.errorCode() == 0 || DamageTag.find(data) != null;
     }
 
     private void index(AbortedBatches filter) {
@@ -49,9 +65,9 @@ final class FetchedBatches {
             addBatchEndingAt(batch.endAt());
         }
         // Unframed bytes after some batches are the start of the next fetch.
-        isUnframed = count == 0 && scanner.end() == BatchScanner.End.MALFORMED;
-        if (isUnframed) {
+        if (count == 0 && scanner.end() == BatchScanner.End.MALFORMED) {
             addBatchEndingAt(bytes.writerIndex());
+            unframed = unframedOffsets();
         }
     }
 
@@ -64,6 +80,12 @@ final class FetchedBatches {
 
     int count() {
         return count;
+    }
+
+    /// Whether the leader has named damaged offsets instead of sending them. They count as one
+    /// batch without bytes.
+    boolean isWithheld() {
+        return isWithheld;
     }
 
     /// Returns a view that is valid until the next call to this object.
@@ -83,15 +105,15 @@ final class FetchedBatches {
 
     /// The offset in the header of a batch, which its checksum does not cover.
     long baseOffset(int index) {
-        return isUnframed
-                ? unframedOffsets().from()
+        return unframed != null
+                ? unframed.from()
                 : bytes.getLong(starts[index] + BatchLayout.BASE_OFFSET_AT);
     }
 
     /// The offset after a batch. It is greater than the fetch offset even if the batch is damaged,
     /// so that a scan always advances.
     long endOffset(int index) {
-        long end = isUnframed ? unframedOffsets().until() : batch(index).nextOffset();
+        long end = unframed != null ? unframed.until() : batch(index).nextOffset();
         if (index + 1 < count) {
             // A damaged batch may claim the offsets of its successors.
             end = Math.min(end, baseOffset(index + 1));

@@ -9,6 +9,7 @@ import dev.odradek.broker.console.cluster.Offsets;
 import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.console.json.Input;
 import dev.odradek.broker.console.json.JsonObject;
+import dev.odradek.broker.fetch.DamageTag;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.wire.Api;
@@ -234,6 +235,7 @@ public final class PartitionLeaders {
                                         : READ_UNCOMMITTED)
                         .sessionEpoch(NO_SESSION_EPOCH);
         request.topics().add(fetchTopic);
+        request.unknownTaggedFields(DamageTag.request());
         return request;
     }
 

@@ -79,11 +79,13 @@ final class RecordSelector {
         return null;
     }
 
-    /// Returns the content that stands for a damaged batch.
+    /// Returns the content that stands for a damaged batch, which has no bytes if it is withheld.
     RecordContent raw(ByteBuf batch) {
         return new RecordContent(
                 null,
-                RecordData.copyOf(batch, 0, batch.readableBytes(), null, bytesMax),
+                batch.isReadable()
+                        ? RecordData.copyOf(batch, 0, batch.readableBytes(), null, bytesMax)
+                        : null,
                 List.of(),
                 0);
     }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /// A record that a scan has selected, or a damaged batch in place of its records.
 ///
 /// @param offsets one offset for a record, and all of its offsets for a damaged batch
-/// @param content for a damaged batch, its bytes as the value
+/// @param content for a damaged batch, its bytes as the value, unless the leader withholds them
 /// @param damage why the batch cannot be read; null for a record
 record ScannedRecord(
         int partition,
@@ -24,6 +24,10 @@ record ScannedRecord(
 
     long offset() {
         return offsets.from();
+    }
+
+    boolean isUndatedDamage() {
+        return damage != null && timestampMs < 0;
     }
 
     ScannedRecord with(TransactionOutcome outcome) {

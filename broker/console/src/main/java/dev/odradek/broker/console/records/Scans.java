@@ -71,14 +71,14 @@ final class Scans {
         }
         for (PartitionScan scan : round) {
             PartitionData data = results.get(scan.partition());
-            if (data != null && data.errorCode() != 0 && recover(leaders, scan, data)) {
+            if (data != null && !FetchedBatches.isUsable(data) && recover(leaders, scan, data)) {
                 advanced.add(scan);
             }
         }
         return advanced;
     }
 
-    /// Reads the successful results until the deadline, and returns the scans that have advanced.
+    /// Reads the usable results until the deadline, and returns the scans that have advanced.
     static List<PartitionScan> read(
             List<PartitionScan> round,
             Map<Integer, PartitionData> results,
@@ -88,7 +88,9 @@ final class Scans {
         var advanced = new ArrayList<PartitionScan>();
         for (PartitionScan scan : round) {
             PartitionData data = results.get(scan.partition());
-            if (data != null && data.errorCode() == 0 && scan.accept(data, reader, reading)) {
+            if (data != null
+                    && FetchedBatches.isUsable(data)
+                    && scan.accept(data, reader, reading)) {
                 advanced.add(scan);
                 if (reading.hasPassed()) {
                     break;
@@ -158,7 +160,12 @@ final class Scans {
         Comparator<PartitionScan> oldestFirst =
                 Comparator.comparingLong((PartitionScan scan) -> scan.found().first().timestampMs())
                         .thenComparingInt(PartitionScan::partition);
-        var heads = new PriorityQueue<>(isBackward ? oldestFirst.reversed() : oldestFirst);
+        // Damage without a timestamp would otherwise hold back the rest of its partition.
+        var heads =
+                new PriorityQueue<>(
+                        Comparator.comparing((PartitionScan scan) ->
+                                        !scan.found().first().isUndatedDamage())
+                                .thenComparing(isBackward ? oldestFirst.reversed() : oldestFirst));
         scans.stream().filter(scan -> !scan.found().isEmpty()).forEach(heads::add);
         return heads;
     }

@@ -1,6 +1,8 @@
 package dev.odradek.broker.console.records;
 
 import dev.odradek.broker.console.records.PartitionLeaders.Fetch;
+import dev.odradek.broker.fetch.DamageTag;
+import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.compress.Codec;
 import dev.odradek.wire.compress.Compression;
@@ -10,8 +12,11 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +25,7 @@ final class FakeLog {
     private final List<ByteBuf> batches = new ArrayList<>();
     private final List<Long> endOffsets = new ArrayList<>();
     private final Set<Integer> segmentStarts = new HashSet<>();
+    private final Map<Integer, DamageTag> withheld = new HashMap<>();
     private long endOffset;
 
     long endOffset() {
@@ -56,6 +62,14 @@ final class FakeLog {
         endOffset += offsets;
     }
 
+    /// Appends a batch that the leader knows to be damaged, and returns its offsets.
+    OffsetRange appendWithheld(int offsets) {
+        withheld.put(batches.size(), new DamageTag(endOffset, endOffset + offsets));
+        roll();
+        append(Compression.NONE, Collections.nCopies(offsets, "lost"));
+        return new OffsetRange(endOffset - offsets, endOffset);
+    }
+
     void roll() {
         segmentStarts.add(batches.size());
     }
@@ -65,6 +79,11 @@ final class FakeLog {
         int index = 0;
         while (endOffsets.get(index) <= fetch.offset()) {
             index++;
+        }
+        if (withheld.get(index) instanceof DamageTag damage) {
+            var failed = new PartitionData().errorCode(ErrorCode.KAFKA_STORAGE_ERROR.code());
+            damage.addTo(failed);
+            return failed;
         }
         ByteBuf records = Unpooled.copiedBuffer(batches.get(index));
         int bytesMax = Math.max(fetch.bytesMax(), records.readableBytes());

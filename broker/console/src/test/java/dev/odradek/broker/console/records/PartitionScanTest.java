@@ -117,6 +117,50 @@ class PartitionScanTest {
     }
 
     @Test
+    void listsEachWithheldRangeOnceAndContinuesAfterIt() {
+        var matching =
+                new RecordFilter(SearchTerm.ofText("b", false), RecordFilter.Scope.ALL, Map.of());
+        Seeds.forEach(
+                RUNS,
+                seed -> {
+                    var random = new Random(seed);
+                    var damaged = new FakeLog();
+                    var all = new ArrayList<OffsetRange>();
+                    var matches = new ArrayList<OffsetRange>();
+                    for (int batch = random.nextInt(1, 30); batch > 0; batch--) {
+                        damaged.skip(random.nextInt(4) == 0 ? 1L << random.nextInt(40) : 0);
+                        long base = damaged.endOffset();
+                        if (random.nextInt(3) == 0) {
+                            all.add(damaged.appendWithheld(random.nextInt(1, 200)));
+                            matches.add(all.getLast());
+                        } else {
+                            damaged.append(Compression.NONE, THREE);
+                            for (long offset = base; offset < damaged.endOffset(); offset++) {
+                                all.add(new OffsetRange(offset, offset + 1));
+                            }
+                            matches.add(new OffsetRange(base + 1, base + 2));
+                        }
+                    }
+                    int limit = random.nextInt(1, 30);
+                    long deadlineMs = random.nextInt(2);
+                    for (boolean isBackward : List.of(false, true)) {
+                        assertThat(
+                                        readAll(
+                                                damaged,
+                                                isBackward,
+                                                limit,
+                                                RecordFilter.NONE,
+                                                deadlineMs))
+                                .map(ScannedRecord::offsets)
+                                .isEqualTo(all);
+                        assertThat(readAll(damaged, isBackward, limit, matching, deadlineMs))
+                                .map(ScannedRecord::offsets)
+                                .isEqualTo(matches);
+                    }
+                });
+    }
+
+    @Test
     void showsBatchWithWrongChecksumAsRawBytes() {
         assertDamaged(batch -> batch.setByte(batch.writerIndex() - 2, 'x'), "checksum");
     }

@@ -40,7 +40,7 @@ export function RecordDetails({ topic, record, formats }) {
       h(
         'p',
         { class: 'problem' },
-        `The batch with offsets ${record.offset} to ${damaged.lastOffset} cannot be read. ${escapeInvisible(damaged.reason)}.`
+        `The records at offsets ${record.offset} to ${damaged.lastOffset} cannot be read. ${escapeInvisible(damaged.reason)}.`
       ),
     h(
       'div',
@@ -49,7 +49,7 @@ export function RecordDetails({ topic, record, formats }) {
       h(ActionButton, { label: 'Download record', action: () => downloadRecord(topic, record) }),
       !damaged && h(DialogButton, { label: 'Resend' }, onClose => h(Resend, { topic, record, formats, onClose }))
     ),
-    damaged ? section('Raw batch', 'value') : [section('Key', 'key'), section('Value', 'value')],
+    damaged ? record.value && section('Raw batch', 'value') : [section('Key', 'key'), section('Value', 'value')],
     headers.map(header => [
       h('h2', null, 'Header ', h(UntrustedText, { text: header.key })),
       h(DataDetails, { data: header.value, format: formats.headers })

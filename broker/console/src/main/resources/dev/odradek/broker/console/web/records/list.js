@@ -61,7 +61,7 @@ const ValueToggle = ({ record, formats, highlight, isOpen, onClick }) =>
     'button',
     { type: 'button', class: 'more', 'aria-expanded': isOpen, onClick },
     marksOf(record, formats).map(({ kind, label }) => [h(Badge, { kind }, label), ' ']),
-    h(DataPreview, { data: record.value, format: formats.value, highlight }),
+    (record.value || !record.damaged) && h(DataPreview, { data: record.value, format: formats.value, highlight }),
     record.headers.length > 0 &&
       h('small', null, ` ${pluralize(record.headers.length + (record.omittedHeaders ?? 0), 'header')}`)
   )
