@@ -21,6 +21,9 @@ work=$PWD/package/target/image
 architecture=$(dpkg --print-architecture)
 odradek_machine "$jdk"
 mkdir -p "$work/layers"
+# Builds share the work directory, so a second one waits for the first.
+exec 9>"$work/lock"
+flock 9
 
 # pack <tar> <tree> <owner> <mode> <file>...: appends files from a directory tree to the tar file of a layer.
 pack() {
@@ -208,6 +211,7 @@ END
 echo '{"imageLayoutVersion":"1.0.0"}' >"$archive/oci-layout"
 
 image=package/target/odradek-$version-image.tar
-tar -C "$archive" --sort=name --mtime="$stamp" --owner=0 --group=0 --numeric-owner -cf "$image" .
+tar -C "$archive" --sort=name --mtime="$stamp" --owner=0 --group=0 --numeric-owner -cf "$image.new" .
+mv "$image.new" "$image"
 rm -r "$archive"
 echo "$image: $name, $(($(stat -c %s "$image") >> 20)) MiB"
