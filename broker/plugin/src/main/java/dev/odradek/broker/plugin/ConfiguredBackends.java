@@ -43,8 +43,13 @@ final class ConfiguredBackends implements TierBackends {
     public SegmentStore store(NodeContext node) {
         var selection = new TierSelection(node.config(), plugins);
         TierSelection.Store selected = selection.store();
+        SegmentStore store = open(selected, selection.storeSettings(), node);
         log.info("Tiered storage uses {}", selected.description());
-        Map<String, String> settings = selection.storeSettings();
+        return store;
+    }
+
+    private SegmentStore open(
+            TierSelection.Store selected, Map<String, String> settings, NodeContext node) {
         ManagerClass plugin = selected.plugin();
         if (plugin != null) {
             int alignmentBytes = selected.hasAivenLayout() ? chunkBytes(settings) : 1;
