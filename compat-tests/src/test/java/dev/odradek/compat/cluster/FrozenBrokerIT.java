@@ -25,7 +25,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// leaders, and the longest pause of a Java producer with `request.timeout.ms=1000`. No
 /// acknowledged record is lost, and the broker rejoins after SIGCONT.
 ///
-/// Each case has its own cluster, because a fence delays later ones.
+/// Each case has its own cluster, because a fence delays later ones. The machine must be quiet,
+/// because a controller that has been stalled starts to count the silence again.
+@Tag("alone")
 @Tag("long")
 class FrozenBrokerIT {
     private static final String TOPIC = "frozen";
