@@ -20,6 +20,7 @@ import dev.odradek.broker.node.MembershipPart;
 import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.node.NodePart;
 import dev.odradek.broker.node.NodeParts;
+import dev.odradek.broker.node.StartFailedException;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.RemoteTier;
 import dev.odradek.broker.plugin.Plugins;
@@ -44,6 +45,7 @@ import dev.odradek.broker.telemetry.TelemetryPart;
 import dev.odradek.broker.tier.TierPart;
 import dev.odradek.broker.tier.TierServices;
 import dev.odradek.groups.sharestate.ShareStates;
+import dev.odradek.metadata.ZkMigration;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Map;
@@ -197,7 +199,7 @@ final class BrokerServer {
     /// otherwise receive metadata in which this broker is missing.
     ///
     /// The future completes when clients are served, or exceptionally with a
-    /// [dev.odradek.broker.node.StartFailedException].
+    /// [StartFailedException].
     CompletableFuture<Void> start() {
         BrokerConfig config = node.config();
         long startMs = config.get(NodeSettings.SERVER_MAX_STARTUP_TIME_MS);
@@ -247,6 +249,10 @@ final class BrokerServer {
         return deadlines
                 .orFail("load the cluster metadata", publisher.first(), deadline)
                 .thenCompose(first -> {
+                    // The node is about to stop, so it must not ask to be unfenced.
+                    if (ZkMigration.isInProgress(first)) {
+                        throw StartFailedException.ofMigration();
+                    }
                     replication.onFirstImage(first);
                     return deadlines.orFail(
                             "catch up with the cluster metadata up to its own registration",

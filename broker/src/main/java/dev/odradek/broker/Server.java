@@ -229,9 +229,7 @@ final class Server {
     /// A new node has no metadata to check before it joins, and learns of a migration only here.
     private static void failIfMigrating(ClusterImage image, CompletableFuture<Void> started) {
         if (ZkMigration.isInProgress(image)) {
-            started.completeExceptionally(
-                    new StartFailedException(
-                            "Cannot join this cluster: " + ZkMigration.UNFINISHED));
+            started.completeExceptionally(StartFailedException.ofMigration());
         }
     }
 

@@ -145,6 +145,9 @@ class ZooKeeperMigrationIT {
             assertRefuses(
                     added.format(Kind.ODRADEK, List.of("-t", cluster.clusterId())), IN_PROGRESS);
         }
+        assertThat(cluster.controller.process().out())
+                .contains("broker 1 to unfence has been granted")
+                .doesNotContain("broker 2 to unfence has been granted");
     }
 
     private static void assertRefuses(Node node, String reason) {
