@@ -97,10 +97,12 @@ final class LoadMeter {
         tally.closeWindow(start + nanos);
         ProcessorTime after = broker.cpuTime();
         Tally.Counts counts = tally.counts().minus(countsBefore);
-        checkClient("reading responses", loop.cpuNanos() - loopBefore, nanos);
+        Pace pace = broker.pace();
+        checkClient(pace, "reading responses", loop.cpuNanos() - loopBefore, nanos);
         if (schedule != null) {
-            checkClient("sending", schedule.cpuNanos() - scheduleBefore, nanos);
-            if (counts.completed() < COMPLETED_FRACTION_MIN * counts.sent()) {
+            checkClient(pace, "sending", schedule.cpuNanos() - scheduleBefore, nanos);
+            if (pace.rejectsOverload()
+                    && counts.completed() < COMPLETED_FRACTION_MIN * counts.sent()) {
                 throw new MeasurementRejectedException(
                         ("the broker did not sustain the offered load: %d requests sent, %d"
                                         + " completed")
@@ -136,10 +138,10 @@ final class LoadMeter {
     }
 
     /// @throws MeasurementRejectedException if the client thread was saturated
-    static void checkClient(String what, long cpuNanos, long nanos)
+    static void checkClient(Pace pace, String what, long cpuNanos, long nanos)
             throws MeasurementRejectedException {
         double share = (double) cpuNanos / nanos;
-        if (share > CLIENT_UTILIZATION_MAX) {
+        if (pace.rejectsOverload() && share > CLIENT_UTILIZATION_MAX) {
             throw new MeasurementRejectedException(
                     String.format(
                             Locale.ROOT,

@@ -33,6 +33,12 @@ public record Pace(
         return new Pace(warmUp, measured, idle, scale, isShort);
     }
 
+    /// Whether a measurement is rejected if the broker or the client has fallen behind. In the
+    /// short windows of a scaled-down run, one brief stall of the machine would cause that.
+    boolean rejectsOverload() {
+        return scale >= 1;
+    }
+
     /// Scales an amount.
     ///
     /// @param least the minimum result
