@@ -33,7 +33,7 @@ record Options(
             usage: odradek-benchmark.sh [--rounds N] [--quick] [--seconds N] [--only NAME,...] [--peers NAME,...]
                                         [--baseline DIR] [--set NAME=VALUE]... [--short-warm-up]
               --rounds         how many times to run each workload (default: 5)
-              --quick          short, scaled-down run; checks the setup, but not for overload, so its figures mean little
+              --quick          short, scaled-down run; checks the setup, but its figures mean little
               --seconds        measurement time of each workload; increase it to attach a profiler
               --only           workloads to run, such as bulk-1k,one-record,backlog (default: all)
               --peers          any of odradek, kafka, kafka-tuned (default: all); without --only,

@@ -8,6 +8,7 @@ import dev.odradek.benchmarks.result.Figure;
 import dev.odradek.benchmarks.result.Findings;
 import dev.odradek.benchmarks.result.Sample;
 import dev.odradek.benchmarks.work.FixedRate;
+import dev.odradek.benchmarks.work.Overload;
 import dev.odradek.benchmarks.work.Pace;
 import dev.odradek.benchmarks.work.Producers;
 import dev.odradek.benchmarks.work.Rate;
@@ -26,7 +27,13 @@ class ServingIT {
         var producer = new Producers(RecordShape.plain(100, 1), 1, Producers.ALL);
         var load = new FixedRate("smoke", producer, 1, new Rate.Requests(100), 1);
         var pace =
-                new Pace(Duration.ofSeconds(2), Duration.ofSeconds(3), Duration.ZERO, 0.001, true);
+                new Pace(
+                        Duration.ofSeconds(2),
+                        Duration.ofSeconds(3),
+                        Duration.ZERO,
+                        0.001,
+                        true,
+                        Overload.REJECT);
 
         new Serving(List.of(load)).run(Peer.odradek(), 1, pace, findings, _ -> {});
 

@@ -185,7 +185,7 @@ final class MarkdownReport {
         section("Rejected measurements");
         List<RejectedMeasurement> rejections = results.findings().rejections();
         if (rejections.isEmpty()) {
-            item("none");
+            item("none: no errors, no lost records, no saturated client");
         }
         for (RejectedMeasurement rejection : rejections) {
             item(

@@ -24,7 +24,7 @@ public record HotFetch(String name, Producers producers, int partitions, long by
                         .records();
         read(broker, topic, records, broker.pace().warmUp());
         Pass pass = read(broker, topic, records, broker.pace().measured());
-        LoadMeter.checkClient(broker.pace(), "reading", pass.clientNanos(), pass.nanos());
+        broker.pace().overload().checkClient("reading", pass.clientNanos(), pass.nanos());
         CommonFigures.perGigabyte(broker, name, "broker CPU", pass.processor(), pass.bytes() / 1e9);
         // Not compared, because the client uses half of the machine.
         broker.recordDetail(

@@ -7,14 +7,11 @@ import dev.odradek.benchmarks.load.Tally;
 import dev.odradek.benchmarks.measure.ProcessorTime;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /// Measures a broker under load, and rejects measurements that are not comparable.
 final class LoadMeter {
-    private static final double CLIENT_UTILIZATION_MAX = 0.85;
-    private static final double COMPLETED_FRACTION_MIN = 0.97;
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration POLL = Duration.ofMillis(5);
     private static final Duration JIT_WARM_UP = Duration.ofSeconds(2);
@@ -97,17 +94,11 @@ final class LoadMeter {
         tally.closeWindow(start + nanos);
         ProcessorTime after = broker.cpuTime();
         Tally.Counts counts = tally.counts().minus(countsBefore);
-        Pace pace = broker.pace();
-        checkClient(pace, "reading responses", loop.cpuNanos() - loopBefore, nanos);
+        Overload overload = broker.pace().overload();
+        overload.checkClient("reading responses", loop.cpuNanos() - loopBefore, nanos);
         if (schedule != null) {
-            checkClient(pace, "sending", schedule.cpuNanos() - scheduleBefore, nanos);
-            if (pace.rejectsOverload()
-                    && counts.completed() < COMPLETED_FRACTION_MIN * counts.sent()) {
-                throw new MeasurementRejectedException(
-                        ("the broker did not sustain the offered load: %d requests sent, %d"
-                                        + " completed")
-                                .formatted(counts.sent(), counts.completed()));
-            }
+            overload.checkClient("sending", schedule.cpuNanos() - scheduleBefore, nanos);
+            overload.checkBroker(counts.sent(), counts.completed());
         }
         return new Reading(
                 nanos / 1e9,
@@ -135,20 +126,6 @@ final class LoadMeter {
         }
         clients.forEach(client -> client.repeat(false));
         finish();
-    }
-
-    /// @throws MeasurementRejectedException if the client thread was saturated
-    static void checkClient(Pace pace, String what, long cpuNanos, long nanos)
-            throws MeasurementRejectedException {
-        double share = (double) cpuNanos / nanos;
-        if (pace.rejectsOverload() && share > CLIENT_UTILIZATION_MAX) {
-            throw new MeasurementRejectedException(
-                    String.format(
-                            Locale.ROOT,
-                            "the client was saturated: %s took %.0f %% of a core",
-                            what,
-                            100 * share));
-        }
     }
 
     /// Waits for the outstanding responses of a stopped load, and until all consumers have caught

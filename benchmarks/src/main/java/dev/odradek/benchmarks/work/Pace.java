@@ -11,32 +11,45 @@ import java.time.Duration;
 /// @param shortWarmUp whether the benchmark's own clients warm up on only one peer, only part of
 ///   the free memory is touched before a workload, and the wait for the JIT compiler is shorter
 public record Pace(
-        Duration warmUp, Duration measured, Duration idle, double scale, boolean shortWarmUp) {
+        Duration warmUp,
+        Duration measured,
+        Duration idle,
+        double scale,
+        boolean shortWarmUp,
+        Overload overload) {
     /// The full-scale settings, to which the goals apply.
     public static Pace full() {
         return new Pace(
-                Duration.ofSeconds(3), Duration.ofSeconds(4), Duration.ofSeconds(5), 1, false);
+                Duration.ofSeconds(3),
+                Duration.ofSeconds(4),
+                Duration.ofSeconds(5),
+                1,
+                false,
+                Overload.REJECT);
     }
 
     /// Scaled-down settings for checking the setup. The resulting figures mean little.
     public static Pace quick() {
         return new Pace(
-                Duration.ofSeconds(1), Duration.ofSeconds(2), Duration.ofSeconds(2), 0.05, false);
+                Duration.ofSeconds(1),
+                Duration.ofSeconds(2),
+                Duration.ofSeconds(2),
+                0.05,
+                false,
+                Overload.REJECT);
     }
 
     /// Returns a copy with a different measurement time.
     public Pace withMeasured(Duration length) {
-        return new Pace(warmUp, length, idle, scale, shortWarmUp);
+        return new Pace(warmUp, length, idle, scale, shortWarmUp, overload);
     }
 
     public Pace withShortWarmUp(boolean isShort) {
-        return new Pace(warmUp, measured, idle, scale, isShort);
+        return new Pace(warmUp, measured, idle, scale, isShort, overload);
     }
 
-    /// Whether a measurement is rejected if the broker or the client has fallen behind. In the
-    /// short windows of a scaled-down run, one brief stall of the machine would cause that.
-    boolean rejectsOverload() {
-        return scale >= 1;
+    public Pace withOverload(Overload policy) {
+        return new Pace(warmUp, measured, idle, scale, shortWarmUp, policy);
     }
 
     /// Scales an amount.

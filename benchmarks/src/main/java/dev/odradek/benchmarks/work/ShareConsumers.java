@@ -36,7 +36,7 @@ public record ShareConsumers(String name, int members, int fetchBytesMax) implem
         // second.
         read(broker, topic, records, "warm-up", broker.pace().warmUp().multipliedBy(3));
         Pass pass = read(broker, topic, records, "measured", broker.pace().measured());
-        LoadMeter.checkClient(broker.pace(), "reading", pass.clientNanos(), pass.nanos());
+        broker.pace().overload().checkClient("reading", pass.clientNanos(), pass.nanos());
         broker.recordFigure(
                 name,
                 "rate",
