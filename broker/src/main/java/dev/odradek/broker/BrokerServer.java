@@ -20,7 +20,6 @@ import dev.odradek.broker.node.MembershipPart;
 import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.node.NodePart;
 import dev.odradek.broker.node.NodeParts;
-import dev.odradek.broker.node.StartFailedException;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.RemoteTier;
 import dev.odradek.broker.plugin.Plugins;
@@ -45,7 +44,7 @@ import dev.odradek.broker.telemetry.TelemetryPart;
 import dev.odradek.broker.tier.TierPart;
 import dev.odradek.broker.tier.TierServices;
 import dev.odradek.groups.sharestate.ShareStates;
-import dev.odradek.metadata.ZkMigration;
+import dev.odradek.metadata.ClusterImage;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Map;
@@ -84,7 +83,7 @@ final class BrokerServer {
     private final @Nullable RegistryPart registry;
     private final NodeParts parts;
 
-    /// Opens the logs. Nothing is served or sent before [#start()] is called.
+    /// Opens the logs. Nothing is served or sent before [#start] is called.
     ///
     /// @param unusable the log directories that cannot be used, with the reason for each
     BrokerServer(
@@ -199,8 +198,10 @@ final class BrokerServer {
     /// otherwise receive metadata in which this broker is missing.
     ///
     /// The future completes when clients are served, or exceptionally with a
-    /// [StartFailedException].
-    CompletableFuture<Void> start() {
+    /// [dev.odradek.broker.node.StartFailedException].
+    ///
+    /// @param firstImage fails if the node refuses to join, which keeps this broker fenced
+    CompletableFuture<Void> start(CompletableFuture<ClusterImage> firstImage) {
         BrokerConfig config = node.config();
         long startMs = config.get(NodeSettings.SERVER_MAX_STARTUP_TIME_MS);
         long registrationMs = config.get(NodeSettings.INITIAL_BROKER_REGISTRATION_TIMEOUT_MS);
@@ -218,7 +219,7 @@ final class BrokerServer {
                 isLeading.thenCompose(_ -> authorizer.open(ListenerRole.BROKER));
         return deadlines
                 .orFail("register with the controller", lifecycle.register(), registration)
-                .thenCompose(epoch -> catchUp(epoch, start))
+                .thenCompose(epoch -> catchUp(firstImage, epoch, start))
                 .thenCompose(_ -> applyStoredListeners())
                 .thenCompose(_ ->
                         deadlines.orFail(
@@ -243,16 +244,15 @@ final class BrokerServer {
     }
 
     /// Applies the cluster metadata up to this broker's registration.
-    private CompletableFuture<Void> catchUp(long brokerEpoch, StepDeadlines.Deadline deadline) {
+    private CompletableFuture<Void> catchUp(
+            CompletableFuture<ClusterImage> firstImage,
+            long brokerEpoch,
+            StepDeadlines.Deadline deadline) {
         logs.directories().recordBrokerEpoch(brokerEpoch);
         MetadataPublisher publisher = node.metadata().publisher();
         return deadlines
-                .orFail("load the cluster metadata", publisher.first(), deadline)
+                .orFail("load the cluster metadata", firstImage, deadline)
                 .thenCompose(first -> {
-                    // The node is about to stop, so it must not ask to be unfenced.
-                    if (ZkMigration.isInProgress(first)) {
-                        throw StartFailedException.ofMigration();
-                    }
                     replication.onFirstImage(first);
                     return deadlines.orFail(
                             "catch up with the cluster metadata up to its own registration",

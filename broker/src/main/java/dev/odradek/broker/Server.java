@@ -217,23 +217,25 @@ final class Server {
     /// Joins the cluster and starts serving. Completes when clients are served or, on a
     /// controller-only node, when it takes part in the quorum. Fails with a [StartFailedException].
     CompletableFuture<Void> start() {
-        CompletableFuture<Void> started = join().thenRun(all::onStarted);
+        CompletableFuture<ClusterImage> firstImage =
+                node.metadata().publisher().first().thenApply(Server::requireNoMigration);
+        CompletableFuture<Void> started = join(firstImage).thenRun(all::onStarted);
+        // Joining may be waiting for something else, such as the registration.
         var _ =
-                node.metadata()
-                        .publisher()
-                        .first()
-                        .thenAccept(image -> failIfMigrating(image, started));
+                firstImage.handle(
+                        (_, failure) -> failure != null && started.completeExceptionally(failure));
         return started;
     }
 
     /// A new node has no metadata to check before it joins, and learns of a migration only here.
-    private static void failIfMigrating(ClusterImage image, CompletableFuture<Void> started) {
+    private static ClusterImage requireNoMigration(ClusterImage image) {
         if (ZkMigration.isInProgress(image)) {
-            started.completeExceptionally(StartFailedException.ofMigration());
+            throw new StartFailedException("Cannot join this cluster: " + ZkMigration.UNFINISHED);
         }
+        return image;
     }
 
-    private CompletableFuture<Void> join() {
+    private CompletableFuture<Void> join(CompletableFuture<ClusterImage> firstImage) {
         node.stalls().start();
         node.metadata().start();
         CompletableFuture<Void> controllers = authorizer.open(ListenerRole.CONTROLLER);
@@ -247,7 +249,7 @@ final class Server {
         // The broker starts only after the controller's authorizer is ready, because requests to
         // the broker may reach that authorizer.
         if (controllers.state() == Future.State.SUCCESS) {
-            return localBroker.start();
+            return localBroker.start(firstImage);
         }
         var deadlines = new StepDeadlines(node.lifecycleQueue(), node.clock());
         long startMs = node.config().get(NodeSettings.SERVER_MAX_STARTUP_TIME_MS);
@@ -257,7 +259,8 @@ final class Server {
                         AuthorizerPart.NEEDS,
                         controllers,
                         deadlines.within(startMs))
-                .thenComposeAsync(_ -> localBroker.start(), node.lifecycleQueue()::execute);
+                .thenComposeAsync(
+                        _ -> localBroker.start(firstImage), node.lifecycleQueue()::execute);
     }
 
     /// Creates the node's metrics, and passes them to the HTTP port and to custom reporters.
