@@ -8,7 +8,7 @@ import { useWithoutLogin } from './compose.mjs'
 import { editExactly } from './edits.mjs'
 import { CHANGES, Keyboard, VIEWS } from './keyboard.mjs'
 import { assertMarkedStale, consoleFrozen, oneNodeDown, quorumLost } from './outage.mjs'
-import { browseRecords, unavailablePartition } from './records.mjs'
+import { browseRecords, unavailablePartition, withheldDamage } from './records.mjs'
 import { manageSchemas } from './schemas.mjs'
 import { measure } from './speed.mjs'
 import { frozenBroker, kafkaBroker, tablesAndCharts } from './usage.mjs'
@@ -399,6 +399,8 @@ const tests = {
   },
 
   records: () => withConsole({ base, screenshotDir }, browseRecords),
+
+  withheld: () => withConsole({ base, screenshotDir }, withheldDamage),
 
   unavailable: () => withConsole({ base, screenshotDir }, unavailablePartition),
 

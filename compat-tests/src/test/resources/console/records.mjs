@@ -96,23 +96,9 @@ const STEPS = {
     await expectText('Shown undecoded.')
     await expectText('00 00 00 00 07 64 61 74 61')
     await page.getByRole('button', { name: 'damaged' }).click()
-    await expectText('The records at offsets 0 to 0 cannot be read.')
+    await expectText('The records at offsets 0 to 0 cannot be read. The checksum of the batch is')
+    await expectText('Raw batch')
     await driver.checkAll('marks')
-  },
-
-  async 'show the records after damage that the leader withholds'(page, driver, { row, expectText }) {
-    // The leader verifies an offset that is fetched repeatedly.
-    const url = `${driver.base}/console/api/records?topic=odd&partition=0&offset=0`
-    const deadlineMs = Date.now() + 30_000
-    while (!(await (await page.request.get(url)).text()).includes('withholds')) {
-      assert.ok(Date.now() < deadlineMs, 'the leader has not found the damage')
-    }
-    await page.reload()
-    await row('large').waitFor()
-    await page.getByRole('button', { name: 'damaged' }).click()
-    await expectText('The leader withholds these damaged records')
-    assert.equal(await page.getByText('Raw batch').count(), 0)
-    await driver.check('withheld')
   },
 
   async 'copy and download'(page, driver, { button, expand, download, expectText }) {
@@ -166,6 +152,22 @@ export async function browseRecords(page, driver) {
     console.log(name)
     await step(page, driver, controls(page))
   }
+}
+
+/** The leader of `odd` verifies an offset that is fetched repeatedly. */
+export async function withheldDamage(page, driver) {
+  const { row, expectText } = controls(page)
+  const url = `${driver.base}/console/api/records?topic=odd&partition=0&offset=0`
+  const deadlineMs = Date.now() + 30_000
+  while (!(await (await page.request.get(url)).text()).includes('withholds')) {
+    assert.ok(Date.now() < deadlineMs, 'the leader has not found the damage')
+  }
+  await driver.goto('#/topics/odd/records')
+  await row('large').waitFor()
+  await page.getByRole('button', { name: 'damaged' }).click()
+  await expectText('The leader withholds these damaged records')
+  assert.equal(await page.getByText('Raw batch').count(), 0)
+  await driver.check('withheld')
 }
 
 /** The leader of partition 1 of `orders` does not respond. */

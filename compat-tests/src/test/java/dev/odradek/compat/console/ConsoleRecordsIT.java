@@ -18,15 +18,19 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests the record browser in Chromium. The steps are in `console/records.mjs`.
 @Tag("long")
 class ConsoleRecordsIT {
+    private static final String SCRUB_RATE = "odradek.scrub.bytes.per.second";
     private static final int ORDERS = 130;
     private static final String ORDER =
             """
@@ -61,6 +65,8 @@ class ConsoleRecordsIT {
                                 .resolve("odd-0/%020d.log".formatted(0)));
 
                 Browser.run("records", "http://127.0.0.1:" + port);
+                enableVerification(cluster.bootstrap());
+                Browser.run("withheld", "http://127.0.0.1:" + port);
             }
             cluster.member(2).pause();
             try {
@@ -72,16 +78,25 @@ class ConsoleRecordsIT {
     }
 
     /// No schema registry listens at the configured port. The frozen broker is not fenced during
-    /// the test.
+    /// the test. At first, the leader does not verify batches, so it serves the damaged one.
     private Map<String, String> settings(int node) {
         return Map.of(
-                "odradek.http.port", Integer.toString(node == 1 ? port : Ports.free()),
-                "odradek.http.console.schema.registry.url", "http://127.0.0.1:" + Ports.free(),
-                "broker.session.timeout.ms", "120000",
-                "min.insync.replicas", "1",
-                "transaction.state.log.num.partitions", "1",
-                "transaction.state.log.replication.factor", "1",
-                "transaction.state.log.min.isr", "1");
+                "odradek.http.port",
+                Integer.toString(node == 1 ? port : Ports.free()),
+                "odradek.http.console.schema.registry.url",
+                "http://127.0.0.1:" + Ports.free(),
+                SCRUB_RATE,
+                "0",
+                "broker.session.timeout.ms",
+                "120000",
+                "min.insync.replicas",
+                "1",
+                "transaction.state.log.num.partitions",
+                "1",
+                "transaction.state.log.replication.factor",
+                "1",
+                "transaction.state.log.min.isr",
+                "1");
     }
 
     private static void createTopics(String bootstrap) throws Exception {
@@ -92,6 +107,16 @@ class ConsoleRecordsIT {
                             new NewTopic("odd", Map.of(0, List.of(1))),
                             new NewTopic("wide", 101, (short) 1));
             admin.createTopics(topics).all().get();
+        }
+    }
+
+    private static void enableVerification(String bootstrap) throws Exception {
+        var brokers = new ConfigResource(ConfigResource.Type.BROKER, "");
+        var rate =
+                new AlterConfigOp(
+                        new ConfigEntry(SCRUB_RATE, "16777216"), AlterConfigOp.OpType.SET);
+        try (Admin admin = Clients.of(bootstrap).admin()) {
+            admin.incrementalAlterConfigs(Map.of(brokers, List.of(rate))).all().get();
         }
     }
 

@@ -31,8 +31,6 @@ final class FetchedBatches {
     /// The offsets of the only batch, if it is withheld, or begins with an invalid length or magic.
     private @Nullable OffsetRange unframed;
 
-    private final boolean isWithheld;
-
     /// @param isCommitted whether the fetch had the isolation level `read_committed`
     FetchedBatches(PartitionData data, long fetchOffset, boolean isCommitted) {
         this.bytes =
@@ -42,7 +40,6 @@ final class FetchedBatches {
         this.fetchOffset = fetchOffset;
         this.isCommitted = isCommitted;
         DamageTag damage = DamageTag.find(data);
-        this.isWithheld = damage != null;
         if (damage == null) {
             index(new AbortedBatches(data.abortedTransactions()));
         } else {
@@ -85,7 +82,7 @@ final class FetchedBatches {
     /// Whether the leader has named damaged offsets instead of sending them. They count as one
     /// batch without bytes.
     boolean isWithheld() {
-        return isWithheld;
+        return unframed != null && sizeBytes(0) == 0;
     }
 
     /// Returns a view that is valid until the next call to this object.
