@@ -30,7 +30,6 @@ import org.junit.jupiter.api.Test;
 /// Tests the record browser in Chromium. The steps are in `console/records.mjs`.
 @Tag("long")
 class ConsoleRecordsIT {
-    private static final String SCRUB_RATE = "odradek.scrub.bytes.per.second";
     private static final int ORDERS = 130;
     private static final String ORDER =
             """
@@ -81,22 +80,14 @@ class ConsoleRecordsIT {
     /// the test. At first, the leader does not verify batches, so it serves the damaged one.
     private Map<String, String> settings(int node) {
         return Map.of(
-                "odradek.http.port",
-                Integer.toString(node == 1 ? port : Ports.free()),
-                "odradek.http.console.schema.registry.url",
-                "http://127.0.0.1:" + Ports.free(),
-                SCRUB_RATE,
-                "0",
-                "broker.session.timeout.ms",
-                "120000",
-                "min.insync.replicas",
-                "1",
-                "transaction.state.log.num.partitions",
-                "1",
-                "transaction.state.log.replication.factor",
-                "1",
-                "transaction.state.log.min.isr",
-                "1");
+                "odradek.http.port", Integer.toString(node == 1 ? port : Ports.free()),
+                "odradek.http.console.schema.registry.url", "http://127.0.0.1:" + Ports.free(),
+                "odradek.scrub.bytes.per.second", "0",
+                "broker.session.timeout.ms", "120000",
+                "min.insync.replicas", "1",
+                "transaction.state.log.num.partitions", "1",
+                "transaction.state.log.replication.factor", "1",
+                "transaction.state.log.min.isr", "1");
     }
 
     private static void createTopics(String bootstrap) throws Exception {
@@ -114,7 +105,8 @@ class ConsoleRecordsIT {
         var brokers = new ConfigResource(ConfigResource.Type.BROKER, "");
         var rate =
                 new AlterConfigOp(
-                        new ConfigEntry(SCRUB_RATE, "16777216"), AlterConfigOp.OpType.SET);
+                        new ConfigEntry("odradek.scrub.bytes.per.second", "16777216"),
+                        AlterConfigOp.OpType.SET);
         try (Admin admin = Clients.of(bootstrap).admin()) {
             admin.incrementalAlterConfigs(Map.of(brokers, List.of(rate))).all().get();
         }
