@@ -1,11 +1,11 @@
 package dev.odradek.benchmarks.work;
 
-/// What happens to a measurement during which the broker or the client fell behind.
+/// What happens to a measurement during which the broker or the client was overloaded.
 public enum Overload {
     REJECT,
 
-    /// For tests that assert no performance. In their short windows, one brief stall of the machine
-    /// looks like overload.
+    /// For a test that only checks that a plan runs. In its short windows, one brief stall of the
+    /// machine looks like overload.
     ACCEPT;
 
     private static final double CLIENT_UTILIZATION_MAX = 0.85;

@@ -10,6 +10,7 @@ import java.time.Duration;
 /// @param scale the factor for amounts such as gigabytes and partitions; the goals assume 1
 /// @param shortWarmUp whether the benchmark's own clients warm up on only one peer, only part of
 ///   the free memory is touched before a workload, and the wait for the JIT compiler is shorter
+/// @param overload whether a measurement under overload is rejected
 public record Pace(
         Duration warmUp,
         Duration measured,

@@ -15,8 +15,8 @@ class OverloadTest {
     }
 
     @Test
-    void rejectsBrokerThatFallsBehind() {
-        assertThatCode(() -> Overload.REJECT.checkBroker(100, 98)).doesNotThrowAnyException();
+    void rejectsOverloadedBroker() {
+        assertThatCode(() -> Overload.REJECT.checkBroker(100, 97)).doesNotThrowAnyException();
         assertThatThrownBy(() -> Overload.REJECT.checkBroker(100, 96))
                 .hasMessageEndingWith("100 requests sent, 96 completed");
     }
