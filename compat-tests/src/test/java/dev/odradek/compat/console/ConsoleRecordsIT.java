@@ -8,6 +8,7 @@ import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.Node.Kind;
 import dev.odradek.compat.harness.Ports;
 import dev.odradek.compat.harness.Shape;
+import dev.odradek.compat.traffic.ClusterAdmin;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -18,12 +19,9 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -101,14 +99,10 @@ class ConsoleRecordsIT {
         }
     }
 
-    private static void enableVerification(String bootstrap) throws Exception {
-        var brokers = new ConfigResource(ConfigResource.Type.BROKER, "");
-        var rate =
-                new AlterConfigOp(
-                        new ConfigEntry("odradek.scrub.bytes.per.second", "16777216"),
-                        AlterConfigOp.OpType.SET);
-        try (Admin admin = Clients.of(bootstrap).admin()) {
-            admin.incrementalAlterConfigs(Map.of(brokers, List.of(rate))).all().get();
+    private static void enableVerification(String bootstrap) {
+        try (var admin = new ClusterAdmin(bootstrap)) {
+            admin.set(
+                    ClusterAdmin.ALL_BROKERS, Map.of("odradek.scrub.bytes.per.second", "16777216"));
         }
     }
 

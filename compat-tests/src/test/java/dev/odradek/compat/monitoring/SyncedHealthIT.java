@@ -13,6 +13,7 @@ import dev.odradek.compat.harness.Member;
 import dev.odradek.compat.harness.Node.Kind;
 import dev.odradek.compat.harness.Ports;
 import dev.odradek.compat.harness.Shape;
+import dev.odradek.compat.traffic.ClusterAdmin;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -23,11 +24,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -93,14 +91,11 @@ class SyncedHealthIT {
         return Clients.of(cluster.bootstrap()).admin();
     }
 
-    private static void throttle(Admin admin, int bytesPerSecond) throws Exception {
-        var rate = new ConfigEntry("leader.replication.throttled.rate", "" + bytesPerSecond);
-        admin.incrementalAlterConfigs(
-                        Map.of(
-                                new ConfigResource(ConfigResource.Type.BROKER, ""),
-                                List.of(new AlterConfigOp(rate, AlterConfigOp.OpType.SET))))
-                .all()
-                .get();
+    private void throttle(int bytesPerSecond) {
+        var rate = Map.of("leader.replication.throttled.rate", "" + bytesPerSecond);
+        try (var admin = new ClusterAdmin(cluster.bootstrap())) {
+            admin.set(ClusterAdmin.ALL_BROKERS, rate);
+        }
     }
 
     /// The metadata last showed the broker in the ISR, with a directory that no longer exists.
@@ -115,7 +110,7 @@ class SyncedHealthIT {
             for (int i = 0; i < 5; i++) {
                 producer.send(new ProducerRecord<>("t", new byte[50_000])).get();
             }
-            throttle(admin, 1);
+            throttle(1);
 
             Member broker = cluster.member(4).kill();
             Folders.deleteTree(broker.node().dataDirectory());
@@ -125,7 +120,7 @@ class SyncedHealthIT {
                     .isEqualTo("503 not synced\n1 of 1 replicas are not in the ISR\n");
             assertThat(health(4, "ready")).isEqualTo("200 ready\n");
 
-            throttle(admin, Integer.MAX_VALUE);
+            throttle(Integer.MAX_VALUE);
             await(4, "synced", SYNCED);
         }
     }

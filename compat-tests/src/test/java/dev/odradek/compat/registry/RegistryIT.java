@@ -9,6 +9,7 @@ import dev.odradek.compat.harness.Await;
 import dev.odradek.compat.harness.Clients;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Registry;
+import dev.odradek.compat.traffic.ClusterAdmin;
 import dev.odradek.compat.traffic.Topics;
 import java.io.ByteArrayInputStream;
 import java.net.http.HttpRequest;
@@ -18,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.InvalidRecordException;
@@ -35,18 +35,10 @@ class RegistryIT {
     }
 
     private static void configure(Node node, Map<String, String> settings) throws Exception {
-        List<AlterConfigOp> changes =
-                settings.entrySet().stream()
-                        .map(each ->
-                                new AlterConfigOp(
-                                        new ConfigEntry(each.getKey(), each.getValue()),
-                                        AlterConfigOp.OpType.SET))
-                        .toList();
+        try (var admin = new ClusterAdmin(node.bootstrap())) {
+            admin.set(ClusterAdmin.ALL_BROKERS, settings);
+        }
         try (var admin = Clients.of(node.bootstrap()).admin()) {
-            admin.incrementalAlterConfigs(
-                            Map.of(new ConfigResource(ConfigResource.Type.BROKER, ""), changes))
-                    .all()
-                    .get();
             var own = new ConfigResource(ConfigResource.Type.BROKER, "1");
             Await.until(
                     "the broker to apply " + settings,
