@@ -719,7 +719,13 @@ final class KnownFaults {
                             tested(
                                     134,
                                     "Apicurio 9271: $ref fetched URLs",
-                                    "JsonSchemaFormatTest.opensNoConnectionAndNoFile")));
+                                    "JsonSchemaFormatTest.opensNoConnectionAndNoFile")),
+                    section(
+                            "ISR changes",
+                            tested(
+                                    135,
+                                    "earlier releases of Odradek: an outdated ISR proposal replaces a newer one, and the ISR stops changing",
+                                    "ReplicaScheduleTest.completeFollowersAndNoOthersJoinTheIsr")));
 
     private KnownFaults() {}
 

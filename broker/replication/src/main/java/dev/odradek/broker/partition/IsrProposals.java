@@ -8,9 +8,11 @@ import java.util.function.Consumer;
 /// Sends a leader's ISR change requests to the controller. Source: KIP-497.
 @FunctionalInterface
 public interface IsrProposals {
-    /// Proposes an ISR change. Called on any thread, with no lock held.
+    /// Proposes an ISR change. Called on any thread, with no lock held, so the proposals of a
+    /// partition may arrive out of order.
     ///
-    /// @param onResult called once, on any thread, with the controller's response
+    /// @param onResult called once, on any thread, with the controller's response; it may not be
+    ///   called if the partition has another proposal with a later partition epoch
     void propose(Proposal proposal, Consumer<Result> onResult);
 
     /// A proposed ISR.

@@ -61,12 +61,19 @@ public final class AlterPartitionSender implements IsrProposals {
     @Override
     public void propose(Proposal proposal, Consumer<Result> onResult) {
         run(() -> {
-            // A partition has one proposal at a time, so this supersedes any earlier one.
-            pending.put(
-                    new PartitionId(proposal.topicId(), proposal.partition()),
-                    new PendingProposal(proposal, onResult));
-            sendPending();
+            var key = new PartitionId(proposal.topicId(), proposal.partition());
+            if (!isSuperseded(key, proposal)) {
+                pending.put(key, new PendingProposal(proposal, onResult));
+                sendPending();
+            }
         });
+    }
+
+    /// A leader waits only for the result of its latest proposal. That need not be the last one to
+    /// arrive here, because different threads submit them after releasing the partition's lock.
+    private boolean isSuperseded(PartitionId key, Proposal proposal) {
+        return pending.get(key) instanceof PendingProposal other
+                && other.proposal().partitionEpoch() > proposal.partitionEpoch();
     }
 
     private void run(Runnable task) {

@@ -19,19 +19,26 @@ import dev.odradek.sim.SimTasks;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.message.AlterPartitionRequest;
+import dev.odradek.wire.message.AlterPartitionResponse;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 /// Runs one leader against a modeled controller and two modeled followers that fetch, lag, crash,
 /// lose records and register again in random order. A follower may be from before Kafka 3.5, whose
-/// fetches have no broker epoch.
+/// fetches have no broker epoch. Proposals reach the [AlterPartitionSender] in any order, as if the
+/// threads that submit them were descheduled.
 final class IsrSchedule {
     /// A follower that the leader proposes for the ISR has all committed records, unless the
     /// proposal has an outdated broker epoch, which the controller rejects.
     static final NamedInvariant ISR_CANDIDATE_COMPLETE = NamedInvariant.of("IsrCandidateComplete");
 
+    /// Once no more faults occur, all followers join the ISR.
+    static final NamedInvariant ISR_RECOVERS = NamedInvariant.of("IsrRecovers");
+
     private static final int STEPS = 300;
+    private static final int RECOVERY_ROUNDS_MAX = 100;
     private static final long LAG_MS = 10_000;
     private static final List<Integer> REPLICAS = List.of(TestLogs.BROKER, 2, 3);
 
@@ -52,6 +59,7 @@ final class IsrSchedule {
     private final SimClock clock = new SimClock();
     private final SimTasks tasks;
     private final TaskQueue controller;
+    private final AlterPartitionSender sender;
     private final TestLogs logs = TestLogs.inMemory();
     private final List<Broker> brokers;
     private final Partition leader;
@@ -62,6 +70,9 @@ final class IsrSchedule {
         random = new SplittableRandom(seed);
         tasks = new SimTasks(clock, random.split());
         controller = tasks.queue("controller", STEPS);
+        sender =
+                new AlterPartitionSender(
+                        TestLogs.BROKER, () -> 1, tasks.queue("sender", STEPS), this::onRequest);
         brokers = REPLICAS.stream().map(id -> new Broker(id, random.nextBoolean())).toList();
         var context =
                 new ReplicaContext(
@@ -85,6 +96,7 @@ final class IsrSchedule {
             for (int i = 0; i < STEPS; i++) {
                 step();
             }
+            recover();
         }
     }
 
@@ -94,19 +106,47 @@ final class IsrSchedule {
 
     private void step() {
         Broker follower = brokers.get(random.nextInt(1, brokers.size()));
-        switch (random.nextInt(12)) {
+        switch (random.nextInt(14)) {
             case 0 -> leader.append(TestLogs.batch("value"), AppendOrigin.CLIENT, false);
             case 1, 2 -> tasks.runForMs(random.nextLong(LAG_MS));
             case 3 -> leader.checkFollowers();
             case 4 -> crash(follower);
-            default -> {
-                if (follower.isRunning) {
-                    fetch(follower);
-                } else {
-                    follower.epoch++;
-                    follower.isRunning = true;
+            case 5 -> reassignDirectory();
+            case 6 -> {
+                if (random.nextInt(4) == 0) {
+                    recover();
                 }
             }
+            default -> fetchOrRestart(follower);
+        }
+    }
+
+    private void recover() {
+        for (int i = 0; i < RECOVERY_ROUNDS_MAX && isr.size() < REPLICAS.size(); i++) {
+            brokers.subList(1, brokers.size()).forEach(this::fetchOrRestart);
+            leader.checkFollowers();
+            tasks.runForMs(LAG_MS / 2);
+        }
+        ViolationException.check(
+                isr.size() == REPLICAS.size(),
+                ISR_RECOVERS,
+                "the ISR is still %s, and the leader's state is %s",
+                isr,
+                leader.leadership());
+    }
+
+    /// Changes the partition without changing its ISR.
+    private void reassignDirectory() {
+        partitionEpoch++;
+        publish();
+    }
+
+    private void fetchOrRestart(Broker follower) {
+        if (follower.isRunning) {
+            fetch(follower);
+        } else {
+            follower.epoch++;
+            follower.isRunning = true;
         }
     }
 
@@ -145,12 +185,33 @@ final class IsrSchedule {
                         committed);
             }
         }
+        long delayMs = random.nextBoolean() ? 0 : random.nextLong(LAG_MS / 4);
+        controller.schedule(delayMs, () -> sender.propose(proposal, onResult));
+    }
+
+    private void onRequest(
+            AlterPartitionRequest request, Consumer<AlterPartitionResponse> onResponse) {
         controller.schedule(
                 random.nextLong(1, LAG_MS / 2),
                 () -> {
-                    onResult.accept(decide(proposal));
+                    onResponse.accept(respond(request));
                     publish();
                 });
+    }
+
+    private AlterPartitionResponse respond(AlterPartitionRequest request) {
+        if (random.nextInt(4) == 0) {
+            return new AlterPartitionResponse().errorCode(ErrorCode.NOT_CONTROLLER.code());
+        }
+        var topic = new AlterPartitionResponse.TopicData().topicId(TestLogs.TOPIC_ID);
+        ErrorCode error = decide(request.topics().getFirst().partitions().getFirst());
+        topic.partitions()
+                .add(
+                        new AlterPartitionResponse.PartitionData()
+                                .errorCode(error.code())
+                                .partitionEpoch(partitionEpoch)
+                                .isr(isr));
+        return new AlterPartitionResponse().topics(List.of(topic));
     }
 
     private boolean isEligible(Member member) {
@@ -160,15 +221,20 @@ final class IsrSchedule {
                         || member.brokerEpoch() == broker.epoch);
     }
 
-    private Result decide(Proposal proposal) {
+    private ErrorCode decide(AlterPartitionRequest.PartitionData proposal) {
         if (proposal.partitionEpoch() != partitionEpoch) {
-            return Result.failed(ErrorCode.INVALID_UPDATE_VERSION);
+            return ErrorCode.INVALID_UPDATE_VERSION;
         }
-        if (!proposal.isr().stream().allMatch(this::isEligible)) {
-            return Result.failed(ErrorCode.INELIGIBLE_REPLICA);
+        List<Member> members =
+                proposal.newIsrWithEpochs().stream()
+                        .map(each -> new Member(each.brokerId(), each.brokerEpoch()))
+                        .toList();
+        if (!members.stream().allMatch(this::isEligible)) {
+            return ErrorCode.INELIGIBLE_REPLICA;
         }
-        isr = proposal.isr().stream().map(Member::brokerId).toList();
-        return new Result(ErrorCode.NONE, 0, ++partitionEpoch, isr);
+        isr = members.stream().map(Member::brokerId).toList();
+        partitionEpoch++;
+        return ErrorCode.NONE;
     }
 
     private void publish() {

@@ -29,7 +29,15 @@ class PlantedReplicaBugsTest extends PlantedBugSuite {
                                             "broker.partition.FollowerProgress",
                                             "isEligible",
                                             "epoch"))
-                            .foundBy(IsrSchedule.ISR_CANDIDATE_COMPLETE, 1, BUILD));
+                            .foundBy(IsrSchedule.ISR_CANDIDATE_COMPLETE, 1, BUILD),
+                    bug(135, "LATE_PROPOSAL_REPLACES_NEWER_ONE")
+                            .describedAs("the leader waits for a result that never arrives")
+                            .plantedBy(
+                                    dropCall(
+                                            "broker.replica.AlterPartitionSender",
+                                            "propose",
+                                            "isSuperseded"))
+                            .foundBy(IsrSchedule.ISR_RECOVERS, 9, BUILD));
 
     private static final List<PlantedBug> IN_COPIES =
             List.of(

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 /// Checks random schedules of one partition's replicas. [Seeds] describes the options.
 class ReplicaScheduleTest {
     @Test
-    void proposesOnlyCompleteFollowersForTheIsr() {
+    void completeFollowersAndNoOthersJoinTheIsr() {
         Seeds.forEach(30, seed -> new IsrSchedule(seed).run());
     }
 
