@@ -190,18 +190,7 @@ final class PartitionReader {
                     atLeastOneBatch,
                     isSkipped.test(partition.log()));
         } catch (LogFailureException e) {
-            // Clients retry a damaged offset without end.
-            failures.error(
-                    partition.topicPartition(),
-                    () ->
-                            "Failed to read partition %s, returning KAFKA_STORAGE_ERROR: %s"
-                                    .formatted(partition.topicPartition(), e.getMessage()));
-            PartitionRead read = failed(requested, ErrorCode.KAFKA_STORAGE_ERROR);
-            if (fetcher.wantsDamage() && e.damagedRange() instanceof DamagedRange range) {
-                long untilOffset = Math.min(range.untilOffset(), partition.log().logEndOffset());
-                new DamageTag(range.fromOffset(), untilOffset).addTo(read.data());
-            }
-            return read;
+            return onLogFailure(requested, partition, fetcher, e);
         } catch (NotResidentException e) {
             // The caller repeats the read on a thread that may block.
             throw e;
@@ -212,6 +201,29 @@ final class PartitionReader {
             partition.meters().markNow(Traffic.FAILED_FETCH_REQUESTS, 1);
             return failed(requested, ErrorCode.UNKNOWN_SERVER_ERROR);
         }
+    }
+
+    private static PartitionRead onLogFailure(
+            SessionPartition requested,
+            Partition partition,
+            Fetcher fetcher,
+            LogFailureException failure) {
+        if (partition.closeError() != ErrorCode.NONE) {
+            // The replica was removed or went offline during the read.
+            return failed(requested, partition.closeError());
+        }
+        // Clients retry a damaged offset without end.
+        failures.error(
+                partition.topicPartition(),
+                () ->
+                        "Failed to read partition %s, returning KAFKA_STORAGE_ERROR: %s"
+                                .formatted(partition.topicPartition(), failure.getMessage()));
+        PartitionRead read = failed(requested, ErrorCode.KAFKA_STORAGE_ERROR);
+        if (fetcher.wantsDamage() && failure.damagedRange() instanceof DamagedRange range) {
+            long untilOffset = Math.min(range.untilOffset(), partition.log().logEndOffset());
+            new DamageTag(range.fromOffset(), untilOffset).addTo(read.data());
+        }
+        return read;
     }
 
     /// Whether the high watermark waits for the follower, which depends on the log end. Having

@@ -234,6 +234,11 @@ public final class Partition {
         state.close(error);
     }
 
+    /// The error with which the partition was closed, or NONE while it is open.
+    public ErrorCode closeError() {
+        return state.closeError();
+    }
+
     // --- Appends ---------------------------------------------------------------------------------
 
     /// Appends one validated batch as the leader, and commits it at once if no follower has to

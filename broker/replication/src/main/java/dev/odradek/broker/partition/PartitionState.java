@@ -63,13 +63,12 @@ final class PartitionState {
     // finishes; null if there is none. Written under the lock.
     private volatile @Nullable PartitionRegistration pendingElection;
 
+    // NONE until the partition is closed. The log of a closed partition may never be flushed again.
+    private volatile ErrorCode closeError = ErrorCode.NONE;
+
     // The first epoch of this broker's current uninterrupted leadership.
     @GuardedBy("lock")
     private int leaderSinceEpoch;
-
-    // NONE until the partition is closed. The log of a closed partition may never be flushed again.
-    @GuardedBy("lock")
-    private ErrorCode closeError = ErrorCode.NONE;
 
     PartitionState(ReplicaContext context, PartitionLog log) {
         this.context = context;
@@ -131,7 +130,6 @@ final class PartitionState {
         return pendingElection != null;
     }
 
-    @GuardedBy("lock")
     ErrorCode closeError() {
         return closeError;
     }

@@ -204,6 +204,17 @@ class FetchInProgressTest {
     }
 
     @Test
+    void replicaRemovedAfterItsLookupCausesNoStorageError() {
+        append("a");
+        partition.close(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+        logs.logs.delete(partition.topicPartition());
+
+        fetch(1, 1_000);
+
+        assertThat(errors()).containsExactly(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+    }
+
+    @Test
     void waitsUntilMaxWaitBelowMinBytes() {
         append("a");
         fetch(100_000, 500);

@@ -151,15 +151,17 @@ final class SharePartitionRead {
             try {
                 again = !read(shared, turn, turn.offset(), limits, bytesMax, atLeastOneBatch);
             } catch (LogFailureException | IOException e) {
-                failures.error(
-                        shared.partition().topicPartition(),
-                        () ->
-                                "Failed to read %s for a share fetch: %s"
-                                        .formatted(shared.partition().topicPartition(), e));
+                if (shared.isLeader()) {
+                    failures.error(
+                            shared.partition().topicPartition(),
+                            () ->
+                                    "Failed to read %s for a share fetch: %s"
+                                            .formatted(shared.partition().topicPartition(), e));
+                }
                 error = ErrorCode.KAFKA_STORAGE_ERROR;
             }
             if (!shared.isLeader()) {
-                // The log may have been truncated during the read.
+                // The log may have been truncated or deleted during the read.
                 error = ErrorCode.NOT_LEADER_OR_FOLLOWER;
             }
         }
