@@ -208,9 +208,10 @@ final class PartitionReader {
             Partition partition,
             Fetcher fetcher,
             LogFailureException failure) {
-        if (partition.closeError() != ErrorCode.NONE) {
-            // The replica was removed or went offline during the read.
-            return failed(requested, partition.closeError());
+        ErrorCode error = partition.logFailureError();
+        PartitionRead read = failed(requested, error);
+        if (error != ErrorCode.KAFKA_STORAGE_ERROR) {
+            return read;
         }
         // Clients retry a damaged offset without end.
         failures.error(
@@ -218,7 +219,6 @@ final class PartitionReader {
                 () ->
                         "Failed to read partition %s, returning KAFKA_STORAGE_ERROR: %s"
                                 .formatted(partition.topicPartition(), failure.getMessage()));
-        PartitionRead read = failed(requested, ErrorCode.KAFKA_STORAGE_ERROR);
         if (fetcher.wantsDamage() && failure.damagedRange() instanceof DamagedRange range) {
             long untilOffset = Math.min(range.untilOffset(), partition.log().logEndOffset());
             new DamageTag(range.fromOffset(), untilOffset).addTo(read.data());

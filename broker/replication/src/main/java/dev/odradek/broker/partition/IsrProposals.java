@@ -11,7 +11,7 @@ public interface IsrProposals {
     /// Proposes an ISR change. Called on any thread, with no lock held, so the proposals of a
     /// partition may arrive out of order.
     ///
-    /// @param onResult called once, on any thread, with the controller's response; it may not be
+    /// @param onResult called once, on any thread, with the controller's response; it might not be
     ///   called if the partition has another proposal with a later partition epoch
     void propose(Proposal proposal, Consumer<Result> onResult);
 

@@ -45,7 +45,7 @@ public final class OffsetSearch {
         try {
             return OffsetQuery.Found.of(partition.read(log -> log.offsetForTimestamp(timestamp)));
         } catch (LogFailureException _) {
-            return new OffsetQuery.Failed(ErrorCode.KAFKA_STORAGE_ERROR);
+            return new OffsetQuery.Failed(partition.logFailureError());
         } catch (OversizedRecordException _) {
             return new OffsetQuery.Failed(ErrorCode.INVALID_RECORD);
         }

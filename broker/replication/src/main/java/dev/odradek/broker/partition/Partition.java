@@ -234,9 +234,10 @@ public final class Partition {
         state.close(error);
     }
 
-    /// The error with which the partition was closed, or NONE while it is open.
-    public ErrorCode closeError() {
-        return state.closeError();
+    /// The error for a request that got a [LogFailureException] from the log. It is
+    /// KAFKA_STORAGE_ERROR, unless the replica was removed during the request.
+    public ErrorCode logFailureError() {
+        return state.logFailureError();
     }
 
     // --- Appends ---------------------------------------------------------------------------------

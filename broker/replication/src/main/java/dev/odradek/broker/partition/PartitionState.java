@@ -134,6 +134,10 @@ final class PartitionState {
         return closeError;
     }
 
+    ErrorCode logFailureError() {
+        return closeError == ErrorCode.NONE ? ErrorCode.KAFKA_STORAGE_ERROR : closeError;
+    }
+
     // --- Leadership ------------------------------------------------------------------------------
 
     /// The effect of a registration.

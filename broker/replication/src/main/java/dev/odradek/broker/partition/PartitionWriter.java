@@ -78,7 +78,7 @@ final class PartitionWriter {
         try {
             outcome = state.log().appendAsLeader(batch, epoch, origin, guard, transactionVersion);
         } catch (LogFailureException e) {
-            outcome = new Rejected(ErrorCode.KAFKA_STORAGE_ERROR, e.toString());
+            outcome = new Rejected(state.logFailureError(), e.toString());
         } finally {
             isStillLeader = endWrite(Purpose.APPEND, outcome instanceof Appended ? sizeBytes : 0);
         }

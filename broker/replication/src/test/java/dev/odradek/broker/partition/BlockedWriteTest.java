@@ -152,6 +152,25 @@ class BlockedWriteTest {
     }
 
     @Test
+    void reportsAFailedWriteAsAStorageError() throws Exception {
+        CompletableFuture<ErrorCode> blocked = blockedAppend();
+
+        gate.fail();
+
+        assertThat(blocked.get()).isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR);
+    }
+
+    @Test
+    void reportsNoStorageErrorIfItWasRemovedDuringTheWrite() throws Exception {
+        CompletableFuture<ErrorCode> blocked = blockedAppend();
+
+        partition.close(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+        gate.fail();
+
+        assertThat(blocked.get()).isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+    }
+
+    @Test
     void beginsItsNextEpochAfterTheWrite() throws Exception {
         CompletableFuture<ErrorCode> blocked = blockedAppend();
 

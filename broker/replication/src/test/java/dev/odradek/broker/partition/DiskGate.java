@@ -7,9 +7,11 @@ import dev.odradek.base.disk.DiskFile;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.nio.channels.ClosedChannelException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +21,7 @@ public final class DiskGate {
     private final AtomicReference<@Nullable String> blockedMethod = new AtomicReference<>();
     private final Semaphore arrived = new Semaphore(0);
     private final Semaphore opened = new Semaphore(0);
+    private final AtomicBoolean fails = new AtomicBoolean();
 
     /// Wraps a disk so that its calls pass through this gate.
     public Disk around(Disk disk) {
@@ -39,6 +42,12 @@ public final class DiskGate {
         opened.release();
     }
 
+    /// Fails the blocked call as if its file had been closed.
+    public void fail() {
+        fails.set(true);
+        open();
+    }
+
     private <T> T wrap(Class<T> type, T target) {
         InvocationHandler handler =
                 (_, method, arguments) -> {
@@ -47,6 +56,9 @@ public final class DiskGate {
                             && blockedMethod.compareAndSet(blocked, null)) {
                         arrived.release();
                         opened.acquire();
+                        if (fails.getAndSet(false)) {
+                            throw new ClosedChannelException();
+                        }
                     }
                     try {
                         Object result = method.invoke(target, arguments);

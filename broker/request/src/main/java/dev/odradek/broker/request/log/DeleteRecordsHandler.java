@@ -90,7 +90,7 @@ public final class DeleteRecordsHandler
         try {
             delete(partition, requested, result, delayed);
         } catch (LogFailureException e) {
-            result.errorCode(ErrorCode.KAFKA_STORAGE_ERROR.code());
+            result.errorCode(partition.logFailureError().code());
         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
             bugs.report("deleting records of " + partition.topicPartition(), bug);
             result.errorCode(ErrorCode.UNKNOWN_SERVER_ERROR.code());
