@@ -21,6 +21,9 @@ import org.junit.jupiter.api.Test;
 /// A real Prometheus fires each shipped alert when its fault is caused, clears it when the fault
 /// ends, and has data for every query of the dashboard. The rules differ from the shipped ones only
 /// in their durations.
+///
+/// The machine must be quiet, because these durations leave a node 15 seconds to restart.
+@Tag("alone")
 @Tag("long")
 class AlertsIT {
     private static final int SECONDS_PER_MINUTE = 3;
@@ -214,7 +217,10 @@ class AlertsIT {
             cluster.deleteTopicsWithoutSpareReplica();
             Instant begin = Instant.now();
             for (int id = 1; id <= AlertsCluster.NODES; id++) {
-                cluster.node(id).stop().start();
+                cluster.node(id).stop();
+                report("Stopped node " + id);
+                cluster.node(id).start();
+                report("Started node " + id);
                 cluster.awaitInSync();
                 awaitScrapes();
             }
