@@ -17,6 +17,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
@@ -58,11 +59,19 @@ public final class ClusterAdmin implements AutoCloseable {
 
     /// Creates a topic whose partitions take turns over the given replica lists.
     public void create(String topic, int partitions, List<List<Integer>> replicas) {
+        create(topic, partitions, replicas, Map.of());
+    }
+
+    public void create(
+            String topic,
+            int partitions,
+            List<List<Integer>> replicas,
+            Map<String, String> configs) {
         Map<Integer, List<Integer>> assignment = new HashMap<>();
         for (int partition = 0; partition < partitions; partition++) {
             assignment.put(partition, replicas.get(partition % replicas.size()));
         }
-        get(admin.createTopics(List.of(new NewTopic(topic, assignment))).all());
+        get(admin.createTopics(List.of(new NewTopic(topic, assignment).configs(configs))).all());
     }
 
     /// Turns the balancer on, however full the disk of this machine is.
@@ -84,6 +93,16 @@ public final class ClusterAdmin implements AutoCloseable {
                         .map(entry -> new AlterConfigOp(entry, AlterConfigOp.OpType.SET))
                         .toList();
         get(admin.incrementalAlterConfigs(Map.of(resource, operations)).all());
+    }
+
+    /// Whether the resource is described with all of these values.
+    public boolean has(ConfigResource resource, Map<String, String> values) {
+        Config config = get(admin.describeConfigs(List.of(resource)).all()).get(resource);
+        return config != null
+                && values.entrySet().stream()
+                        .allMatch(each ->
+                                config.get(each.getKey()) instanceof ConfigEntry entry
+                                        && each.getValue().equals(entry.value()));
     }
 
     public void reassign(Map<TopicPartition, List<Integer>> targets) {

@@ -23,8 +23,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -87,30 +85,22 @@ class SyncedHealthIT {
                 body -> body.contains(" synced\n") && !body.contains("the node is starting"));
     }
 
-    private Admin admin() {
-        return Clients.of(cluster.bootstrap()).admin();
-    }
-
-    private void throttle(int bytesPerSecond) {
+    private static void throttle(ClusterAdmin admin, int bytesPerSecond) {
         var rate = Map.of("leader.replication.throttled.rate", "" + bytesPerSecond);
-        try (var admin = new ClusterAdmin(cluster.bootstrap())) {
-            admin.set(ClusterAdmin.ALL_BROKERS, rate);
-        }
+        admin.set(ClusterAdmin.ALL_BROKERS, rate);
     }
 
     /// The metadata last showed the broker in the ISR, with a directory that no longer exists.
     @Test
     void brokerThatCrashedAndLostItsDiskMustCatchUp() throws Exception {
-        try (Admin admin = admin();
+        try (var admin = new ClusterAdmin(cluster.bootstrap());
                 var producer = Clients.of(cluster.bootstrap()).producer()) {
-            var topic =
-                    new NewTopic("t", Map.of(0, List.of(1, 2, 4)))
-                            .configs(Map.of("leader.replication.throttled.replicas", "*"));
-            admin.createTopics(List.of(topic)).all().get();
+            var throttled = Map.of("leader.replication.throttled.replicas", "*");
+            admin.create("t", 1, List.of(List.of(1, 2, 4)), throttled);
             for (int i = 0; i < 5; i++) {
                 producer.send(new ProducerRecord<>("t", new byte[50_000])).get();
             }
-            throttle(1);
+            throttle(admin, 1);
 
             Member broker = cluster.member(4).kill();
             Folders.deleteTree(broker.node().dataDirectory());
@@ -120,19 +110,16 @@ class SyncedHealthIT {
                     .isEqualTo("503 not synced\n1 of 1 replicas are not in the ISR\n");
             assertThat(health(4, "ready")).isEqualTo("200 ready\n");
 
-            throttle(Integer.MAX_VALUE);
+            throttle(admin, Integer.MAX_VALUE);
             await(4, "synced", SYNCED);
         }
     }
 
     /// The nodes start one at a time, and the only replica that can lead is on the last one.
     @Test
-    void partitionWithoutLeaderDoesNotBlockRestartOfWholeCluster() throws Exception {
-        try (Admin admin = admin()) {
-            var topic =
-                    new NewTopic("t", Map.of(0, List.of(4, 1)))
-                            .configs(Map.of("min.insync.replicas", "1"));
-            admin.createTopics(List.of(topic)).all().get();
+    void partitionWithoutLeaderDoesNotBlockRestartOfWholeCluster() {
+        try (var admin = new ClusterAdmin(cluster.bootstrap())) {
+            admin.create("t", 1, List.of(List.of(4, 1)), Map.of("min.insync.replicas", "1"));
         }
         cluster.member(1).stop();
         List.of(4, 3, 2).forEach(id -> cluster.member(id).kill());

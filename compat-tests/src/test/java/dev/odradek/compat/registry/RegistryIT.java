@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.config.ConfigResource;
@@ -34,23 +33,11 @@ class RegistryIT {
         return Node.create("registry-" + name, Registry.ENABLED).format(ODRADEK).start(ODRADEK);
     }
 
-    private static void configure(Node node, Map<String, String> settings) throws Exception {
+    private static void configure(Node node, Map<String, String> settings) {
         try (var admin = new ClusterAdmin(node.bootstrap())) {
             admin.set(ClusterAdmin.ALL_BROKERS, settings);
-        }
-        try (var admin = Clients.of(node.bootstrap()).admin()) {
             var own = new ConfigResource(ConfigResource.Type.BROKER, "1");
-            Await.until(
-                    "the broker to apply " + settings,
-                    () -> {
-                        var config = admin.describeConfigs(List.of(own)).all().get().get(own);
-                        return config != null
-                                && settings.entrySet().stream()
-                                        .allMatch(each ->
-                                                config.get(each.getKey())
-                                                                instanceof ConfigEntry entry
-                                                        && each.getValue().equals(entry.value()));
-                    });
+            Await.until("the broker to apply " + settings, () -> admin.has(own, settings));
         }
     }
 
