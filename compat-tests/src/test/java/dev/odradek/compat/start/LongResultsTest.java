@@ -13,13 +13,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Checks how `.ci/long` records its steps and resumes. A step named `x` appends its name to the
-/// file `ran`, and then runs what the file `x.sh` holds, if any.
+/// file `ran`, and then runs what the file `x.sh` holds, if any. `WRAPPER` precedes its command.
 class LongResultsTest {
     private static final String SCRIPT =
             """
             mkdir -p .ci package
             cp "$CHECKOUT"/.ci/{steps,results,engine} .ci; cp "$CHECKOUT/package/commit.sh" package
-            stubs='all_steps() { for x in a b c; do step $x bash -c "echo $x >>ran; touch $x.sh; . $x.sh"; done; }
+            stubs='all_steps() { for x in a b c; do step $x ${WRAPPER:-} bash -c "echo $x >>ran; touch $x.sh; . $x.sh"; done; }
               prepare() { built=$ODRADEK_COMMIT; }; step_limit=${LIMIT:-1m}'
             while IFS= read -r line; do
               [[ $line != form=default* ]] || echo "$stubs"
@@ -70,6 +70,20 @@ class LongResultsTest {
         Child.Ended ended = run("one", "echo 'echo [ERROR] Tests run: 1, Failures: 1' >b.sh", "");
 
         assertThat(ended.out()).containsPattern("FAILED +one +b");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"env, FAILED", ".ci/without-tools, passed"})
+    void acceptsMissingToolsOnlyInAStepThatHidesThem(String wrapper, String result) {
+        String setup =
+                """
+                echo 'exec "$@"' >.ci/without-tools; chmod +x .ci/without-tools
+                echo 'echo Test skipped, requirement not met: kcat' >b.sh
+                """;
+
+        Child.Ended ended = run("one", setup + "export WRAPPER=" + wrapper, "");
+
+        assertThat(ended.out()).containsPattern(result + " +one +b");
     }
 
     @ParameterizedTest
