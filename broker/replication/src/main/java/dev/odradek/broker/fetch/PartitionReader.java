@@ -208,9 +208,9 @@ final class PartitionReader {
             Partition partition,
             Fetcher fetcher,
             LogFailureException failure) {
-        ErrorCode error = partition.logFailureError();
-        PartitionRead read = failed(requested, error);
-        if (error != ErrorCode.KAFKA_STORAGE_ERROR) {
+        PartitionRead read = failed(requested, partition.logFailureError());
+        if (partition.isClosed()) {
+            // The replica was removed, or the failure of its directory is already logged.
             return read;
         }
         // Clients retry a damaged offset without end.

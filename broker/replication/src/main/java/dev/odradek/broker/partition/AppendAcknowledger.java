@@ -39,10 +39,7 @@ final class AppendAcknowledger {
         ErrorCode result;
         state.lock.lock();
         try {
-            result =
-                    state.log().failure() == null
-                            ? state.closeError()
-                            : ErrorCode.KAFKA_STORAGE_ERROR;
+            result = state.log().failure() == null ? state.closeError() : state.logFailureError();
             if (result == ErrorCode.NONE && state.log().awaitsFlush(endOffset)) {
                 state.delayed.awaitFlush(endOffset, waiter);
                 return true;
@@ -81,7 +78,7 @@ final class AppendAcknowledger {
         state.lock.lock();
         try {
             if (state.log().failure() != null) {
-                flushed = state.delayed.failAppends(ErrorCode.KAFKA_STORAGE_ERROR);
+                flushed = state.delayed.failAppends(state.logFailureError());
             } else {
                 flushed = state.delayed.onFlush(state.log().recoveryPoint());
                 if (state.leadership() instanceof Leading leading) {

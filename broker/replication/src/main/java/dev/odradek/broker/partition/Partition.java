@@ -234,6 +234,10 @@ public final class Partition {
         state.close(error);
     }
 
+    public boolean isClosed() {
+        return state.closeError() != ErrorCode.NONE;
+    }
+
     /// The error for a request that got a [LogFailureException] from the log. It is
     /// KAFKA_STORAGE_ERROR, unless the replica was removed during the request.
     public ErrorCode logFailureError() {

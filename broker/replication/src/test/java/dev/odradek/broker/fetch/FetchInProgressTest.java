@@ -12,6 +12,7 @@ import dev.odradek.base.task.ThreadTasks;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.dispatch.FetchAuthorization;
 import dev.odradek.broker.dispatch.ScriptedAdmission;
+import dev.odradek.broker.fixture.CapturedLog;
 import dev.odradek.broker.partition.BrokerMeters;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
@@ -35,6 +36,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.logging.Level;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -212,6 +214,20 @@ class FetchInProgressTest {
         fetch(1, 1_000);
 
         assertThat(errors()).containsExactly(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+    }
+
+    @Test
+    void replicaTakenOfflineAfterItsLookupLogsNoFurtherError() {
+        append("a");
+        partition.close(ErrorCode.KAFKA_STORAGE_ERROR);
+        partition.log().maintenance().abandon();
+
+        try (var logged = new CapturedLog(PartitionReader.class.getName(), Level.SEVERE)) {
+            fetch(1, 1_000);
+
+            assertThat(errors()).containsExactly(ErrorCode.KAFKA_STORAGE_ERROR);
+            assertThat(logged.lines()).isEmpty();
+        }
     }
 
     @Test

@@ -171,6 +171,21 @@ class BlockedWriteTest {
     }
 
     @Test
+    void reportsNoStorageErrorForTheFlushOfARemovedReplica() {
+        try (var simulated = TestLogs.inMemory()) {
+            Partition removed = simulated.led(0);
+            removed.reconfigure(LogConfig.defaults().with(new FlushConfig(1, Long.MAX_VALUE)));
+            removed.append(batch("a"), AppendOrigin.CLIENT, false);
+
+            removed.close(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+            removed.log().io().health().failed("the disk is gone");
+
+            assertThat(removed.whenFlushed(1, results::add)).isTrue();
+            assertThat(results).containsExactly(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+        }
+    }
+
+    @Test
     void beginsItsNextEpochAfterTheWrite() throws Exception {
         CompletableFuture<ErrorCode> blocked = blockedAppend();
 
