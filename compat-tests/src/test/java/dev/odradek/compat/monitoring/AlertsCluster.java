@@ -16,6 +16,7 @@ import dev.odradek.compat.harness.Registry;
 import dev.odradek.compat.harness.SaslLogin;
 import dev.odradek.compat.harness.Shape;
 import dev.odradek.compat.harness.Shape.Role;
+import dev.odradek.compat.traffic.ClusterAdmin;
 import dev.odradek.compat.traffic.Topics;
 import java.io.IOException;
 import java.nio.file.FileStore;
@@ -31,10 +32,7 @@ import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -42,7 +40,6 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.config.ConfigResource;
 
 /// A cluster with the means to cause the fault of each alert. Nodes 1 to 3 are brokers and
 /// controllers. Node 4 is a broker that has the faulty disks and hosts only the topic `disks`, so
@@ -71,6 +68,7 @@ final class AlertsCluster implements AutoCloseable {
     private final Cluster cluster;
     private final Topics topics;
     private final Admin admin;
+    private final ClusterAdmin clusterAdmin;
     private final KafkaProducer<byte[], byte[]> producer;
 
     AlertsCluster() throws IOException {
@@ -89,6 +87,7 @@ final class AlertsCluster implements AutoCloseable {
         topics = new Topics(cluster.bootstrap());
         var clients = Clients.of(cluster.bootstrap());
         admin = clients.admin();
+        clusterAdmin = new ClusterAdmin(cluster.bootstrap());
         producer = clients.producer();
     }
 
@@ -131,9 +130,12 @@ final class AlertsCluster implements AutoCloseable {
         List<Member> combined = cluster.members().subList(0, 3);
         combined.forEach(Member::launch);
         combined.forEach(member -> member.node().awaitStarted());
-        create(ORDERS.topic(), 1, List.of(2, 3), Map.of("min.insync.replicas", "2"));
-        create(FRAGILE.topic(), 1, List.of(2, 3), Map.of("min.insync.replicas", "1"));
-        create(TIERED, 1, List.of(1), Map.of("remote.storage.enable", "true"));
+        clusterAdmin.create(
+                ORDERS.topic(), 1, List.of(List.of(2, 3)), Map.of("min.insync.replicas", "2"));
+        clusterAdmin.create(
+                FRAGILE.topic(), 1, List.of(List.of(2, 3)), Map.of("min.insync.replicas", "1"));
+        clusterAdmin.create(
+                TIERED, 1, List.of(List.of(1)), Map.of("remote.storage.enable", "true"));
         var orders = new NumberedTopic(cluster.bootstrap(), ORDERS.topic(), 1, 100);
         orders.write();
         orders.checkCommitted();
@@ -144,15 +146,7 @@ final class AlertsCluster implements AutoCloseable {
                         "a remote segment", () -> topics.lastTiered(TIERED, 0), last -> last >= 0);
         // The internal topics exist by now, so node 4 gets none of their replicas.
         node(4).start();
-        create(DISKS, DISK_COUNT, List.of(4), Map.of());
-    }
-
-    private void create(
-            String name, int partitions, List<Integer> replicas, Map<String, String> configs)
-            throws Exception {
-        var assignment = new HashMap<Integer, List<Integer>>();
-        IntStream.range(0, partitions).forEach(partition -> assignment.put(partition, replicas));
-        admin.createTopics(List.of(new NewTopic(name, assignment).configs(configs))).all().get();
+        clusterAdmin.create(DISKS, DISK_COUNT, List.of(List.of(4)), Map.of());
     }
 
     Member node(int id) {
@@ -174,7 +168,7 @@ final class AlertsCluster implements AutoCloseable {
 
     /// Creates the registry's topic without compaction, and waits until node 1 has read a record.
     void misconfigureSchemas() throws Exception {
-        create("_schemas", 1, List.of(1), Map.of());
+        clusterAdmin.create("_schemas", 1, List.of(List.of(1)), Map.of());
         producer.send(new ProducerRecord<>("_schemas", new byte[1])).get();
         Registry registry = Registry.of(node(1).node());
         Await.until(
@@ -186,14 +180,9 @@ final class AlertsCluster implements AutoCloseable {
     }
 
     void setBalancer(String mode, String drain) throws Exception {
-        var defaults = new ConfigResource(ConfigResource.Type.BROKER, "");
-        var changes =
-                Stream.of(
-                                new ConfigEntry("odradek.balancer.mode", mode),
-                                new ConfigEntry("odradek.balancer.drain", drain))
-                        .map(entry -> new AlterConfigOp(entry, AlterConfigOp.OpType.SET))
-                        .toList();
-        admin.incrementalAlterConfigs(Map.of(defaults, changes)).all().get();
+        clusterAdmin.set(
+                ClusterAdmin.ALL_BROKERS,
+                Map.of("odradek.balancer.mode", mode, "odradek.balancer.drain", drain));
     }
 
     /// Starts a reassignment that copies a partition of node 4 to another node.
@@ -240,10 +229,10 @@ final class AlertsCluster implements AutoCloseable {
     /// Tiers two partitions on node 4. One then loses its log, and the other has a wrong leader
     /// epoch for a record that is only remote.
     void damageTieredLogs() throws Exception {
-        create(
+        clusterAdmin.create(
                 ARCHIVE,
                 2,
-                List.of(4),
+                List.of(List.of(4)),
                 Map.of("remote.storage.enable", "true", "local.retention.bytes", "1"));
         for (int partition : List.of(0, 1)) {
             send(ARCHIVE, partition).get();
@@ -292,7 +281,7 @@ final class AlertsCluster implements AutoCloseable {
 
     /// Restarts node 4 without a closed segment.
     void loseSegment() throws Exception {
-        create(DAMAGED, 1, List.of(4), Map.of("file.delete.delay.ms", "0"));
+        clusterAdmin.create(DAMAGED, 1, List.of(List.of(4)), Map.of("file.delete.delay.ms", "0"));
         send(DAMAGED, 0).get();
         send(DAMAGED, 0).get();
         node(4).stop();
@@ -379,6 +368,7 @@ final class AlertsCluster implements AutoCloseable {
     public void close() {
         producer.close(Duration.ZERO);
         admin.close(Duration.ZERO);
+        clusterAdmin.close();
         cluster.close();
         smallDisk.close();
     }
