@@ -151,8 +151,7 @@ class LongScriptTest {
     /// `.ci/released` puts the sources of other versions there.
     @Test
     void sharesIgnoreTheBuildDirectory(@TempDir Path clone) throws Exception {
-        Path script = Files.createDirectory(clone.resolve(".ci")).resolve("share");
-        Files.copy(ROOT.resolve(".ci/share"), script);
+        Path script = copyOfShareScript(clone);
         for (String directory : List.of("log", "target/released/log")) {
             Files.writeString(
                     Files.createDirectories(clone.resolve(directory)).resolve("SlowTest.java"),
@@ -161,6 +160,27 @@ class LongScriptTest {
 
         assertThat(output(script + " --list --of 1 OtherTest 0"))
                 .containsExactly("Share 0 of 1", "log/SlowTest.java");
+    }
+
+    @Test
+    void successiveSubmissionsRunEveryShare(@TempDir Path clone) throws Exception {
+        Path script = copyOfShareScript(clone);
+        Files.writeString(
+                clone.resolve("SlowTest.java"), "class SlowTest extends PlantedBugSuite {}");
+        var shares = new ArrayList<String>();
+
+        for (int submission = 0; submission < 16; submission++) {
+            output(script + " --next");
+            shares.add(output(script + " --list").getFirst());
+        }
+
+        assertThat(shares).doesNotHaveDuplicates().allMatch(it -> it.endsWith(" of 16"));
+    }
+
+    private static Path copyOfShareScript(Path clone) throws IOException {
+        Path scripts = Files.createDirectory(clone.resolve(".ci"));
+        Files.copy(ROOT.resolve(".ci/share-number"), scripts.resolve("share-number"));
+        return Files.copy(ROOT.resolve(".ci/share"), scripts.resolve("share"));
     }
 
     private static List<String> commands(String arguments)
