@@ -109,9 +109,14 @@
     <!-- Only the test library is published. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <skipITs>false</skipITs>
-    <!-- JUnit tag expression that selects the tests. The profiles `long` and `named-tests-alone` override it. -->
-    <test.tags>!long</test.tags>
-    <!-- Unit tests are too short for the optimizing compiler to pay off. The same two profiles enable it. -->
+    <!-- To stay short, `mvn verify` leaves the dependency analysis and the packages to the profile `extended`. -->
+    <mdep.analyze.skip>true</mdep.analyze.skip>
+    <goal.without.packages>verify</goal.without.packages>
+    <!-- JUnit tag expressions that select the unit tests and the process tests. The profile `extended` selects all others that
+         are not tagged `long`. -->
+    <test.tags>!long &amp; !extended</test.tags>
+    <it.tags>!long &amp; smoke</it.tags>
+    <!-- Unit tests are too short for the optimizing compiler to pay off. `long` and `named-tests-alone` enable it. -->
     <test.jit.level>1</test.jit.level>
     <!-- The number of test JVMs of a module. -->
     <test.forks>1C</test.forks>
@@ -229,7 +234,7 @@
           <version>${surefire.version}</version>
           <configuration>
             <argLine>${test.jvm.args}</argLine>
-            <groups>${test.tags}</groups>
+            <groups>${it.tags}</groups>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>
@@ -386,9 +391,14 @@
         </plugins>
       </build>
     </profile>
-    <!-- For builds that are only run, not developed: the static checks take half of the compile time. -->
+    <!-- For builds that are only run, not developed: the static checks take half of the compile time. It also
+         applies to the modules that .ci/check has not marked as changed. -->
     <profile>
       <id>without-checks</id>
+      <activation>
+        <property><name>changed.only</name></property>
+        <file><missing>${basedir}/target/changed</missing></file>
+      </activation>
       <build>
         <pluginManagement>
           <plugins>
@@ -407,6 +417,15 @@
           </plugins>
         </pluginManagement>
       </build>
+    </profile>
+    <!-- The modules that .ci/check has marked as changed. -->
+    <profile>
+      <id>changed</id>
+      <activation>
+        <property><name>changed.only</name></property>
+        <file><exists>${basedir}/target/changed</exists></file>
+      </activation>
+      <properties><mdep.analyze.skip>false</mdep.analyze.skip></properties>
     </profile>
     <!-- Adds what only a release has. package/release.sh selects it. -->
     <profile>
@@ -434,7 +453,26 @@
     <profile>
       <id>skip-tests</id>
       <activation><property><name>skipTests</name></property></activation>
-      <properties><skipITs>true</skipITs></properties>
+      <properties>
+        <skipITs>true</skipITs>
+        <goal.without.packages>none</goal.without.packages>
+      </properties>
+    </profile>
+    <!-- Runs only what the default build leaves out to stay short, except for the tests tagged `long`. -->
+    <profile>
+      <id>extended</id>
+      <properties>
+        <test.tags>!long &amp; extended</test.tags>
+        <it.tags>!long &amp; !smoke</it.tags>
+        <mdep.analyze.skip>false</mdep.analyze.skip>
+        <goal.without.packages>none</goal.without.packages>
+      </properties>
+    </profile>
+    <!-- `-Dit.test=` selects any process test that is not tagged `long`, unless a later profile selects others. -->
+    <profile>
+      <id>named-process-tests</id>
+      <activation><property><name>it.test</name></property></activation>
+      <properties><it.tags>!long</it.tags></properties>
     </profile>
     <!-- Runs only the tests tagged `long`, which the default build excludes. -->
     <profile>
@@ -443,6 +481,8 @@
       <modules><module>compat-tests/flink</module></modules>
       <properties>
         <test.tags>long</test.tags>
+        <it.tags>long</it.tags>
+        <goal.without.packages>none</goal.without.packages>
         <test.jit.level>4</test.jit.level>
       </properties>
     </profile>

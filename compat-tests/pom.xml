@@ -169,7 +169,7 @@
             <id>integration-tests-alone</id>
             <goals><goal>integration-test</goal></goals>
             <configuration>
-              <groups>alone &amp; (${test.tags})</groups>
+              <groups>alone &amp; (${it.tags})</groups>
             </configuration>
           </execution>
         </executions>

@@ -38,6 +38,24 @@
           <execution><id>check-dependencies</id><configuration><skip>true</skip></configuration></execution>
         </executions>
       </plugin>
+      <!-- A profile cannot depend on the goal, and every other goal must build the packages. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>decide-on-packages</id>
+            <goals><goal>regex-property</goal></goals>
+            <configuration>
+              <name>packages.skip</name>
+              <value>goals ${session.goals}</value>
+              <regex>goals \[(clean, )?${goal.without.packages}]</regex>
+              <replacement>true</replacement>
+              <failIfNoMatch>false</failIfNoMatch>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- Creates the directory trees of both packages, and their AOT caches. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
@@ -55,6 +73,7 @@
                 <argument>${project.build.outputTimestamp}</argument>
               </arguments>
               <environmentVariables><SBOM>${sbom}</SBOM></environmentVariables>
+              <skip>${packages.skip}</skip>
             </configuration>
           </execution>
         </executions>
@@ -71,6 +90,7 @@
               <descriptors><descriptor>archive.xml</descriptor></descriptors>
               <finalName>odradek-${project.version}</finalName>
               <appendAssemblyId>false</appendAssemblyId>
+              <skipAssembly>${packages.skip}</skipAssembly>
               <attach>false</attach>
             </configuration>
           </execution>
@@ -88,6 +108,7 @@
             <configuration>
               <controlDir>${project.basedir}/debian</controlDir>
               <deb>${project.build.directory}/odradek_${project.version}_all.deb</deb>
+              <skip>${packages.skip}</skip>
               <attach>false</attach>
               <dataSet>
                 <data>
@@ -127,6 +148,7 @@
     <!-- Builds the container image. Requires Debian's apt. -->
     <profile>
       <id>image</id>
+      <properties><goal.without.packages>none</goal.without.packages></properties>
       <build>
         <plugins>
           <plugin>

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Runs random clusters under random faults. [Seeds] describes the options.
+@Tag("extended")
 class ClusterSimulationTest {
     @ParameterizedTest
     @EnumSource

@@ -9,10 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Compares the virtual time that it takes to empty a broker with the shortest time in which the
 /// pace lets the target with the most to copy finish.
+@Tag("extended")
 class EvacuationSpeedTest {
     private static final String TOPIC = "moved";
     private static final int EMPTIED = 4;

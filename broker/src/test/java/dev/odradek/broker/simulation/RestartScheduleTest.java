@@ -6,10 +6,12 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Checks the promise of `acks=all` with `min.insync.replicas=2`: any processes may crash at any
 /// time, as long as only one machine loses power.
+@Tag("extended")
 class RestartScheduleTest {
     private static final int STEPS = 30;
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 /// consumed by a group that resumes after a restart and after `kill -9`.
 ///
 /// `-Dodradek.compat.records=1000000` sets the number of records.
+@Tag("smoke")
 class JavaClientsIT {
     private static final Node.Kind KIND = Node.Kind.underTest();
     private static final int PARTITIONS = 4;

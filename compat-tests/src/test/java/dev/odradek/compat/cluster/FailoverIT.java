@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.DoubleStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// In each round, a random one of three nodes is killed, paused or shut down, while long-lived
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 ///
 /// Use `-Dodradek.crash.rounds=100` for more rounds, `-Dseed=` to repeat a run, and
 /// `-Dodradek.compat.kind=KAFKA` to run the same test against Apache Kafka.
+@Tag("smoke")
 class FailoverIT {
     private static final Node.Kind KIND = Node.Kind.underTest();
     private static final int ROUNDS = Integer.getInteger("odradek.crash.rounds", 3);

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Kills the broker with `kill -9` at random times, sometimes during recovery from the previous
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 /// compacted.
 ///
 /// Use `-Dodradek.crash.kills=200` for more kills, and `-Dseed=` to repeat a run.
+@Tag("smoke")
 class KillIT {
     private static final Node.Kind KIND = Node.Kind.underTest();
     private static final int KILLS = Integer.getInteger("odradek.crash.kills", 4);

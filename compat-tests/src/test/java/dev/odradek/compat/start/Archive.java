@@ -3,6 +3,7 @@ package dev.odradek.compat.start;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Child;
+import dev.odradek.compat.harness.Folders;
 import dev.odradek.compat.harness.Home;
 import dev.odradek.compat.harness.Requirement;
 import java.io.IOException;
@@ -35,8 +36,10 @@ final class Archive {
 
     private static Path file() throws IOException {
         Path packages = Home.packages();
-        if (!Files.isDirectory(packages)) {
-            Requirement.missing("the archive", "mvn -pl package -am package");
+        if (!Files.isDirectory(packages)
+                || Folders.files(packages).stream()
+                        .noneMatch(file -> file.toString().endsWith(".tgz"))) {
+            Requirement.missing("the archive", "mvn -pl package -am -DskipTests package");
         }
         try (Stream<Path> files = Files.list(packages)) {
             List<Path> archives =

@@ -49,6 +49,7 @@ public abstract class PlantedBugSuite {
     }
 
     @Test
+    @Tag("extended")
     protected void findsCommonBugs(@TempDir Path directory) throws Exception {
         run(directory, TIER_LIMIT, List.of("tier", Tier.BUILD.name()));
     }
