@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
 
 /// Appends to a log and rolls its segments. Every call must hold the log's lock.
 ///
-/// [LogFlush] syncs files and directories on a worker thread. The exceptions are
-/// [LogFlush#secureFirstSegment] and [LogFlush#secureCompactedSegment].
+/// [LogFlush] syncs files and directories on a worker thread. The exception is
+/// [LogFlush#beforeRoll].
 final class LogAppender {
     private static final Logger log = LoggerFactory.getLogger(LogAppender.class);
 
@@ -161,8 +161,7 @@ final class LogAppender {
         tornTail.cut();
         end.segment().file().ensureCreated();
         end.segment().writeForClose();
-        flush.secureFirstSegment();
-        flush.secureCompactedSegment();
+        flush.beforeRoll();
         Segment segment = newSegment(baseOffset);
         end.segment().seal();
         state.segments = state.segments.with(segment);

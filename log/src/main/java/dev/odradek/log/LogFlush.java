@@ -31,6 +31,7 @@ final class LogFlush {
     private final EpochFile epochFile;
     private final Disk disk;
     private final LogScheduler scheduler;
+    private final RollMarker rollMarker;
     private final ReentrantLock flushLock = new ReentrantLock();
     // The log end offset at load time. Records below this offset were written by an earlier
     // process.
@@ -81,6 +82,7 @@ final class LogFlush {
         this.log = log;
         this.state = state;
         this.epochFile = epochFile;
+        this.rollMarker = new RollMarker(state);
         this.disk = state.environment.disk();
         this.scheduler = state.environment.scheduler();
         this.loadedEndOffset = recovered.logEndOffset();
@@ -415,12 +417,19 @@ final class LogFlush {
         }
     }
 
+    /// Makes durable what recovery needs to know of the active segment, before the next one is
+    /// created. The caller holds the log's lock.
+    void beforeRoll() throws IOException {
+        if (!rollMarker.beforeRoll(checkpointOffset)) {
+            secureFirstSegment();
+        }
+        secureCompactedSegment();
+    }
+
     /// Syncs the name of a log's only segment before a second one is created, unless a flush has
     /// done so. A file system that reorders directory changes could otherwise keep only the second.
     /// Recovery would take that for a deletion, and the other replicas could adopt the log start.
-    ///
-    /// The caller holds the log's lock.
-    void secureFirstSegment() throws IOException {
+    private void secureFirstSegment() throws IOException {
         if (state.segments.size() == 1) {
             secureActiveName();
         }
@@ -440,9 +449,7 @@ final class LogFlush {
     /// Syncs the records and the name of a compacted log's active segment before the next one is
     /// created. A power failure could otherwise leave a gap between them, which recovery would take
     /// for compaction.
-    ///
-    /// The caller holds the log's lock.
-    void secureCompactedSegment() throws IOException {
+    private void secureCompactedSegment() throws IOException {
         if (state.config.compaction().enabled() && recoveryPoint < state.end.offset()) {
             try {
                 LoopGuard.allowingForce(state.end.segment()::forceRecords);
@@ -491,6 +498,7 @@ final class LogFlush {
                     forceSnapshot(snapshot);
                 }
                 flushUpTo(baseOffset);
+                advanceRollMark();
             } catch (NoSuchFileException e) {
                 // The partition was deleted in the meantime.
             } catch (IOException e) {
@@ -502,6 +510,17 @@ final class LogFlush {
                 listener.run();
             }
         });
+    }
+
+    private void advanceRollMark() throws IOException {
+        state.lock.lock();
+        try {
+            if (!closed && !state.health.isFrozen()) {
+                rollMarker.onFlushed(checkpointOffset);
+            }
+        } finally {
+            state.lock.unlock();
+        }
     }
 
     private void forceSnapshot(Path snapshot) throws IOException {

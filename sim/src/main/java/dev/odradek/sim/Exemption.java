@@ -12,7 +12,7 @@ public enum Exemption {
 
     ROLL_NEEDS_SYNC(
             "LoopsNeverWait",
-            "A detached append that rolls a compacted log, or any log before its first flush",
+            "A detached append that rolls a compacted log, or any log for the first time, before its first flush, or after a truncation",
             "The new segment must not exist without the previous one, and the loop continues on another thread"),
 
     TRUNCATED_INTO_GAP(

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 /// @param invalidBytes the number of bytes from there on
 /// @param offset the offset after the last valid batch
 /// @param nextBaseOffset the base offset of the next segment, or `Long.MAX_VALUE`
-/// @param mayBeTorn whether the crash alone can explain the invalid bytes
+/// @param savesBytes whether the removed bytes may be more than a torn write
 /// @param hasLaterRecords whether a valid batch or a segment with content follows
 public record Cut(
         Path file,
@@ -17,5 +17,5 @@ public record Cut(
         long offset,
         String reason,
         long nextBaseOffset,
-        boolean mayBeTorn,
+        boolean savesBytes,
         boolean hasLaterRecords) {}

@@ -3,6 +3,7 @@ package dev.odradek.log.recover;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.log.checkpoint.LogStartMark;
 import dev.odradek.log.checkpoint.PartitionMetadata;
+import dev.odradek.log.checkpoint.RollMark;
 import dev.odradek.log.checkpoint.TruncationMark;
 import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.index.CorruptIndexException;
@@ -29,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /// After an unclean shutdown, the segment that contains the recovery point and all later segments
 /// are scanned from their first byte. Every CRC is verified; the indexes, producer state and leader
 /// epochs are rebuilt; and the log is truncated at the first invalid byte that may be a torn write;
-/// see [TailRemoval]. Other damage stays in place for a repair, and reads of it fail; see also
+/// see [RecoveryRules]. Other damage stays in place for a repair, and reads of it fail; see also
 /// [LostRecords].
 ///
 /// If only the process crashed and the kernel kept running, only the last segment is scanned, and
@@ -47,6 +48,8 @@ public final class LogRecovery {
     private Trust trust;
     // The later of the checkpointed and the marked log start offset.
     private long recordedStart;
+    // The offset of the RollMark.
+    private long rolledFrom = RollMark.NONE;
     private final Disk disk;
     private final Path directory;
     private final ProducerStates producers;
@@ -96,7 +99,10 @@ public final class LogRecovery {
         LeftoverFiles.RemainingFiles files = leftovers.cleanUp();
         long markedStart = LogStartMark.offsetIn(files.fileNames());
         recordedStart = Math.max(request.logStartOffset(), markedStart);
-        lost.markMissing(files.segments(), files.orphanOffsets(), recordedStart, trust);
+        rolledFrom = RollMark.offsetIn(files.fileNames());
+        long unsyncedFrom = Math.max(request.recoveryPoint(), rolledFrom);
+        lost.markMissing(
+                files.segments(), files.orphanOffsets(), recordedStart, unsyncedFrom, trust);
         leftovers.deleteOrphans(files);
         producers.snapshots().addAll(files.snapshots());
         epochs.readCheckpoint();
@@ -176,11 +182,16 @@ public final class LogRecovery {
     }
 
     private void openSegments(List<Segment> found, int firstUntrusted) throws IOException {
-        var indexer = new SegmentIndexer(request, trust, check, producers, epochs);
+        var indexer = new SegmentIndexer(request, trust, check, producers, epochs, rolledFrom);
         for (int i = 0; i < found.size(); i++) {
             Segment segment = found.get(i);
             List<Segment> later = found.subList(i + 1, found.size());
-            if (i >= firstUntrusted) {
+            if (i >= firstUntrusted && isFlushedWithoutCheckpoint(later)) {
+                epochs.readToTheEnd();
+                openIndexesIfValid(segment);
+                rebuild(indexer, segment, later.getFirst().baseOffset());
+                segments.add(segment);
+            } else if (i >= firstUntrusted) {
                 epochs.readToTheEnd();
                 boolean isCut = recover(indexer, segment, later);
                 segments.add(segment);
@@ -197,6 +208,23 @@ public final class LogRecovery {
             }
         }
         truncatedBytes += indexer.skippedBytes();
+    }
+
+    /// Whether the segment before `later` cannot have a torn write, although the checkpoint of the
+    /// recovery point is behind or lost.
+    private boolean isFlushedWithoutCheckpoint(List<Segment> later) {
+        return check.keepsDamage()
+                && !later.isEmpty()
+                && later.getFirst().baseOffset() <= rolledFrom;
+    }
+
+    /// Opens the indexes of a segment that is about to be scanned, as evidence of what it had.
+    private static void openIndexesIfValid(Segment segment) throws IOException {
+        try {
+            SegmentRecovery.open(segment);
+        } catch (CorruptIndexException | NoSuchFileException _) {
+            // The scan rebuilds them.
+        }
     }
 
     /// Returns the checkpointed log start offset, or 0 if it must be wrong. Only a log that has
@@ -265,7 +293,7 @@ public final class LogRecovery {
                 // New batches are appended to it, so no invalid bytes may remain at its end.
                 recover(indexer, segment, later);
             } else {
-                lost.markIfShortened(segment, later.getFirst().baseOffset());
+
                 rebuild(indexer, segment, later.getFirst().baseOffset());
             }
             segment.indexes().write();
@@ -301,6 +329,7 @@ public final class LogRecovery {
     /// Rebuilds the indexes of a flushed, closed segment around any damage.
     private void rebuild(SegmentIndexer indexer, Segment segment, long nextBaseOffset)
             throws IOException {
+        lost.markIfShortened(segment, nextBaseOffset);
         // The snapshot after the segment also covers the batches that the damage has destroyed.
         List<Long> laterSnapshots = producers.snapshots().setAsideFrom(nextBaseOffset);
         startScan(segment);

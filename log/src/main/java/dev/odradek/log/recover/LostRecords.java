@@ -56,7 +56,13 @@ final class LostRecords {
     ///
     /// @param segments the base offsets of the segments; receives those of the placeholders
     /// @param orphans the base offsets of indexes whose segment was not visibly being deleted
-    void markMissing(TreeSet<Long> segments, Set<Long> orphans, long startOffset, Trust trust)
+    /// @param unsyncedFrom the segments that end at or before this offset were flushed
+    void markMissing(
+            TreeSet<Long> segments,
+            Set<Long> orphans,
+            long startOffset,
+            long unsyncedFrom,
+            Trust trust)
             throws IOException {
         var candidates = new TreeSet<>(orphans);
         candidates.addAll(summaries.keySet());
@@ -69,7 +75,7 @@ final class LostRecords {
             }
             // A power failure may keep any part of an unsynced creation or deletion.
             boolean mayBeUnsynced =
-                    trust == Trust.FLUSHED && (previous == null || next > request.recoveryPoint());
+                    trust == Trust.FLUSHED && (previous == null || next > unsyncedFrom);
             boolean mayBeElsewhere =
                     previous == null
                             ? request.startRule() == StartRule.CHECKPOINT

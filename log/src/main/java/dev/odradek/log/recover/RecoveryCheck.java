@@ -23,6 +23,11 @@ public interface RecoveryCheck {
         return false;
     }
 
+    /// Whether the log can never have gaps in its offsets.
+    default boolean isContiguous() {
+        return false;
+    }
+
     /// Returns why a scanned batch is invalid despite its CRC, or null if it is valid.
     ///
     /// @param expectedOffset the offset after the previous batch

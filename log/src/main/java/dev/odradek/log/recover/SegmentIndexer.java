@@ -3,9 +3,15 @@ package dev.odradek.log.recover;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskFailureKind;
 import dev.odradek.base.disk.FileLease;
+import dev.odradek.log.checkpoint.RollMark;
 import dev.odradek.log.index.AbortedTransaction;
 import dev.odradek.log.producer.ProducerStates;
 import dev.odradek.log.recover.RecoveryRequest.Trust;
+import dev.odradek.log.recover.RecoveryRules.Decision;
+import dev.odradek.log.recover.RecoveryRules.Flushed;
+import dev.odradek.log.recover.RecoveryRules.Following;
+import dev.odradek.log.recover.RecoveryRules.Gap;
+import dev.odradek.log.recover.RecoveryRules.InvalidBytes;
 import dev.odradek.log.segment.BatchFileScan;
 import dev.odradek.log.segment.BatchFileScan.Header;
 import dev.odradek.log.segment.DamagedSegmentException;
@@ -15,6 +21,7 @@ import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.RecordBatchView;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,21 +41,25 @@ final class SegmentIndexer {
     private final RecoveryCheck check;
     private final ProducerStates producers;
     private final RecoveredEpochs epochs;
+    private final long rolledFrom;
     private boolean foundOffsetGaps;
     private boolean isDiskFull;
     private long skippedBytes;
 
+    /// @param rolledFrom the offset of the [RollMark]
     SegmentIndexer(
             RecoveryRequest request,
             Trust trust,
             RecoveryCheck check,
             ProducerStates producers,
-            RecoveredEpochs epochs) {
+            RecoveredEpochs epochs,
+            long rolledFrom) {
         this.request = request;
         this.trust = trust;
         this.check = check;
         this.producers = producers;
         this.epochs = epochs;
+        this.rolledFrom = rolledFrom;
     }
 
     /// Returns the size of the damage that has stayed in the segments.
@@ -76,43 +87,58 @@ final class SegmentIndexer {
             Segment segment, BatchFileScan scan, long fileBytes, List<Segment> later)
             throws IOException {
         List<AbortedTransaction> oldAborted = null;
-        boolean hasLaterBatch = false;
-        boolean mayBeTorn = true;
+        Cut cut = null;
         String reason = index(segment, scan, fileBytes, NO_NEXT);
         while (segment.sizeBytes() < fileBytes) {
             DamagedSegmentException damage = scan.damage();
             // A crash of the process alone leaves at most the beginning of a batch.
-            mayBeTorn = trust == Trust.FLUSHED || scan.end() == BatchFileScan.End.CUT_OFF;
+            boolean mayBeTorn = trust == Trust.FLUSHED || scan.end() == BatchFileScan.End.CUT_OFF;
             long offset = producers.endOffset();
-            hasLaterBatch = scan.skipDamage(offset, offset + Integer.MAX_VALUE);
-            Header next = hasLaterBatch ? scan.headerAt(scan.nextPosition()) : null;
-            if (next == null || !isRepairableUpTo(next, mayBeTorn)) {
+            Header next =
+                    scan.skipDamage(offset, offset + Integer.MAX_VALUE)
+                            ? scan.headerAt(scan.nextPosition())
+                            : null;
+            long restBytes = fileBytes - segment.sizeBytes();
+            Following following = following(next, later);
+            Decision decision =
+                    RecoveryRules.decide(
+                            new InvalidBytes(
+                                    flushedBefore(next),
+                                    following,
+                                    mayBeTorn,
+                                    restBytes > BatchFileScan.DAMAGE_BYTES_MAX));
+            if (decision != Decision.KEEP_AS_DAMAGED) {
+                cut = cut(segment, restBytes, reason, later, decision, following);
                 break;
             }
             oldAborted = oldAborted != null ? oldAborted : SegmentRecovery.readOldAborted(segment);
             ProducerReplay.skip(damage, producers);
             skipTo(segment, scan.nextPosition());
-            producers.endOffset(next.baseOffset());
+            producers.endOffset(Objects.requireNonNull(next).baseOffset());
             reason = index(segment, scan, fileBytes, NO_NEXT);
         }
         if (oldAborted != null) {
             SegmentRecovery.keepAborted(segment, oldAborted, producers.endOffset());
         }
-        boolean isWhole = segment.sizeBytes() == fileBytes;
-        if (isWhole && (later.isEmpty() || !hasGapBefore(segment, later.getFirst()))) {
-            return null;
-        }
-        long nextBaseOffset = later.isEmpty() ? NO_NEXT : later.getFirst().baseOffset();
+        return cut != null || later.isEmpty() ? cut : cutAtGap(segment, later);
+    }
+
+    private Cut cut(
+            Segment segment,
+            long invalidBytes,
+            String reason,
+            List<Segment> later,
+            Decision decision,
+            Following following) {
         return new Cut(
                 segment.logFile(),
                 segment.sizeBytes(),
-                fileBytes - segment.sizeBytes(),
+                invalidBytes,
                 producers.endOffset(),
-                isWhole ? "the next segment starts at offset " + nextBaseOffset : reason,
-                nextBaseOffset,
-                mayBeTorn,
-                (hasLaterBatch && !isWhole)
-                        || lastWithRecords(request.handles().disk(), later) < later.size());
+                reason,
+                later.isEmpty() ? NO_NEXT : later.getFirst().baseOffset(),
+                decision == Decision.CUT_AND_SAVE,
+                following != Following.NOTHING);
     }
 
     /// Returns the index of the last segment with records, or the number of segments if all are
@@ -126,23 +152,45 @@ final class SegmentIndexer {
         return segments.size();
     }
 
-    /// Whether batches are missing between a segment and the next. A power failure can lose whole
-    /// batches at the end of one file yet keep a later file, whose records then do not continue the
-    /// log. Compaction also leaves gaps, so a gap is ignored if there is any sign of compaction. It
-    /// is also ignored if the two base offsets are further apart than one segment can span.
-    private boolean hasGapBefore(Segment segment, Segment next) {
-        return !request.compacted()
-                && !foundOffsetGaps
-                && producers.endOffset() < next.baseOffset()
-                && next.baseOffset() - segment.baseOffset() <= Integer.MAX_VALUE;
+    /// A power failure can lose whole batches at the end of one file yet keep a later file, whose
+    /// records then do not continue the log.
+    private @Nullable Cut cutAtGap(Segment segment, List<Segment> later) throws IOException {
+        long nextBaseOffset = later.getFirst().baseOffset();
+        if (producers.endOffset() >= nextBaseOffset) {
+            return null;
+        }
+        boolean wasContiguous =
+                check.isContiguous()
+                        || (rolledFrom != RollMark.NONE && nextBaseOffset > rolledFrom);
+        // A follower leaves a gap between segments if it does not fit into one.
+        boolean mayBeCompacted =
+                request.compacted()
+                        || foundOffsetGaps
+                        || nextBaseOffset - segment.baseOffset() > Integer.MAX_VALUE;
+        Decision decision = RecoveryRules.decide(new Gap(wasContiguous, mayBeCompacted));
+        String reason = "the next segment starts at offset " + nextBaseOffset;
+        return decision == Decision.KEEP
+                ? null
+                : cut(segment, 0, reason, later, decision, following(null, later));
     }
 
-    /// Whether the invalid bytes before a valid batch stay in the log. The batches after them may
-    /// be the only intact copies. A repair needs the leader epochs of the lost batches.
-    private boolean isRepairableUpTo(Header next, boolean mayBeTorn) {
-        return check.keepsDamage()
-                && (!mayBeTorn || next.baseOffset() <= request.recoveryPoint())
-                && epochs.agreesWith(next);
+    /// @param next the first valid batch after the invalid bytes, or null if the segment has none
+    private Flushed flushedBefore(@Nullable Header next) {
+        if (next != null && next.baseOffset() <= request.recoveryPoint()) {
+            return Flushed.ALL;
+        }
+        return producers.endOffset() < request.recoveryPoint() ? Flushed.FIRST : Flushed.NONE;
+    }
+
+    private Following following(@Nullable Header next, List<Segment> later) throws IOException {
+        if (next != null) {
+            return check.keepsDamage() && epochs.agreesWith(next)
+                    ? Following.REPAIRABLE_RECORDS
+                    : Following.RECORDS;
+        }
+        return lastWithRecords(request.handles().disk(), later) < later.size()
+                ? Following.RECORDS
+                : Following.NOTHING;
     }
 
     /// Indexes a flushed, closed segment around any damage.

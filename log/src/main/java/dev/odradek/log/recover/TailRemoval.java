@@ -1,7 +1,6 @@
 package dev.odradek.log.recover;
 
 import dev.odradek.base.disk.DiskFailureKind;
-import dev.odradek.log.segment.BatchFileScan;
 import dev.odradek.log.segment.Segment;
 import dev.odradek.log.segment.SegmentRecovery;
 import java.io.IOException;
@@ -25,9 +24,7 @@ record TailRemoval(RecoveryRequest request, DamagedFiles damagedFiles, Cut cut) 
             return;
         }
         boolean wasFlushed = cut.offset() < request.recoveryPoint();
-        // A longer tail may be space that Kafka has preallocated.
-        boolean isDamage = !cut.mayBeTorn() && invalidBytes <= BatchFileScan.DAMAGE_BYTES_MAX;
-        if (wasFlushed || isDamage || cut.hasLaterRecords()) {
+        if (cut.savesBytes()) {
             keepTail(wasFlushed);
         }
         if (wasFlushed) {

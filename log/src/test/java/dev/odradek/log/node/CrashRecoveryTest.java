@@ -9,6 +9,7 @@ import dev.odradek.log.Batches;
 import dev.odradek.log.LogSlice;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.ReadBound;
+import dev.odradek.log.checkpoint.RollMark;
 import dev.odradek.log.compact.CompactionConfig;
 import dev.odradek.log.producer.AppendOrigin;
 import java.io.IOException;
@@ -149,11 +150,17 @@ final class CrashRecoveryTest {
         }
     }
 
+    /// Takes back what the background flushes after the rolls have recorded.
+    private static void killBeforeAnyFlush(TestNode node) throws IOException {
+        node.kill();
+        RollMark.set(node.disk, node.partitionPath(), 0);
+    }
+
     @Test
     void deletesSegmentsAfterCorruption() throws IOException {
         var node = node();
         List<String> values = fill(node.start(), 60);
-        node.kill();
+        killBeforeAnyFlush(node);
         Path second;
         try (var files = Files.list(node.partitionPath())) {
             second =
@@ -187,7 +194,7 @@ final class CrashRecoveryTest {
                                 new CompactionConfig(true, 86_400_000, 0, Long.MAX_VALUE, 0.5));
             }
             List<String> values = fill(node.start(), 60);
-            node.kill();
+            killBeforeAnyFlush(node);
             Path first = node.partitionPath().resolve("00000000000000000000.log");
             byte[] original = Files.readAllBytes(first);
             // Keep the first half of the segment's batches.

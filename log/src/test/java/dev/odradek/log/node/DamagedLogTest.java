@@ -10,6 +10,7 @@ import dev.odradek.log.LogSlice;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.ReadBound;
 import dev.odradek.log.TieringConfig;
+import dev.odradek.log.checkpoint.RollMark;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.log.segment.DamagedSegmentException;
 import dev.odradek.log.segment.SegmentFiles;
@@ -357,10 +358,35 @@ final class DamagedLogTest {
     }
 
     @Test
-    void keepsLaterSegmentsWithoutRecoveryPoint() throws IOException {
+    void servesSegmentsAfterFlushedDamageWithoutRecoveryPoint() throws IOException {
+        losePowerAndRecoveryPoint(30);
+        Damage.MAGIC_BIT.apply(file(10, Kind.LOG));
+
+        log = node.start();
+
+        assertOnlyDamagedRangeFails();
+    }
+
+    /// A log that was compacted, or that Kafka has written, has no mark.
+    @ParameterizedTest
+    @CsvSource({"-1,40", "20,40", "10,14"})
+    void gapEndsTheLogOnlyAfterAnUnflushedRoll(long rolledFrom, long endOffset) throws IOException {
+        losePowerAndRecoveryPoint(rolledFrom);
+        Damage.CUT_BETWEEN_BATCHES.apply(file(10, Kind.LOG));
+
+        assertThat(node.start().logEndOffset()).isEqualTo(endOffset);
+    }
+
+    private void losePowerAndRecoveryPoint(long rolledFrom) throws IOException {
         node.kill();
         node.trustsPageCache = false;
         Files.delete(path.resolve("recovery-point-offset-checkpoint"));
+        RollMark.set(node.disk, node.partitionPath(), rolledFrom);
+    }
+
+    @Test
+    void keepsLaterSegmentsWithoutRecoveryPoint() throws IOException {
+        losePowerAndRecoveryPoint(RollMark.NONE);
         Damage.MAGIC_BIT.apply(file(10, Kind.LOG));
         assertThat(node.start().logEndOffset()).isEqualTo(14);
         assertThat(keptFiles()).hasSize(3);

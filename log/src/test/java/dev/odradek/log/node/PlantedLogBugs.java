@@ -37,7 +37,8 @@ final class PlantedLogBugs {
                             .describedAs(
                                     "like KAFKA-3968: a power loss leaves a gap that passes for compaction")
                             .plantedBy(
-                                    dropCall("log.LogAppender", "rollTo", "secureCompactedSegment"))
+                                    dropCall(
+                                            "log.LogFlush", "beforeRoll", "secureCompactedSegment"))
                             .foundBy(RECOVERED_RECORDS_MATCH, 6, BUILD),
                     bug(17, "COMPACTED_SEGMENT_NAME_NOT_SYNCED")
                             .describedAs(
@@ -48,6 +49,11 @@ final class PlantedLogBugs {
                                             "secureCompactedSegment",
                                             "secureActiveName"))
                             .foundBy(RECOVERED_RECORDS_MATCH, 613, BUILD),
+                    bug(17, "ROLL_NOT_MARKED")
+                            .describedAs(
+                                    "like KAFKA-3968: a power loss leaves a gap in a log that is not compacted")
+                            .plantedBy(dropCall("log.RollMarker", "beforeRoll", "set"))
+                            .foundBy(RECOVERED_RECORDS_MATCH, 1, BUILD),
                     bug(17, "PARTITION_NAME_NOT_SYNCED")
                             .describedAs(
                                     "KAFKA-3968: a flush does not sync the name of a new log's directory")

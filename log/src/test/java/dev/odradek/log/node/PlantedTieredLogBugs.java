@@ -22,7 +22,9 @@ final class PlantedTieredLogBugs {
                     bug(17, "FIRST_SEGMENT_NAME_NOT_SYNCED")
                             .describedAs(
                                     "like KAFKA-3968: a power loss keeps a log's second segment without its first")
-                            .plantedBy(dropCall("log.LogAppender", "rollTo", "secureFirstSegment"))
+                            .plantedBy(
+                                    dropCall("log.LogFlush", "beforeRoll", "secureFirstSegment"),
+                                    dropCall("log.RollMarker", "beforeRoll", "allowingForce"))
                             .foundBy(REMOTE_RECORDS_EXIST, 139, BUILD),
                     bug(16, "TIERED_LOG_LOADED_AS_LOCAL")
                             .describedAs(

@@ -8,6 +8,7 @@ import dev.odradek.log.LogConfig;
 import dev.odradek.log.LogFailureException;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.checkpoint.OffsetCheckpoint;
+import dev.odradek.log.checkpoint.RollMark;
 import dev.odradek.log.epoch.EpochEntry;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.log.segment.SegmentConfig;
@@ -19,6 +20,7 @@ import dev.odradek.wire.codec.Uuid;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -28,9 +30,10 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// Checks that an append to a log that has been flushed once forces nothing, and that recovery is
-/// still correct.
+/// Checks that an append to a log that has been flushed and rolled once forces nothing, and that
+/// recovery is still correct.
 @SuppressWarnings("NullAway.Init") // each test calls start()
 final class UnforcedAppendTest {
     private static final Set<DiskCall> FORCES =
@@ -43,6 +46,15 @@ final class UnforcedAppendTest {
     private PartitionLog log;
 
     private void start(long seed, MetadataOrder order) {
+        startWithoutMark(seed, order);
+        try {
+            RollMark.set(node.mount, SimulatedNode.PARTITION, 0);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void startWithoutMark(long seed, MetadataOrder order) {
         node = new SimulatedNode(new SplittableRandom(seed), order, CONFIG);
         node.createDirectory();
         node.boot();
@@ -155,10 +167,14 @@ final class UnforcedAppendTest {
         }
     }
 
-    @Test
-    void onlyTheFirstRollOfAnUnflushedLogSyncsItsDirectory() {
-        start(1, MetadataOrder.ANY);
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void onlyTheFirstRollSyncsTheDirectory(boolean isFlushed) {
+        startWithoutMark(1, MetadataOrder.ANY);
         append(0, 0);
+        if (isFlushed) {
+            log.maintenance().flush();
+        }
 
         assertThat(forcesOf(log::roll))
                 .containsExactly("SYNC_DIRECTORY " + SimulatedNode.PARTITION);

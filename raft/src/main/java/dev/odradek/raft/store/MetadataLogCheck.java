@@ -74,6 +74,11 @@ final class MetadataLogCheck implements RecoveryCheck {
         return checkpointed >= 0 && epoch >= 0 && checkpointed != epoch;
     }
 
+    @Override
+    public boolean isContiguous() {
+        return true;
+    }
+
     /// Checks the two fields that the CRC does not cover.
     @Override
     public @Nullable String problem(RecordBatchView batch, long expectedOffset) {

@@ -53,7 +53,7 @@ class PlantedRepairBugsTest extends PlantedBugSuite {
                             .plantedBy(
                                     dropCall(
                                             "log.recover.SegmentIndexer",
-                                            "isRepairableUpTo",
+                                            "following",
                                             "keepsDamage"))
                             .foundBy(RepairInvariant.REPAIR_LOSES_NOTHING, 10, LONG),
                     bug(26, "PRODUCERS_NOT_REPLAYED")

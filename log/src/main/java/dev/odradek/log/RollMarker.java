@@ -1,0 +1,62 @@
+package dev.odradek.log;
+
+import dev.odradek.base.disk.Disk;
+import dev.odradek.base.task.LoopGuard;
+import dev.odradek.log.checkpoint.RollMark;
+import java.io.IOException;
+
+/// Keeps the [RollMark] of a log up to date.
+final class RollMarker {
+    private static final long UNREAD = Long.MIN_VALUE;
+
+    private final LogState state;
+    private final Disk disk;
+    // Changed under the log's lock.
+    private long markedOffset = UNREAD;
+
+    RollMarker(LogState state) {
+        this.state = state;
+        this.disk = state.environment.disk();
+    }
+
+    /// Makes the mark cover the active segment, before the next one is created. That takes a sync
+    /// only at a log's first roll, after a truncation below the mark, and when `cleanup.policy` has
+    /// changed. The caller holds the log's lock.
+    ///
+    /// @param flushedOffset see [PartitionLog#checkpointOffset]
+    /// @return whether it has synced the directory
+    boolean beforeRoll(long flushedOffset) throws IOException {
+        state.lock.checkHeld();
+        if (markedOffset == UNREAD) {
+            markedOffset = RollMark.offsetIn(disk.list(state.directory));
+        }
+        boolean isCompacted = state.config.compaction().enabled();
+        boolean isRight =
+                isCompacted
+                        ? markedOffset == RollMark.NONE
+                        : markedOffset != RollMark.NONE
+                                && markedOffset <= state.end.segment().baseOffset();
+        if (!isRight) {
+            long offset = isCompacted ? RollMark.NONE : baseOffsetAt(flushedOffset);
+            markedOffset = UNREAD;
+            RollMark.set(disk, state.directory, offset);
+            LoopGuard.allowingForce(() -> disk.syncDirectory(state.directory));
+            markedOffset = offset;
+        }
+        return !isRight;
+    }
+
+    /// Moves the mark past the segments that are flushed. The caller holds the log's lock.
+    void onFlushed(long flushedOffset) throws IOException {
+        state.lock.checkHeld();
+        long offset = baseOffsetAt(flushedOffset);
+        if (markedOffset >= 0 && offset > markedOffset) {
+            markedOffset =
+                    RollMark.advance(disk, state.directory, markedOffset, offset) ? offset : UNREAD;
+        }
+    }
+
+    private long baseOffsetAt(long offset) {
+        return state.segments.get(Math.max(0, state.segments.floor(offset))).baseOffset();
+    }
+}

@@ -1,0 +1,50 @@
+package dev.odradek.log.recover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.log.recover.RecoveryRules.Decision;
+import dev.odradek.log.recover.RecoveryRules.Flushed;
+import dev.odradek.log.recover.RecoveryRules.Following;
+import dev.odradek.log.recover.RecoveryRules.Gap;
+import dev.odradek.log.recover.RecoveryRules.InvalidBytes;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Enumerates all evidence.
+class RecoveryRulesTest {
+    @ParameterizedTest
+    @CsvSource({"false,false,KEEP", "false,true,KEEP", "true,true,KEEP", "true,false,CUT_AND_SAVE"})
+    void gapAloneNeverEndsALog(boolean wasContiguous, boolean mayBeCompacted, Decision expected) {
+        assertThat(RecoveryRules.decide(new Gap(wasContiguous, mayBeCompacted)))
+                .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "NONE,  NOTHING,            CUT,             CUT,             CUT_AND_SAVE",
+        "FIRST, NOTHING,            CUT_AND_SAVE,    CUT_AND_SAVE,    CUT_AND_SAVE",
+        "ALL,   NOTHING,            CUT_AND_SAVE,    CUT_AND_SAVE,    CUT_AND_SAVE",
+        "NONE,  RECORDS,            CUT_AND_SAVE,    CUT_AND_SAVE,    CUT_AND_SAVE",
+        "FIRST, RECORDS,            CUT_AND_SAVE,    CUT_AND_SAVE,    CUT_AND_SAVE",
+        "ALL,   RECORDS,            CUT_AND_SAVE,    CUT_AND_SAVE,    CUT_AND_SAVE",
+        "NONE,  REPAIRABLE_RECORDS, CUT_AND_SAVE,    KEEP_AS_DAMAGED, KEEP_AS_DAMAGED",
+        "FIRST, REPAIRABLE_RECORDS, CUT_AND_SAVE,    KEEP_AS_DAMAGED, KEEP_AS_DAMAGED",
+        "ALL,   REPAIRABLE_RECORDS, KEEP_AS_DAMAGED, KEEP_AS_DAMAGED, KEEP_AS_DAMAGED"
+    })
+    void onlyAnUnflushedTailIsDiscarded(
+            Flushed flushed,
+            Following following,
+            Decision ifTorn,
+            Decision ifLong,
+            Decision otherwise) {
+        assertThat(decide(flushed, following, true, true)).isEqualTo(ifTorn);
+        assertThat(decide(flushed, following, true, false)).isEqualTo(ifTorn);
+        assertThat(decide(flushed, following, false, true)).isEqualTo(ifLong);
+        assertThat(decide(flushed, following, false, false)).isEqualTo(otherwise);
+    }
+
+    private static Decision decide(
+            Flushed flushed, Following following, boolean mayBeTorn, boolean isLong) {
+        return RecoveryRules.decide(new InvalidBytes(flushed, following, mayBeTorn, isLong));
+    }
+}
