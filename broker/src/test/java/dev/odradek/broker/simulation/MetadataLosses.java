@@ -192,15 +192,10 @@ final class MetadataLosses {
     }
 
     private static boolean isCoveredBySnapshot(SimDisk disk, Path directory, StoredBatch batch) {
-        long segmentEnd =
-                ReplicaFiles.segments(disk, directory).stream()
-                        .mapToLong(ReplicaFiles::baseOffset)
-                        .filter(offset -> offset > batch.baseOffset())
-                        .min()
-                        .orElse(Long.MAX_VALUE);
+
         return disk.peekNames(directory).stream()
                 .filter(name -> name.endsWith(".checkpoint"))
-                .anyMatch(name -> endOffsetOf(name) >= segmentEnd);
+                .anyMatch(name -> endOffsetOf(name) > batch.baseOffset());
     }
 
     /// @param restore restores the file, which is the remedy without a majority

@@ -2,6 +2,9 @@ package dev.odradek.log.recover;
 
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskFile;
+import dev.odradek.log.segment.SegmentFiles;
+import dev.odradek.log.segment.SegmentFiles.Kind;
+import dev.odradek.log.segment.SegmentFiles.Suffix;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -36,6 +39,28 @@ public final class DamagedFiles {
     public void copy(DiskFile from, long position, long until) throws IOException {
         Path segment = from.path();
         Path copy = unusedName(segment);
+        write(from, position, until, copy);
+        disk.syncDirectory(directory);
+        log.warn(
+                "Kept segment {} from byte {} on as {}; delete that file when its records are not needed",
+                segment,
+                position,
+                copy.getFileName());
+    }
+
+    /// Durably creates a segment, without indexes, from the bytes of another from `position` on.
+    /// The caller then [#move]s that one.
+    public void splitOff(Path segment, long position, long baseOffset) throws IOException {
+        Path staged = directory.resolve(SegmentFiles.name(baseOffset, Kind.LOG, Suffix.CLEANED));
+        try (DiskFile from = disk.open(segment, Disk.Access.READ)) {
+            write(from, position, from.sizeBytes(), staged);
+        }
+        disk.lastModifiedMs(staged, disk.lastModifiedMs(segment));
+        disk.rename(staged, SegmentFiles.path(directory, baseOffset, Kind.LOG));
+        disk.syncDirectory(directory);
+    }
+
+    private void write(DiskFile from, long position, long until, Path copy) throws IOException {
         try (DiskFile to = disk.open(copy, Disk.Access.CREATE)) {
             var chunk = ByteBuffer.allocate(Disk.REWRITE_CHUNK_BYTES);
             for (long at = position; at < until; at += chunk.capacity()) {
@@ -51,12 +76,6 @@ public final class DamagedFiles {
             }
             throw e;
         }
-        disk.syncDirectory(directory);
-        log.warn(
-                "Kept segment {} from byte {} on as {}; delete that file when its records are not needed",
-                segment,
-                position,
-                copy.getFileName());
     }
 
     /// Renames a whole segment. The caller syncs the directory.

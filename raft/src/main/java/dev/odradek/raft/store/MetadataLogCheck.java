@@ -1,11 +1,14 @@
 package dev.odradek.raft.store;
 
 import dev.odradek.base.disk.Disk;
+import dev.odradek.base.disk.DiskFile;
 import dev.odradek.log.checkpoint.CorruptCheckpointException;
 import dev.odradek.log.checkpoint.EpochCheckpoint;
 import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.recover.Cut;
+import dev.odradek.log.recover.DamagedFiles;
 import dev.odradek.log.recover.RecoveryCheck;
+import dev.odradek.log.segment.BatchFileScan;
 import dev.odradek.wire.record.RecordBatchView;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,25 +30,28 @@ final class MetadataLogCheck implements RecoveryCheck {
     private final LeaderEpochs epochs;
     private final FlushMark flushed;
     private final long snapshotOffset;
+    private final DamagedFiles kept;
     private boolean hasLoss;
 
-    /// Thrown if a snapshot covers a damaged segment, so that the log can do without it.
+    /// Thrown if a snapshot covers the damaged records, so that the log can do without them.
     static final class ObsoleteDamageException extends IOException {
         /// The base offset of the segment after the damage.
         final long intactFrom;
 
-        ObsoleteDamageException(Cut cut) {
+        ObsoleteDamageException(Cut cut, long intactFrom) {
             super(cut.file() + ": " + describe(cut));
-            this.intactFrom = cut.nextBaseOffset();
+            this.intactFrom = intactFrom;
         }
     }
 
     /// @param snapshotOffset the end offset of the latest intact snapshot, or 0
-    MetadataLogCheck(Disk disk, Path directory, DamagePolicy policy, long snapshotOffset)
+    MetadataLogCheck(
+            Disk disk, Path directory, DamagePolicy policy, long snapshotOffset, long nowMs)
             throws IOException {
         this.disk = disk;
         this.directory = directory;
         this.policy = policy;
+        this.kept = new DamagedFiles(disk, directory, nowMs);
         this.snapshotOffset = snapshotOffset;
         this.epochs = readEpochs(disk, directory);
         List<String> names = disk.exists(directory) ? disk.list(directory) : List.of();
@@ -96,14 +102,52 @@ final class MetadataLogCheck implements RecoveryCheck {
     @Override
     public void beforeCut(Cut cut) throws IOException {
         if (cut.nextBaseOffset() <= snapshotOffset) {
-            throw new ObsoleteDamageException(cut);
+            throw new ObsoleteDamageException(cut, cut.nextBaseOffset());
         }
         // A power failure can keep a later unflushed batch and lose an earlier one. Assume so
         // only if the mark shows that they were unflushed.
         boolean isDamage =
                 cut.offset() < flushed.offset() || (cut.hasLaterRecords() && !flushed.isOpen());
-        if (isDamage) {
-            onLoss(cut.file(), describe(cut));
+        if (!isDamage) {
+            return;
+        }
+        if (cut.offset() < snapshotOffset
+                && positionAfterSnapshot(cut) instanceof Integer position) {
+            kept.splitOff(cut.file(), position, snapshotOffset);
+            throw new ObsoleteDamageException(cut, snapshotOffset);
+        }
+        onLoss(cut.file(), describe(cut));
+    }
+
+    /// Returns the position in the damaged segment at which the snapshot ends, or null if damage
+    /// hides that position and later records may exist.
+    private @Nullable Integer positionAfterSnapshot(Cut cut) throws IOException {
+        int sizeBytes = Math.clamp(cut.position() + cut.invalidBytes(), 0, Integer.MAX_VALUE);
+        try (DiskFile file = disk.open(cut.file(), Disk.Access.READ);
+                var scan =
+                        new BatchFileScan(
+                                file, cut.position(), sizeBytes, BatchFileScan.SCAN_CHUNK_BYTES)) {
+
+            long endOffset = cut.offset();
+            do {
+                while (scan.nextVerified()) {
+                    // The batch at the cut may have a damaged base offset.
+                    if (scan.position() == cut.position()) {
+                        continue;
+                    }
+                    endOffset = scan.batch().nextOffset();
+                    if (scan.batch().baseOffset() == snapshotOffset) {
+                        return scan.position();
+                    } else if (endOffset == snapshotOffset) {
+                        return scan.nextPosition();
+                    }
+                }
+            } while (scan.hasEndedEarly() && scan.skipDamage(cut.offset(), cut.nextBaseOffset()));
+            boolean endsWithSnapshot =
+                    cut.nextBaseOffset() == Long.MAX_VALUE
+                            && endOffset < snapshotOffset
+                            && flushed.offset() <= snapshotOffset;
+            return endsWithSnapshot ? sizeBytes : null;
         }
     }
 

@@ -72,7 +72,13 @@ public final class PartitionMetadataLog implements MetadataLog {
         var snapshots =
                 new SnapshotRecovery(
                         environment.disk(), directory, policy, environment.clock().wallMs());
-        var check = new MetadataLogCheck(environment.disk(), directory, policy, snapshots.begin());
+        var check =
+                new MetadataLogCheck(
+                        environment.disk(),
+                        directory,
+                        policy,
+                        snapshots.begin(),
+                        environment.clock().wallMs());
         var opened =
                 new PartitionMetadataLog(
                         recover(environment, directory, config, check), environment.handles());

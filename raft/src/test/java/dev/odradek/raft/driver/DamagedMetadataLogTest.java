@@ -31,6 +31,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Damages a metadata log with the flushed offsets 0 to 11, in segments of four batches.
@@ -162,6 +163,32 @@ final class DamagedMetadataLogTest {
         disk.flipBit(segment(4), 8 * 30);
         assertThat(open(REFUSE)).isEqualTo(12);
         assertThat(store.startOffset()).isEqualTo(8);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10,8", "10,9", "12,9", "12,11", "7,5"})
+    void startsIfSnapshotCoversTheDamageButNotItsSegment(long snapshot, long damaged)
+            throws IOException {
+        for (int at : List.of(7, 11, 15, 16, 30)) {
+            disk.mount().deleteTree(DIRECTORY);
+            fill();
+            writeSnapshot(snapshot);
+            disk.flipBit(segment(damaged / 4 * 4), 8 * (damaged % 4 * BATCH_BYTES + at));
+
+            assertThat(open(REFUSE)).as("after damage at byte %d", at).isEqualTo(12);
+            disk.cutPower();
+            assertThat(open(REFUSE)).isEqualTo(12);
+            assertThat(store.startOffset()).isEqualTo(snapshot);
+        }
+    }
+
+    @Test
+    void refusesFurtherDamageAfterTheSnapshot() throws IOException {
+        writeSnapshot(10);
+        disk.flipBit(segment(8), 8 * 30);
+        disk.flipBit(segment(8), 8L * (2L * BATCH_BYTES + 30));
+
+        assertControllerRefusesToStart();
     }
 
     @Test
