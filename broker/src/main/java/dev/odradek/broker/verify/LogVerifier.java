@@ -7,6 +7,7 @@ import dev.odradek.log.checkpoint.PartitionMetadata;
 import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.producer.ProducerSnapshot;
 import dev.odradek.log.recover.LogSummary;
+import dev.odradek.log.recover.SegmentOverlap;
 import dev.odradek.log.segment.DamagedRange;
 import dev.odradek.log.segment.SegmentDamage;
 import dev.odradek.log.segment.SegmentFiles;
@@ -16,11 +17,13 @@ import dev.odradek.log.verify.SegmentInspection.Indexes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Verifies the files of one partition directory, and tells damage from the remains of a crash.
 final class LogVerifier {
@@ -85,7 +88,9 @@ final class LogVerifier {
                         () -> LeaderEpochs.of(EpochCheckpoint.read(disk, directory)));
         snapshots.forEach(this::verifySnapshot);
         long endOffset = -1;
-        for (var segment : segments.entrySet()) {
+        for (var segment = segments.firstEntry();
+                segment != null;
+                segment = segments.higherEntry(segment.getKey())) {
             long baseOffset = segment.getKey();
             checkGap(endOffset, baseOffset);
             var extent =
@@ -147,6 +152,9 @@ final class LogVerifier {
         }
         progress.onSegment();
         SegmentDamage damage = inspection.result();
+        if (!damage.ranges().isEmpty() && skipReplaced(segment) instanceof Long replacedUntil) {
+            return replacedUntil;
+        }
         damage.ranges().forEach(range -> report(segment, range));
         if (damage.suspicion() instanceof String fault) {
             findings.add(Kind.DAMAGE, segment.file(SegmentFiles.Kind.LOG), fault);
@@ -160,6 +168,29 @@ final class LogVerifier {
         return damage.ranges().isEmpty()
                 ? inspection.nextOffset()
                 : Math.max(inspection.nextOffset(), damage.ranges().getLast().untilOffset());
+    }
+
+    /// Leaves out the later segments that startup sets aside in favor of this one.
+    ///
+    /// @return the offset after them, or null if there are none
+    private @Nullable Long skipReplaced(SegmentExtent segment) throws IOException {
+        Long next = segments.higherKey(segment.baseOffset());
+        if (next == null) {
+            return null;
+        }
+        long endOffset = SegmentOverlap.replacedUntil(disk, directory, segment.baseOffset(), next);
+        if (endOffset == next) {
+            return null;
+        }
+        Map<Long, Long> outdated = segments.subMap(next, endOffset);
+        for (long baseOffset : outdated.keySet()) {
+            findings.add(
+                    Kind.NOTE,
+                    SegmentFiles.path(directory, baseOffset, SegmentFiles.Kind.LOG),
+                    "is outdated, as after a copy in two passes; startup sets it aside");
+        }
+        outdated.clear();
+        return Objects.requireNonNullElse(segments.ceilingKey(endOffset), logEndOffset());
     }
 
     private void report(SegmentExtent segment, DamagedRange range) {

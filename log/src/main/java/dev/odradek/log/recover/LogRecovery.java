@@ -117,7 +117,8 @@ public final class LogRecovery {
             firstUntrusted = SegmentIndexer.lastWithRecords(disk, found);
             trust = firstUntrusted == found.size() ? trust : Trust.PAGE_CACHE;
         }
-        openSegments(found, firstUntrusted);
+        boolean scanned = firstUntrusted < found.size();
+        openSegments(found, scanned ? found.get(firstUntrusted).baseOffset() : Long.MAX_VALUE);
         long endOffset = readEndOffset();
         check.atEnd(endOffset);
         long checkpointedStart = plausibleStart(endOffset);
@@ -141,7 +142,6 @@ public final class LogRecovery {
                                 epochs.current());
         // The mark also applies to a log that the checkpoint does not list.
         startOffset = Math.max(startOffset, Math.min(markedStart, checkpointedStart));
-        boolean scanned = firstUntrusted < found.size();
         epochs.finish(segments, startOffset, endOffset);
         finishProducers(startOffset, endOffset, scanned);
         ReplayMark.load(disk, directory, files.fileNames(), segments);
@@ -181,50 +181,31 @@ public final class LogRecovery {
                 directoryDurable);
     }
 
-    private void openSegments(List<Segment> found, int firstUntrusted) throws IOException {
+    /// @param untrustedOffset the segment that contains it, and the later ones, are scanned
+    private void openSegments(List<Segment> found, long untrustedOffset) throws IOException {
         var indexer = new SegmentIndexer(request, trust, check, producers, epochs, rolledFrom);
-        for (int i = 0; i < found.size(); i++) {
+        var outdated = new OutdatedSegments(request, damagedFiles, this::newSegment);
+        boolean isCut = false;
+        for (int i = 0; i < found.size() && !isCut; i++) {
             Segment segment = found.get(i);
             List<Segment> later = found.subList(i + 1, found.size());
-            if (i >= firstUntrusted && isFlushedWithoutCheckpoint(later)) {
-                epochs.readToTheEnd();
-                openIndexesIfValid(segment);
-                rebuild(indexer, segment, later.getFirst().baseOffset());
-                segments.add(segment);
-            } else if (i >= firstUntrusted) {
-                epochs.readToTheEnd();
-                boolean isCut = recover(indexer, segment, later);
-                segments.add(segment);
-                if (isCut) {
-                    break;
-                }
+            if (later.isEmpty()) {
+                openLast(indexer, segment, untrustedOffset == Long.MAX_VALUE);
             } else {
-                openTrusted(indexer, segment, later);
-                segments.add(segment);
-                if (request.trust() == Trust.PAGE_CACHE
-                        && found.get(i + 1).baseOffset() > request.recoveryPoint()) {
-                    epochs.readUnflushed(segment);
+                String indexProblem = openIndexes(segment, false);
+                if (check.keepsDamage()) {
+                    outdated.setAsideAfter(segment, indexProblem == null, later);
+                }
+                long nextBaseOffset = later.getFirst().baseOffset();
+                if (nextBaseOffset <= untrustedOffset) {
+                    openTrusted(indexer, segment, nextBaseOffset, indexProblem);
+                } else {
+                    isCut = openUntrusted(indexer, segment, later);
                 }
             }
+            segments.add(segment);
         }
         truncatedBytes += indexer.skippedBytes();
-    }
-
-    /// Whether the segment before `later` cannot have a torn write, although the checkpoint of the
-    /// recovery point is behind or lost.
-    private boolean isFlushedWithoutCheckpoint(List<Segment> later) {
-        return check.keepsDamage()
-                && !later.isEmpty()
-                && later.getFirst().baseOffset() <= rolledFrom;
-    }
-
-    /// Opens the indexes of a segment that is about to be scanned, as evidence of what it had.
-    private static void openIndexesIfValid(Segment segment) throws IOException {
-        try {
-            SegmentRecovery.open(segment);
-        } catch (CorruptIndexException | NoSuchFileException _) {
-            // The scan rebuilds them.
-        }
     }
 
     /// Returns the checkpointed log start offset, or 0 if it must be wrong. Only a log that has
@@ -274,30 +255,68 @@ public final class LogRecovery {
         return first;
     }
 
-    private void openTrusted(SegmentIndexer indexer, Segment segment, List<Segment> later)
-            throws IOException {
+    /// @return why the indexes must be rebuilt, or null
+    private @Nullable String openIndexes(Segment segment, boolean isLast) throws IOException {
         try {
             SegmentRecovery.open(segment);
             lost.checkIndexes(segment);
-            if (later.isEmpty()) {
+            if (isLast) {
                 segment.offsetIndex().loadTail();
                 trustedEndOffset = segment.readNextOffset();
             }
+            return null;
         } catch (CorruptIndexException | NoSuchFileException e) {
-            log.warn(
-                    "Found a missing or corrupt index for segment {}, rebuilding index files:"
-                            + " {}",
-                    segment.logFile(),
-                    e.getMessage());
-            if (later.isEmpty()) {
-                // New batches are appended to it, so no invalid bytes may remain at its end.
-                recover(indexer, segment, later);
-            } else {
+            return String.valueOf(e.getMessage());
+        }
+    }
 
-                rebuild(indexer, segment, later.getFirst().baseOffset());
-            }
+    private void openTrusted(
+            SegmentIndexer indexer,
+            Segment segment,
+            long nextBaseOffset,
+            @Nullable String indexProblem)
+            throws IOException {
+        if (indexProblem != null) {
+            logRebuild(segment, indexProblem);
+            rebuild(indexer, segment, nextBaseOffset);
             segment.indexes().write();
         }
+        if (request.trust() == Trust.PAGE_CACHE && nextBaseOffset > request.recoveryPoint()) {
+            epochs.readUnflushed(segment);
+        }
+    }
+
+    /// @return whether the log ends with this closed segment
+    private boolean openUntrusted(SegmentIndexer indexer, Segment segment, List<Segment> later)
+            throws IOException {
+        epochs.readToTheEnd();
+        long nextBaseOffset = later.getFirst().baseOffset();
+        if (check.keepsDamage() && nextBaseOffset <= rolledFrom) {
+            // It has no torn write. The checkpoint of the recovery point is only behind, or lost.
+            rebuild(indexer, segment, nextBaseOffset);
+            return false;
+        }
+        return recover(indexer, segment, later);
+    }
+
+    /// New batches are appended to the last segment, so no invalid bytes may remain at its end.
+    private void openLast(SegmentIndexer indexer, Segment segment, boolean isTrusted)
+            throws IOException {
+        if (!isTrusted) {
+            epochs.readToTheEnd();
+            recover(indexer, segment, List.of());
+        } else if (openIndexes(segment, true) instanceof String problem) {
+            logRebuild(segment, problem);
+            recover(indexer, segment, List.of());
+            segment.indexes().write();
+        }
+    }
+
+    private static void logRebuild(Segment segment, String problem) {
+        log.warn(
+                "Found a missing or corrupt index for segment {}, rebuilding index files: {}",
+                segment.logFile(),
+                problem);
     }
 
     /// Scans a segment, and ends the log at invalid bytes or at a gap after it.

@@ -118,7 +118,7 @@ final class PlantedLogBugs {
                             .plantedBy(
                                     dropCall(
                                             "log.recover.LogRecovery",
-                                            "openSegments",
+                                            "openTrusted",
                                             "readUnflushed"))
                             .foundBy(EPOCHS_MATCH, 18, BUILD)
                             .missedByUnitTests(),

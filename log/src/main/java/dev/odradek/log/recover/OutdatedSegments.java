@@ -1,0 +1,81 @@
+package dev.odradek.log.recover;
+
+import dev.odradek.base.disk.Disk;
+import dev.odradek.log.recover.RecoveryRequest.Trust;
+import dev.odradek.log.segment.Segment;
+import dev.odradek.log.segment.SegmentFiles;
+import dev.odradek.log.segment.SegmentFiles.Kind;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.LongFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Sets aside the segments that an earlier one replaces; see [SegmentOverlap]. The log keeps what
+/// Kafka serves to a consumer that reads it from its start.
+///
+/// @param newSegment returns the unopened segment with a base offset
+record OutdatedSegments(
+        RecoveryRequest request, DamagedFiles kept, LongFunction<Segment> newSegment) {
+    private static final Logger log = LoggerFactory.getLogger(LogRecovery.class);
+
+    /// @param hasIndexes whether the indexes of `segment` are open and valid
+    /// @param later the following segments, at least one; modified, but never emptied
+    void setAsideAfter(Segment segment, boolean hasIndexes, List<Segment> later)
+            throws IOException {
+        long nextBaseOffset = later.getFirst().baseOffset();
+        boolean isIndexed = segment.hasIndexed(nextBaseOffset, Long.MAX_VALUE);
+        if (!isIndexed && !hasUnindexedOverlap(segment, hasIndexes, nextBaseOffset)) {
+            return;
+        }
+        long endOffset =
+                SegmentOverlap.replacedUntil(
+                        disk(), request.directory(), segment.baseOffset(), nextBaseOffset);
+        List<Segment> outdated =
+                later.stream().takeWhile(each -> each.baseOffset() < endOffset).toList();
+        if (outdated.isEmpty()) {
+            return;
+        }
+        log.warn(
+                "Segment {} reaches offset {}, so the next {} segments are outdated, as after a copy in two passes. Setting them aside",
+                segment.logFile(),
+                endOffset - 1,
+                outdated.size());
+        request.beforeRepair().onRepair();
+        later.subList(0, outdated.size()).clear();
+        keepRest(outdated.getLast().logFile(), endOffset, later);
+        for (Segment each : outdated) {
+            kept.move(each.logFile());
+            for (Kind index : List.of(Kind.OFFSET_INDEX, Kind.TIME_INDEX, Kind.TRANSACTION_INDEX)) {
+                disk().delete(SegmentFiles.path(request.directory(), each.baseOffset(), index));
+            }
+        }
+        disk().syncDirectory(request.directory());
+    }
+
+    /// The indexes reveal most overlaps at no cost. The batches after their last entry are read
+    /// only in a compacted log that may have been copied.
+    private boolean hasUnindexedOverlap(Segment segment, boolean hasIndexes, long nextBaseOffset)
+            throws IOException {
+        if (hasIndexes && (!request.compacted() || request.trust() == Trust.PAGE_CACHE)) {
+            return false;
+        }
+        int from = hasIndexes ? segment.offsetIndex().floor(Long.MAX_VALUE).position() : 0;
+        return SegmentOverlap.positionOf(disk(), segment.logFile(), from, nextBaseOffset) >= 0;
+    }
+
+    /// Keeps the batches of an outdated segment that no other segment has.
+    private void keepRest(Path outdated, long fromOffset, List<Segment> later) throws IOException {
+        int position = SegmentOverlap.positionOf(disk(), outdated, 0, fromOffset);
+        if (later.isEmpty() || (position >= 0 && later.getFirst().baseOffset() > fromOffset)) {
+            kept.splitOff(
+                    outdated, position >= 0 ? position : disk().sizeBytes(outdated), fromOffset);
+            later.addFirst(newSegment.apply(fromOffset));
+        }
+    }
+
+    private Disk disk() {
+        return request.handles().disk();
+    }
+}

@@ -1,0 +1,79 @@
+package dev.odradek.log.node;
+
+import static dev.odradek.log.Batches.batch;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.log.PartitionLog;
+import dev.odradek.log.producer.AppendOrigin;
+import dev.odradek.log.segment.SegmentFiles;
+import dev.odradek.log.segment.SegmentFiles.Kind;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Opens logs whose files an operator has copied, deleted or restored.
+@SuppressWarnings("NullAway.Init") // JUnit sets the field
+final class TouchedFilesTest {
+    private static final List<String> VALUES =
+            IntStream.range(0, 12).mapToObj(Integer::toString).toList();
+
+    @TempDir Path root;
+
+    /// Returns a stopped node whose log has the [#VALUES].
+    private TestNode written(String name, boolean isClean, List<Integer> rolls) {
+        var node = new TestNode(root.resolve(name));
+        PartitionLog log = node.start();
+        for (int i = 0; i < VALUES.size(); i++) {
+            if (rolls.contains(i)) {
+                log.roll();
+            }
+            log.appendAsLeader(batch().at(1 + i).of(VALUES.get(i)), 0, AppendOrigin.CLIENT);
+        }
+        if (isClean) {
+            node.stop();
+        } else {
+            node.kill();
+        }
+        return node;
+    }
+
+    private static Path first(TestNode node, Kind kind) {
+        return SegmentFiles.path(node.partitionPath(), 0, kind);
+    }
+
+    private static void copyFirstSegment(TestNode from, TestNode to) throws IOException {
+        for (Kind kind : List.of(Kind.LOG, Kind.OFFSET_INDEX, Kind.TIME_INDEX)) {
+            Files.copy(first(from, kind), first(to, kind), StandardCopyOption.REPLACE_EXISTING);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "4,true,true",
+        "9,true,true",
+        "9,false,true",
+        "7,true,false",
+        "7,false,false",
+        "11,true,true",
+        "11,false,true"
+    })
+    void servesEachRecordOnceIfSegmentsOverlap(int mergedUntil, boolean isClean, boolean hasIndex)
+            throws IOException {
+        try (TestNode node = written("copy", isClean, List.of(3, 6, 9))) {
+            copyFirstSegment(written("merged", true, List.of(mergedUntil)), node);
+            if (!hasIndex) {
+                Files.delete(first(node, Kind.TIME_INDEX));
+            }
+
+            assertThat(TestNode.values(node.start())).isEqualTo(VALUES);
+            assertThat(TestNode.values(node.killAndRestart())).isEqualTo(VALUES);
+            assertThat(node.partitionPath()).isDirectoryContaining("glob:**03.log.*.damaged");
+        }
+    }
+}
