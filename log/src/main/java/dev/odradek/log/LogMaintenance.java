@@ -34,6 +34,7 @@ public final class LogMaintenance {
     private final TornTail tornTail;
     private final LogTrimmer trimmer;
     private final LogStartCheckpoint startCheckpoint;
+    private volatile boolean wasTopicIdDeleted;
     private volatile boolean cleaningPaused;
     private volatile boolean retainsTombstones;
 
@@ -134,6 +135,15 @@ public final class LogMaintenance {
     /// Records that the log existed before this process started.
     public void markFromEarlierProcess() {
         flush.fromEarlierProcess();
+    }
+
+    public void markTopicIdDeleted() {
+        wasTopicIdDeleted = true;
+    }
+
+    /// Whether the log was loaded without a topic ID, and no crash explains that.
+    public boolean wasTopicIdDeleted() {
+        return wasTopicIdDeleted;
     }
 
     /// Logs a warning if the log has lost records since it reached `offset`.

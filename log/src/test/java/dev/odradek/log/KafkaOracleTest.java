@@ -4,6 +4,7 @@ import static dev.odradek.log.Batches.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import dev.odradek.log.checkpoint.PartitionMetadata;
 import dev.odradek.log.index.AbortedTransaction;
 import dev.odradek.log.node.TestNode;
 import dev.odradek.log.producer.AppendOrigin;
@@ -235,6 +236,7 @@ final class KafkaOracleTest {
             kafka.close();
             Files.writeString(
                     theirs.resolve(".kafka_cleanshutdown"), "{\"version\":0,\"brokerEpoch\":9}");
+            PartitionMetadata.write(node.disk, node.partitionPath(), TestNode.ORDERS_ID);
             node.open();
             assertThat(node.directories.previousBrokerEpoch()).isEqualTo(9);
             PartitionLog log = node.directories.get(TestNode.ORDERS);

@@ -268,6 +268,10 @@ final class LogLoading {
             PartitionLog loaded = open(found, null, config);
             if (!loaded.maintenance().isFuture()) {
                 losses.onLoaded(loaded, Math.max(highWatermark, found.recoveryPoint()));
+                // A power failure before the first flush can lose the file too.
+                if (found.trust() != Trust.FLUSHED || found.recoveryPoint() > 0) {
+                    losses.checkTopicId(loaded);
+                }
             }
             loaded.highWatermark(highWatermark);
             loaded.maintenance().markFromEarlierProcess();
@@ -439,8 +443,12 @@ final class LogLoading {
     ///   before its first flush
     private @Nullable Uuid topicId(LogToLoad at, boolean isNew) throws IOException {
         try {
-            return PartitionMetadata.read(environment.disk(), at.path());
+            Uuid found = PartitionMetadata.read(environment.disk(), at.path());
+            return found != null ? found : restoreTopicId(at);
         } catch (CorruptCheckpointException e) {
+            if (restoreTopicId(at) instanceof Uuid restored) {
+                return restored;
+            }
             if (at.recoveryPoint() > 0 && !isNew) {
                 throw e;
             }
@@ -452,6 +460,17 @@ final class LogLoading {
             PartitionMetadata.delete(environment.disk(), at.path());
             return null;
         }
+    }
+
+    /// @return null unless the manifest has the topic ID
+    private @Nullable Uuid restoreTopicId(LogToLoad at) throws IOException {
+        LogSummary summary = at.summary();
+        if (summary == null || summary.topicId().equals(Uuid.ZERO)) {
+            return null;
+        }
+        log.warn("Restoring the missing or corrupt partition.metadata of {}", at.path());
+        PartitionMetadata.write(environment.disk(), at.path(), summary.topicId());
+        return summary.topicId();
     }
 
     private PartitionLog log(LogToLoad at, Uuid topicId, LogConfig config, RecoveredLog recovered)

@@ -2,6 +2,7 @@ package dev.odradek.log.node;
 
 import dev.odradek.log.PartitionLog;
 import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.codec.Uuid;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -41,6 +42,15 @@ final class StartupLosses {
     /// @param checkpointed an offset that the log had reached
     void onLoaded(PartitionLog loaded, long checkpointed) {
         if (!loaded.maintenance().checkReaches(checkpointed)) {
+            incomplete.add(loaded.topicPartition());
+        }
+    }
+
+    /// Notes a log with records whose `partition.metadata` was deleted. Unless it is the only
+    /// replica, it will be replaced with an empty one.
+    void checkTopicId(PartitionLog loaded) {
+        if (loaded.topicId().equals(Uuid.ZERO) && loaded.logEndOffset() > 0) {
+            loaded.maintenance().markTopicIdDeleted();
             incomplete.add(loaded.topicPartition());
         }
     }

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -74,6 +75,32 @@ final class TouchedFilesTest {
             assertThat(TestNode.values(node.start())).isEqualTo(VALUES);
             assertThat(TestNode.values(node.killAndRestart())).isEqualTo(VALUES);
             assertThat(node.partitionPath()).isDirectoryContaining("glob:**03.log.*.damaged");
+        }
+    }
+
+    @Test
+    void restoresTheTopicIdFromTheManifest() throws IOException {
+        try (TestNode node = written("data", true, List.of())) {
+            Files.delete(node.partitionPath().resolve("partition.metadata"));
+
+            node.open();
+
+            assertThat(node.directories.all())
+                    .extracting(PartitionLog::topicId)
+                    .containsExactly(TestNode.ORDERS_ID);
+            assertThat(node.directories.incompleteAtStartup()).isEmpty();
+        }
+    }
+
+    @Test
+    void logWithoutATopicIdIsNoCompleteReplica() throws IOException {
+        try (TestNode node = written("data", true, List.of())) {
+            Files.delete(node.partitionPath().resolve("partition.metadata"));
+            Files.delete(node.path.resolve(".odradek-manifest"));
+
+            node.open();
+
+            assertThat(node.directories.incompleteAtStartup()).containsExactly(TestNode.ORDERS);
         }
     }
 }

@@ -396,7 +396,7 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
         PartitionLog found = logs.get(id);
         if (found != null
                 && !found.topicId().equals(replica.topicId())
-                && !changes.run(id, () -> adoptOrMarkStray(found, replica.topicId()))) {
+                && !changes.run(id, () -> adoptOrMarkStray(found, replica))) {
             return null;
         }
         PartitionLog existing = logs.get(id);
@@ -424,14 +424,22 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
 
     /// Handles an existing log whose topic ID differs from the one in the metadata. An empty log
     /// without a topic ID, as left by a power failure right after its creation, is given the topic
-    /// ID and used.
+    /// ID and used. So is the only replica of a partition, if its `partition.metadata` was deleted.
     ///
     /// Any other log belongs to a topic that was deleted and recreated while the node was down, or
     /// never got its ID. As in Kafka, it is marked as stray and not deleted.
-    private void adoptOrMarkStray(PartitionLog found, Uuid topicId) {
+    private void adoptOrMarkStray(PartitionLog found, LocalReplica replica) {
         boolean isBlank = found.topicId().equals(Uuid.ZERO) && found.logEndOffset() == 0;
-        if (!isBlank || !found.assignTopicId(topicId)) {
+        // No topic can be created while all its brokers are fenced, so this log is not outdated.
+        boolean isOnlyCopy =
+                found.maintenance().wasTopicIdDeleted()
+                        && replica.partition().replicas().size() == 1;
+        if (!(isBlank || isOnlyCopy) || !found.assignTopicId(replica.topicId())) {
             logs.markStray(found.topicPartition());
+        } else if (isOnlyCopy) {
+            log.warn(
+                    "Restored the missing partition.metadata of {}, the partition's only replica",
+                    found.directory());
         }
     }
 
