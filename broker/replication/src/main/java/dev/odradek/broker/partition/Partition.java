@@ -191,6 +191,14 @@ public final class Partition {
                 && known.addingReplicas().contains(brokerId);
     }
 
+    /// Whether other replicas may be deleted as soon as this one joins the ISR.
+    public boolean isAwaitedByReassignment() {
+        PartitionRegistration known = state.registration();
+        return known != null
+                && known.isReassigning()
+                && !known.isr().contains(state.context.brokerId());
+    }
+
     /// See [PartitionRegistration#isJoining].
     boolean isJoining(int brokerId) {
         PartitionRegistration known = state.registration();

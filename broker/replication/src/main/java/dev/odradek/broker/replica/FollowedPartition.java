@@ -41,6 +41,8 @@ final class FollowedPartition {
     // Whether the leader has checked this log for divergence. From then on, the log holds only
     // records that the leader also has.
     private boolean isValidated;
+    // Whether the log was flushed after it had caught up with this leader.
+    private boolean isCopyFlushed;
     // The size of the latest paced records, divided by the number of offsets that they span.
     private double bytesPerOffset;
     // The leader's high watermark in the latest response.
@@ -128,6 +130,29 @@ final class FollowedPartition {
 
     long lag() {
         return lag;
+    }
+
+    /// Whether the log must be flushed before the leader learns of its end. A reassignment deletes
+    /// the old replicas, which flushed these records long ago, once this one is in the ISR. Records
+    /// that arrive after that flush are new, so they need no other.
+    boolean mustFlushCopy() {
+        return partition.isAwaitedByReassignment()
+                && !isCopyFlushed
+                && !isBehind
+                && partition.log().recoveryPoint() < endOffset();
+    }
+
+    /// Runs on a worker.
+    ///
+    /// @return false if the log was closed meanwhile
+    boolean flush() {
+        PartitionLog copy = partition.log();
+        copy.maintenance().flush();
+        return copy.recoveryPoint() >= copy.logEndOffset();
+    }
+
+    void onCopyFlushed() {
+        isCopyFlushed = isValidated;
     }
 
     /// Returns the bytes per offset of the latest response that had records.

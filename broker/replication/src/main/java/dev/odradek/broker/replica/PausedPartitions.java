@@ -71,6 +71,27 @@ final class PausedPartitions {
         partition.io().writes().submit(loop, new Truncation(partition, change));
     }
 
+    /// Pauses the partition for [FollowedPartition#mustFlushCopy]. The flush may take seconds, so
+    /// the other partitions of its directory do not wait for it.
+    void flushCopy(FollowedPartition partition) {
+        fetcher.exclude(partition);
+        partition
+                .io()
+                .awaitedFlush(
+                        0,
+                        () -> {
+                            boolean isFlushed = tryChange(partition, "flush", partition::flush);
+                            loop.tryExecute(() -> {
+                                if (isFlushed) {
+                                    partition.onCopyFlushed();
+                                    resume(partition);
+                                } else {
+                                    pause(partition);
+                                }
+                            });
+                        });
+    }
+
     private final class Truncation implements WriteLane.Write {
         private final FollowedPartition partition;
         private final BooleanSupplier change;
@@ -94,7 +115,7 @@ final class PausedPartitions {
 
         @Override
         public void run() {
-            changed = tryChange(partition, change);
+            changed = tryChange(partition, "truncate", change);
         }
 
         @Override
@@ -116,13 +137,15 @@ final class PausedPartitions {
         }
     }
 
-    private static boolean tryChange(FollowedPartition partition, BooleanSupplier change) {
+    private static boolean tryChange(
+            FollowedPartition partition, String verb, BooleanSupplier change) {
         try {
             return change.getAsBoolean();
         } catch (LogFailureException e) {
             if (!partition.isRetrying()) {
                 log.warn(
-                        "Failed to truncate {} for replication, retrying: {}",
+                        "Failed to {} {} for replication, retrying: {}",
+                        verb,
                         partition,
                         e.getMessage());
             }

@@ -170,6 +170,10 @@ final class ReplicaFetcher
             exclude(partition);
             return;
         }
+        if (partition.mustFlushCopy()) {
+            paused.flushCopy(partition);
+            return;
+        }
         include(partition);
         checkpointStart(partition);
         // Records from an earlier leader may not be flushed yet.
@@ -495,6 +499,8 @@ final class ReplicaFetcher
             boolean isLeftBehind = partition.onLeaderHighWatermark(data.highWatermark());
             if (pacer != null) {
                 handOverIfCaughtUp(pacer, partition);
+            } else if (partition.mustFlushCopy()) {
+                paused.flushCopy(partition);
             } else if (isLeftBehind && partition.resumePacing() != null) {
                 exclude(partition);
                 partition.resumePacing().accept(partition);

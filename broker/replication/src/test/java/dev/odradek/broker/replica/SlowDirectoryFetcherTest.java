@@ -18,6 +18,8 @@ import dev.odradek.log.checkpoint.MetaProperties;
 import dev.odradek.log.node.LogDirectories;
 import dev.odradek.log.node.LogDirectorySettings;
 import dev.odradek.log.producer.AppendOrigin;
+import dev.odradek.metadata.LeaderRecoveryState;
+import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.sim.MetadataOrder;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimDevice;
@@ -174,6 +176,37 @@ class SlowDirectoryFetcherTest {
         tasks.runForMs(100);
         assertThat(leader.offsets()).isEqualTo(Map.of(0, 1L));
         assertThat(leader.forgotten()).isEmpty();
+    }
+
+    @Test
+    void addedReplicaReportsItsEndOnlyAfterAFlushThatDelaysNoOtherPartition() {
+        establishSession(LogConfig.defaults(), SLOW, SLOW);
+        Partition added = partitions.get(1);
+        added.apply(
+                new PartitionRegistration(
+                        REPLICAS,
+                        List.of(),
+                        List.of(1),
+                        List.of(1),
+                        List.of(2),
+                        1,
+                        LeaderRecoveryState.RECOVERED,
+                        0,
+                        1,
+                        List.of(),
+                        List.of()));
+        slowDevice.slowDown(0, 1_000);
+
+        respond(record(1, 0).highWatermark(2));
+        assertThat(leader.offsets()).isEqualTo(Map.of(1, 1L));
+
+        respond(record(0, 0), record(1, 1).highWatermark(2));
+        assertThat(leader.offsets()).isEqualTo(Map.of(0, 1L));
+
+        tasks.runForMs(60_000);
+        respond();
+        assertThat(leader.offsets()).isEqualTo(Map.of(1, 2L));
+        assertThat(added.log().recoveryPoint()).isEqualTo(2);
     }
 
     @Test
