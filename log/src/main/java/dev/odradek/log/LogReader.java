@@ -33,17 +33,25 @@ final class LogReader {
 
     LogRead read(long fromOffset, int maxBytes, ReadBound bound, boolean atLeastOneBatch)
             throws IOException {
+        long decidedOffset = Long.MAX_VALUE;
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             SegmentList seen = state.segments;
             int truncations = state.truncations;
             try {
-                LogRead read = tryRead(fromOffset, maxBytes, bound, atLeastOneBatch);
+                LogRead read = tryRead(fromOffset, decidedOffset, maxBytes, bound, atLeastOneBatch);
                 if (read != null) {
                     return read;
                 }
             } catch (NoSuchFileException e) {
                 // The segment's files were removed. Retry with the latest segment list.
             } catch (DamagedSegmentException e) {
+                long decided = e.segment().decidedOffset();
+                if (bound == ReadBound.LAST_STABLE
+                        && fromOffset < decided
+                        && decided < decidedOffset) {
+                    decidedOffset = decided;
+                    continue;
+                }
                 state.throwUnlessTruncated(e, truncations);
             }
             if (seen.equals(state.segments)) {
@@ -56,8 +64,13 @@ final class LogReader {
                 "segments were removed during every attempt to read it");
     }
 
+    /// @param decidedOffset see [Segment#decidedOffset]
     private @Nullable LogRead tryRead(
-            long fromOffset, int maxBytes, ReadBound bound, boolean atLeastOneBatch)
+            long fromOffset,
+            long decidedOffset,
+            int maxBytes,
+            ReadBound bound,
+            boolean atLeastOneBatch)
             throws IOException {
         // Read the truncation count first, so that a position removed by a concurrent truncation is
         // not cached as valid after it.
@@ -73,7 +86,7 @@ final class LogReader {
                 switch (bound) {
                     case LOG_END -> end.offset();
                     case HIGH_WATERMARK -> offsets.highWatermark();
-                    case LAST_STABLE -> offsets.lastStableOffset();
+                    case LAST_STABLE -> Math.min(offsets.lastStableOffset(), decidedOffset);
                 };
         if (fromOffset >= untilOffset) {
             return LogSlice.empty(offsets, false);
@@ -139,7 +152,13 @@ final class LogReader {
                     }
                     List<AbortedTransaction> aborted =
                             bound == ReadBound.LAST_STABLE
-                                    ? abortedIn(segments, i, first, fromOffset, bytes, end)
+                                    ? abortedIn(
+                                            segments,
+                                            i,
+                                            first,
+                                            fromOffset,
+                                            bytes,
+                                            Math.min(end.offset(), decidedOffset))
                                     : List.of();
                     if (bytes == available
                             && segment.equals(until.segment())
@@ -229,7 +248,7 @@ final class LogReader {
             BatchPosition first,
             long fromOffset,
             int bytes,
-            End end)
+            long endOffset)
             throws IOException {
         Segment segment = segments.get(index);
         // Use an upper bound for the end offset of the slice, because the exact one would require
@@ -240,9 +259,9 @@ final class LogReader {
                                 (int) Math.min(Integer.MAX_VALUE, (long) first.position() + bytes));
         if (until < 0) {
             Segment next = segments.after(index);
-            until = next == null ? end.offset() : next.baseOffset();
+            until = next == null ? endOffset : next.baseOffset();
         }
-        return abortedFrom(segments, index, fromOffset, until);
+        return abortedFrom(segments, index, fromOffset, Math.min(until, endOffset));
     }
 
     /// See [LogTiering#abortedTransactions].
@@ -268,7 +287,7 @@ final class LogReader {
             SegmentList segments, int index, long fromOffset, long until) throws IOException {
         var aborted = new ArrayList<AbortedTransaction>();
         for (int i = index; i < segments.size(); i++) {
-            if (segments.get(i).intactTransactionIndex().collect(fromOffset, until, aborted)) {
+            if (segments.get(i).intactTransactionIndex(until).collect(fromOffset, until, aborted)) {
                 break;
             }
         }

@@ -4,9 +4,11 @@ import dev.odradek.base.disk.Disk;
 import dev.odradek.log.segment.BatchFileScan;
 import dev.odradek.log.segment.DamagedRange;
 import dev.odradek.log.segment.DamagedSegmentException;
+import dev.odradek.log.segment.ReplayMark;
 import dev.odradek.log.segment.Segment;
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the damaged segments of a log, and starts their repair.
@@ -109,6 +111,18 @@ public final class LogRepair {
     /// Starts to replace the whole content of a compacted log. The caller must close the result.
     public LogCopy copy() {
         return new LogCopy(log, state, checkpoints);
+    }
+
+    /// Returns the offset at which located damage stops a `read_committed` consumer that starts at
+    /// the log start offset, or `Long.MAX_VALUE`.
+    public long committedReadsEnd() {
+        return LongStream.concat(
+                        unavailable().stream().mapToLong(DamagedRange::fromOffset),
+                        state.segments.all().stream()
+                                .filter(segment -> segment.replayMark() == ReplayMark.TRANSACTIONS)
+                                .mapToLong(Segment::decidedOffset))
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     /// Returns the located ranges that have offsets from the log start offset on.

@@ -4,16 +4,19 @@ import dev.odradek.log.index.AbortedTransaction;
 import dev.odradek.log.producer.ProducerEntry;
 import dev.odradek.log.segment.BatchFileScan;
 import dev.odradek.log.segment.DamagedRange;
+import dev.odradek.log.segment.ReplayMark;
 import dev.odradek.log.segment.Segment;
 import dev.odradek.log.verify.AbortIndexAudit;
 import dev.odradek.log.verify.OpenTransactions;
 import dev.odradek.log.verify.OpenTransactions.Open;
+import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.ControlRecords;
 import dev.odradek.wire.record.EndTxnMarker;
 import dev.odradek.wire.record.RecordBatchView;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,13 +24,21 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Recreates the transaction markers of offsets that are given up. Without them, consumers and new
 /// replicas would take a producer's next transaction for the rest of an earlier one.
 ///
 /// The transaction indexes have the offset of each abort. A transaction that is neither aborted nor
 /// still open was committed. Its marker may be anywhere later, but an early one does no harm.
+///
+/// If the damaged segment's own index may be incomplete, a missing entry proves nothing. Every
+/// transaction whose marker may be lost is then aborted, so that no aborted record becomes visible.
 final class LostMarkers {
+    private static final Logger log = LoggerFactory.getLogger(LostMarkers.class);
+    private static final int MARKER_BYTES = 78;
+
     private final LogState state;
     private final Segment damaged;
     private final DamagedRange range;
@@ -61,22 +72,29 @@ final class LostMarkers {
     /// @throws RepairException if there are more than lost offsets
     ByteBuf replacements() throws IOException {
         NavigableMap<Long, ByteBuf> markers = new TreeMap<>();
-        var committed = new ArrayList<Open>();
+        var unlisted = new ArrayList<Open>();
         for (Open open : transactions.open()) {
             AbortedTransaction aborted = abortOf(open);
             if (aborted != null && aborted.lastOffset() < lost.untilOffset()) {
                 markers.put(aborted.lastOffset(), marker(open, false, aborted.lastOffset()));
-            } else if (aborted == null && !isStillOpen(open)) {
-                committed.add(open);
+            } else if (aborted == null) {
+                unlisted.add(open);
             }
         }
-        removeCommittedLater(committed, lost.untilOffset() - lost.fromOffset() - markers.size());
+        long freeOffsets = lost.untilOffset() - lost.fromOffset() - markers.size();
+        boolean commits = damaged.replayMark() != ReplayMark.TRANSACTIONS && hasIndexFile(damaged);
+        if (commits) {
+            unlisted.removeIf(this::isStillOpen);
+            removeCommittedLater(unlisted, freeOffsets);
+        } else {
+            removeUnaffected(unlisted, freeOffsets);
+        }
         long offset = lost.fromOffset();
-        for (Open open : committed) {
+        for (Open open : unlisted) {
             while (markers.containsKey(offset)) {
                 offset++;
             }
-            markers.put(offset, marker(open, true, offset));
+            markers.put(offset, marker(open, commits, offset));
         }
         if (!markers.isEmpty()
                 && (markers.firstKey() < lost.fromOffset()
@@ -84,14 +102,22 @@ final class LostMarkers {
             throw new RepairException(
                     "the transaction markers among the lost offsets cannot be recreated; only kafka-delete-records.sh can remove the damage, with all earlier records");
         }
+        if (!commits && !unlisted.isEmpty()) {
+            log.warn(
+                    "Aborting the transactions of {} that begin at offsets {}, because their outcomes were lost with {}",
+                    state.topicPartition,
+                    unlisted.stream().map(Open::firstOffset).toList(),
+                    range.offsets());
+        }
         return Unpooled.copiedBuffer(markers.values().toArray(ByteBuf[]::new));
     }
 
     private @Nullable AbortedTransaction abortOf(Open open) throws IOException {
         var overlapping = new ArrayList<AbortedTransaction>();
         for (Segment segment : fromTheDamaged()) {
-            if (segment.transactionIndex()
-                    .collect(open.firstOffset(), open.firstOffset() + 1, overlapping)) {
+            if (hasIndexFile(segment)
+                    && segment.transactionIndex()
+                            .collect(open.firstOffset(), open.firstOffset() + 1, overlapping)) {
                 break;
             }
         }
@@ -99,6 +125,44 @@ final class LostMarkers {
                 .filter(each -> each.producerId() == open.producerId())
                 .findFirst()
                 .orElse(null);
+    }
+
+    private boolean hasIndexFile(Segment segment) {
+        return segment.transactionIndex().count() == 0
+                || state.environment.disk().exists(segment.transactionIndex().file());
+    }
+
+    /// Removes the transactions whose marker cannot be among the lost offsets. If a single batch is
+    /// damaged, most fields of its header still tell what it was.
+    private void removeUnaffected(List<Open> open, long freeOffsets) throws IOException {
+        var header = ByteBuffer.allocate(BatchLayout.HEADER_BYTES);
+        try (var source = SegmentBytes.of(damaged)) {
+            source.tolerant().read(header, range.fromPosition());
+        }
+        long offsets = range.untilOffset() - range.fromOffset();
+        boolean hasAllOffsets = header.getInt(BatchLayout.LAST_OFFSET_DELTA_AT) + 1L == offsets;
+        boolean hasAllBytes =
+                header.getInt(BatchLayout.LENGTH_AT) + BatchLayout.PREFIX_BYTES
+                        == range.sizeBytes();
+        boolean mayBeShortened = range.untilPosition() == damaged.sizeBytes();
+        boolean isOneBatch =
+                mayBeShortened ? hasAllOffsets && hasAllBytes : hasAllOffsets || hasAllBytes;
+        long producerId = header.getLong(BatchLayout.PRODUCER_ID_AT);
+        if (freeOffsets == 0
+                || (isOneBatch && (range.sizeBytes() != MARKER_BYTES || isData(header)))) {
+            open.clear();
+        } else if (isOneBatch && open.stream().anyMatch(each -> each.producerId() == producerId)) {
+            open.removeIf(each -> each.producerId() != producerId);
+        }
+    }
+
+    /// A marker has the control flag, a producer and no sequence number.
+    private static boolean isData(ByteBuffer header) {
+        return header.getInt(BatchLayout.RECORD_COUNT_AT) > 0
+                && header.get(BatchLayout.MAGIC_AT) == BatchLayout.MAGIC
+                && (header.getShort(BatchLayout.ATTRIBUTES_AT) & BatchLayout.CONTROL_BIT) == 0
+                && (header.getInt(BatchLayout.BASE_SEQUENCE_AT) >= 0
+                        || header.getLong(BatchLayout.PRODUCER_ID_AT) < 0);
     }
 
     private boolean isStillOpen(Open open) {

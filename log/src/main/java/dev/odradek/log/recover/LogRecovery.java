@@ -349,11 +349,13 @@ public final class LogRecovery {
     private void rebuild(SegmentIndexer indexer, Segment segment, long nextBaseOffset)
             throws IOException {
         lost.markIfShortened(segment, nextBaseOffset);
+        boolean hasAbortIndex = lost.hasAbortIndex(segment);
         // The snapshot after the segment also covers the batches that the damage has destroyed.
         List<Long> laterSnapshots = producers.snapshots().setAsideFrom(nextBaseOffset);
         startScan(segment);
         SegmentRecovery.startRebuild(segment, true);
-        indexer.indexAroundDamage(segment, nextBaseOffset, !laterSnapshots.isEmpty());
+        indexer.indexAroundDamage(
+                segment, nextBaseOffset, !laterSnapshots.isEmpty(), hasAbortIndex);
         scannedBytes += segment.sizeBytes();
         if (segment.isDamaged()) {
             SegmentRecovery.keepAborted(

@@ -8,6 +8,7 @@ import dev.odradek.log.segment.BatchFileScan;
 import dev.odradek.log.segment.Segment;
 import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.log.segment.SegmentFiles.Kind;
+import dev.odradek.log.segment.SegmentRecovery;
 import dev.odradek.log.segment.SegmentSummary;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -120,6 +121,18 @@ final class LostRecords {
                     segment.logFile(),
                     "or an index of it has changed its size since the last shutdown");
         }
+    }
+
+    /// Whether a segment's transaction index can be taken for complete. A segment without aborted
+    /// transactions has no such file, so only the manifest or its other indexes vouch for that.
+    boolean hasAbortIndex(Segment segment) throws IOException {
+        SegmentSummary summary = summaries.get(segment.baseOffset());
+        int entries = SegmentRecovery.readOldAborted(segment).size();
+        return summary != null
+                ? entries >= summary.abortedTransactions()
+                : entries > 0
+                        || (!disk.exists(segment.transactionIndex().file())
+                                && disk.exists(segment.timeIndex().file()));
     }
 
     /// An operator may restore a `.log` file alone.

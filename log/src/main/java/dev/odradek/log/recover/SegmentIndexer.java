@@ -196,7 +196,9 @@ final class SegmentIndexer {
     /// Indexes a flushed, closed segment around any damage.
     ///
     /// @param hasLaterSnapshot whether a producer snapshot covers the damaged batches
-    void indexAroundDamage(Segment segment, long nextBaseOffset, boolean hasLaterSnapshot)
+    /// @param hasAbortIndex whether the transaction index still lists the aborts among them
+    void indexAroundDamage(
+            Segment segment, long nextBaseOffset, boolean hasLaterSnapshot, boolean hasAbortIndex)
             throws IOException {
         int fileBytes = (int) request.handles().disk().sizeBytes(segment.logFile());
         FileLease lease = request.handles().leaseExisting(segment.logFile());
@@ -204,7 +206,7 @@ final class SegmentIndexer {
             index(segment, scan, fileBytes, nextBaseOffset);
             // Invalid bytes after the last offset, such as preallocated space, hide nothing.
             while (segment.sizeBytes() < fileBytes && producers.endOffset() < nextBaseOffset) {
-                if (hasLaterSnapshot) {
+                if (hasLaterSnapshot && (hasAbortIndex || !producers.hasOpenTransactions())) {
                     scan.damage().report();
                 } else {
                     ProducerReplay.skip(scan.damage(), producers);

@@ -35,6 +35,7 @@ public final class Segment {
     private volatile boolean retired;
     private volatile SegmentDamage damage = SegmentDamage.NONE;
     private volatile @Nullable ReplayMark replayMark;
+    private volatile long decidedOffset;
     // Whether `maxTimestamp` was read from an index file, which has no checksum.
     private volatile boolean isTimestampUnconfirmed;
     private volatile TimeIndex.Entry maxTimestamp;
@@ -418,6 +419,16 @@ public final class Segment {
         replayMark = mark;
     }
 
+    /// Returns an offset below which all transactions had ended before the damage that
+    /// [ReplayMark#TRANSACTIONS] stands for. It is 0 until the damage is located.
+    public long decidedOffset() {
+        return decidedOffset;
+    }
+
+    public void decidedOffset(long offset) {
+        decidedOffset = offset;
+    }
+
     public SegmentDamage damage() {
         return damage;
     }
@@ -449,10 +460,13 @@ public final class Segment {
     }
 
     /// Like [#transactionIndex], for a reader that would expose aborted records if it were wrong.
-    public TransactionIndex intactTransactionIndex() throws DamagedSegmentException {
+    ///
+    /// @param untilOffset the end of the read
+    public TransactionIndex intactTransactionIndex(long untilOffset)
+            throws DamagedSegmentException {
         SegmentDamage known = damage;
         if (known.indexes().containsKey(SegmentFiles.Kind.TRANSACTION_INDEX)
-                || replayMark == ReplayMark.TRANSACTIONS) {
+                || (replayMark == ReplayMark.TRANSACTIONS && untilOffset > decidedOffset)) {
             throw DamagedSegmentException.known(this, known);
         }
         return indexes.transactions;

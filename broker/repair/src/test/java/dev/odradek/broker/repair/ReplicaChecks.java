@@ -21,7 +21,6 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -65,18 +64,18 @@ record ReplicaChecks(Replica replica, Records records) {
                 .equals(Unpooled.wrappedBuffer(records.batches().values().toArray(ByteBuf[]::new)));
     }
 
+    /// @param batches the base offsets of the batches that a consumer has received
+    /// @param endOffset where it has stopped
+    record Consumed(Set<Long> batches, long endOffset) {}
+
     /// Filters aborted batches as Kafka's consumer does.
-    void checkReadCommitted() {
+    Consumed readCommitted() {
         Set<Long> read = new TreeSet<>();
-        for (long offset = 0; offset < records.endOffset(); ) {
-            Fetched fetched = Replicas.fetch(replica.log(), offset, ReadBound.LAST_STABLE);
-            NO_DAMAGED_STATE.check(
-                    fetched != null && fetched.batches().isReadable(),
-                    "%s serves no committed records at offset %d",
-                    replica,
-                    offset);
-            List<AbortedTransaction> upcoming =
-                    new ArrayList<>(Objects.requireNonNull(fetched).aborted());
+        long offset = 0;
+        while (Replicas.fetch(replica.log(), offset, ReadBound.LAST_STABLE)
+                        instanceof Fetched fetched
+                && fetched.batches().isReadable()) {
+            List<AbortedTransaction> upcoming = new ArrayList<>(fetched.aborted());
             Set<Long> aborting = new HashSet<>();
             for (var scanner = new BatchScanner().over(fetched.batches()); scanner.next(); ) {
                 RecordBatchView batch = scanner.batch();
@@ -94,6 +93,21 @@ record ReplicaChecks(Replica replica, Records records) {
                 offset = batch.nextOffset();
             }
         }
+        return new Consumed(read, offset);
+    }
+
+    private Set<Long> readAllCommitted() {
+        Consumed consumed = readCommitted();
+        NO_DAMAGED_STATE.check(
+                consumed.endOffset() == records.endOffset(),
+                "%s serves no committed records at offset %d",
+                replica,
+                consumed.endOffset());
+        return consumed.batches();
+    }
+
+    void checkReadCommitted() {
+        Set<Long> read = readAllCommitted();
         NO_DAMAGED_STATE.check(
                 read.equals(records.committed()),
                 "%s serves the batches %s instead of %s",
