@@ -18,6 +18,9 @@ final class FollowerProgress {
     // Matches no registration, not even an unknown one.
     private static final long NO_EPOCH = Long.MIN_VALUE;
 
+    private static final long START_WAIT_MS_MAX = 10_000;
+    private static final long NOT_WAITING = Long.MIN_VALUE;
+
     private final int brokerId;
     private long endOffset = UNKNOWN;
     private long startOffset = UNKNOWN;
@@ -27,6 +30,7 @@ final class FollowerProgress {
     private long processEpoch = NO_EPOCH;
     private long caughtUpMs;
     private long fetchMs;
+    private long startAwaitedMs = NOT_WAITING;
     private long leaderEndAtFetch = UNKNOWN;
     private @Nullable Uuid directory;
 
@@ -73,6 +77,9 @@ final class FollowerProgress {
         } else if (leaderEndAtFetch != UNKNOWN && fetch.endOffset() >= leaderEndAtFetch) {
             caughtUpMs = Math.max(caughtUpMs, fetchMs);
         }
+        if (fetch.brokerEpoch() != brokerEpoch) {
+            startAwaitedMs = NOT_WAITING;
+        }
         endOffset = fetch.endOffset();
         startOffset = fetch.startOffset();
         brokerEpoch = fetch.brokerEpoch();
@@ -91,6 +98,15 @@ final class FollowerProgress {
     /// Resets the caught-up time, so that the follower has to catch up again.
     void resetCaughtUp() {
         caughtUpMs = NEVER_CAUGHT_UP_MS;
+    }
+
+    /// Whether a follower that is ready to join the ISR must first adopt the leader's log start
+    /// offset. The wait is bounded, because a missing replica is worse than revived records.
+    boolean awaitsStart(long leaderStart, long nowMs) {
+        long sinceMs = startAwaitedMs == NOT_WAITING ? nowMs : startAwaitedMs;
+        boolean waits = startOffset < leaderStart && nowMs - sinceMs < START_WAIT_MS_MAX;
+        startAwaitedMs = startOffset < leaderStart ? sinceMs : NOT_WAITING;
+        return waits;
     }
 
     InSyncFollower snapshot(long leaderEnd, long nowMs) {

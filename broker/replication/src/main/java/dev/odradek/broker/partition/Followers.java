@@ -138,17 +138,19 @@ final class Followers {
     }
 
     /// Returns the ISR plus the followers that have reached the high watermark and the start of
-    /// this epoch (KAFKA-7128), and would not immediately drop out again.
+    /// this epoch (KAFKA-7128), and would not immediately drop out again. A follower that has
+    /// missed a DeleteRecords request must also have adopted the log start offset.
     ///
     /// @return null if no follower should join
     @Nullable List<Integer> expandedIsr(
-            Leadership.Leading leading, long highWatermark, long leaderEnd) {
+            Leadership.Leading leading, long leaderStart, long highWatermark, long leaderEnd) {
         List<Integer> expandedIsr = null;
         for (FollowerProgress follower : all) {
             if (follower.endOffset() >= highWatermark
                     && follower.endOffset() >= leading.startOffset()
                     && !leading.isr().contains(follower.brokerId())
-                    && isAboutToJoin(follower, leaderEnd)) {
+                    && isAboutToJoin(follower, leaderEnd)
+                    && !follower.awaitsStart(leaderStart, context.clock().monotonicMs())) {
                 expandedIsr = expandedIsr == null ? new ArrayList<>(leading.isr()) : expandedIsr;
                 expandedIsr.add(follower.brokerId());
             }

@@ -190,7 +190,10 @@ final class PartitionLeader {
                 leading.isr().size() == leading.replicas().size()
                         ? null
                         : followers.expandedIsr(
-                                leading, records.highWatermark(), records.logEndOffset());
+                                leading,
+                                records.logStartOffset(),
+                                records.highWatermark(),
+                                records.logEndOffset());
         List<Integer> isr = expanded == null ? leading.isr() : expanded;
         if (!handover.prepare(leading, isr, records)) {
             return null;

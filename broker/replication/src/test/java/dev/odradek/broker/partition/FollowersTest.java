@@ -170,6 +170,32 @@ class FollowersTest {
     }
 
     @Test
+    void followerThatMissedADeletionJoinsOnlyWithTheNewLogStart() {
+        partition.apply(state(0, List.of(BROKER)));
+        append();
+        partition.deleteRecordsBefore(1, _ -> {});
+
+        fetch(2, 1);
+        assertThat(leading().maximalIsr()).containsExactly(BROKER);
+
+        partition.onFollowerFetch(new FollowerFetch(2, 20, 0, 1, 1));
+        assertThat(leading().maximalIsr()).containsExactly(BROKER, 2);
+    }
+
+    @Test
+    void followerThatNeverReportsTheLogStartJoinsLater() {
+        partition.apply(state(0, List.of(BROKER)));
+        append();
+        partition.deleteRecordsBefore(1, _ -> {});
+        fetch(2, 1);
+
+        nowMs += 10_000;
+        partition.checkFollowers();
+
+        assertThat(leading().maximalIsr()).containsExactly(BROKER, 2);
+    }
+
+    @Test
     void countsIsrExpandsShrinksAndFailedUpdates() {
         partition.apply(state(0, List.of(BROKER, 2)));
         fetch(3, 0);
