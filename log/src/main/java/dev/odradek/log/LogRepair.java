@@ -6,6 +6,8 @@ import dev.odradek.log.segment.DamagedRange;
 import dev.odradek.log.segment.DamagedSegmentException;
 import dev.odradek.log.segment.ReplayMark;
 import dev.odradek.log.segment.Segment;
+import dev.odradek.wire.record.BatchLayout;
+import dev.odradek.wire.record.RecordBatchView;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -104,8 +106,61 @@ public final class LogRepair {
     public List<SegmentRepair> damaged() {
         return state.segments.all().stream()
                 .filter(Segment::isDamaged)
-                .map(segment -> new SegmentRepair(log, state, segment))
+                .map(segment -> new SegmentRepair(log, state, checkpoints, segment))
                 .toList();
+    }
+
+    /// Whether the log is compacted, or has the gaps of an earlier compaction, which may have run
+    /// on another replica. May read all batch headers.
+    public boolean hasCompactionHistory() throws IOException {
+        if (state.mayBeCompacted()) {
+            return true;
+        }
+        for (Segment segment : state.segments.all()) {
+            if (!segment.isDamaged() && hasGap(segment)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean hasGap(Segment segment) throws IOException {
+        try (var source = SegmentBytes.of(segment);
+                BatchFileScan scan = segment.scan(source.tolerant(), segment.sizeBytes())) {
+            for (long offset = segment.baseOffset();
+                    scan.next();
+                    offset = scan.batch().nextOffset()) {
+                RecordBatchView batch = scan.batch();
+                if (batch.magic() == BatchLayout.MAGIC
+                        && batch.recordCount() < batch.nextOffset() - offset) {
+                    return scan.verify();
+                }
+            }
+            return false;
+        }
+    }
+
+    /// Returns the offset after the oldest segments whose `.log` files were deleted or emptied, or
+    /// the log start offset if there are none. Blocking.
+    public long deletedUntil() throws IOException {
+        Disk disk = state.environment.disk();
+        SegmentList segments = state.segments;
+        int index = Math.max(0, segments.floor(state.startOffset));
+        long offset = state.startOffset;
+        for (; segments.after(index) instanceof Segment next; index++) {
+            Segment segment = segments.get(index);
+            // Recovery leaves one byte in place of a lost file.
+            if (disk.exists(segment.logFile()) && disk.sizeBytes(segment.logFile()) > 1) {
+                break;
+            }
+            offset = segment.sizeBytes() > 0 || segment.isDamaged() ? next.baseOffset() : offset;
+        }
+        // A missing mount, or a swap of segments, hides files too.
+        boolean isCertain =
+                disk.exists(segments.get(index).logFile())
+                        && !state.isRewriting.get()
+                        && segments.equals(state.segments);
+        return isCertain && !state.isTiered() ? offset : state.startOffset;
     }
 
     /// Starts to replace the whole content of a compacted log. The caller must close the result.

@@ -15,6 +15,7 @@ import dev.odradek.wire.codec.Uuid;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,7 @@ final class LogState {
     final TopicPartition topicPartition;
     final Path directory;
     final LogHealth health;
+    private final BooleanSupplier wasCleaned;
     // Held while removing or replacing segments, from selecting them until the change is durable.
     // Taken before `lock`.
     final DiskLock segmentsLock;
@@ -94,6 +96,7 @@ final class LogState {
             Path directory,
             LogConfig config,
             LogHealth health,
+            BooleanSupplier wasCleaned,
             RecoveredLog recovered) {
         this.environment = environment;
         this.topicPartition = topicPartition;
@@ -103,6 +106,7 @@ final class LogState {
         this.lock = new DiskLock(directory);
         this.config = config;
         this.health = health;
+        this.wasCleaned = wasCleaned;
         this.producers = recovered.producers();
         this.segments = new SegmentList(recovered.segments());
         Segment active = segments.active();
@@ -305,6 +309,11 @@ final class LogState {
         synchronized (producers) {
             epochs = change.apply(epochs);
         }
+    }
+
+    /// Whether the log is compacted, or was in the past. May block; the caller must hold no lock.
+    boolean mayBeCompacted() {
+        return config.compaction().enabled() || wasCleaned.getAsBoolean();
     }
 
     /// Waits for a change to the segment files to finish. Called by a reader that found a file

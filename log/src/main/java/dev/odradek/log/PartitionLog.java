@@ -63,6 +63,11 @@ public final class PartitionLog {
                     public void uncompacted(TopicPartition partition) {}
 
                     @Override
+                    public boolean wasCleaned(TopicPartition partition) {
+                        return false;
+                    }
+
+                    @Override
                     public void writeLogStart(PartitionLog changed) {}
                 };
 
@@ -72,6 +77,10 @@ public final class PartitionLog {
 
         /// Durably makes the cleaner start over with the whole log.
         void uncompacted(TopicPartition partition) throws IOException;
+
+        /// Whether the cleaner has ever started cleaning the log, regardless of the current topic
+        /// config. May block.
+        boolean wasCleaned(TopicPartition partition);
 
         /// Durably records the current log start offset.
         ///
@@ -110,6 +119,7 @@ public final class PartitionLog {
                                                 .scheduler()
                                                 .damageListener()
                                                 .onDamage(topicPartition)),
+                        () -> checkpoints.wasCleaned(topicPartition),
                         recovered);
         this.reader = new LogReader(this, state);
         this.timestamps = new TimestampLookup(state);

@@ -2,6 +2,8 @@ package dev.odradek.log;
 
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskFile;
+import dev.odradek.log.epoch.EpochEntry;
+import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.segment.BatchFileScan;
 import dev.odradek.log.segment.DamagedRange;
 import dev.odradek.log.segment.Segment;
@@ -15,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,11 +30,11 @@ import org.slf4j.LoggerFactory;
 ///
 /// | the batches | evidence |
 /// | --- | --- |
-/// | have every offset of the range, in as many bytes | the range had lost no record to compaction |
-/// | have every offset of a range whose size is lost | the topic is not compacted |
+/// | fill the range exactly | their source has compacted it as far as this replica |
+/// | have every offset of a range whose size is lost | the log was never compacted |
 /// | fill the range with headers that are still recognizable | they are the batches that were there |
 ///
-/// An operator may [#giveUpTo] offsets that no replica has.
+/// An operator may [#giveUpTo] offsets that no replica has, or [#acceptMix].
 ///
 /// Not thread-safe. Methods that throw [IOException] block.
 public final class Patch implements AutoCloseable {
@@ -46,6 +49,11 @@ public final class Patch implements AutoCloseable {
         record GivenUp(long fromOffset, long untilOffset) implements Piece {}
     }
 
+    /// Why a batch was not added.
+    ///
+    /// @param isIntact whether it only contradicts the leader epochs of this log
+    public record Misfit(String reason, boolean isIntact) {}
+
     private final LogState state;
     private final Disk disk;
     private final Segment segment;
@@ -54,9 +62,14 @@ public final class Patch implements AutoCloseable {
     private final long fromOffset;
     private final boolean isPartOfCopy;
     private final List<Piece> pieces = new ArrayList<>();
+    // The leader epochs that begin in the range, and that recovery could not read.
+    private final List<EpochEntry> hiddenEpochs = new ArrayList<>();
+    private final boolean mayBeCompacted;
     private long nextOffset;
     private int sizeBytes;
     private boolean hasGaps;
+    private boolean hasTransactions;
+    private boolean isRecognized;
     private boolean hasFile;
 
     /// @param startOffset records below it are deleted for good, and need no replacement
@@ -71,6 +84,7 @@ public final class Patch implements AutoCloseable {
         this.state = state;
         this.disk = state.environment.disk();
         this.segment = segment;
+        this.mayBeCompacted = state.mayBeCompacted();
         this.range = range;
         this.file = SegmentFiles.patch(state.directory, range.fromOffset());
         this.fromOffset = Math.max(range.fromOffset(), startOffset);
@@ -99,21 +113,18 @@ public final class Patch implements AutoCloseable {
     ///
     /// @param untilOffset where to stop within the range
     /// @return why a batch does not fit, or null
-    public @Nullable String add(ByteBuf records, long untilOffset) throws IOException {
+    public @Nullable Misfit add(ByteBuf records, long untilOffset) throws IOException {
         var scanner = new BatchScanner().over(records);
         int until = records.readerIndex();
-        String problem = null;
+        Misfit problem = null;
         while (problem == null && nextOffset < untilOffset && scanner.next()) {
             RecordBatchView batch = scanner.batch();
             if (batch.baseOffset() >= untilOffset) {
                 hasGaps = true;
                 nextOffset = untilOffset;
             } else if ((problem = problem(batch, nextOffset == fromOffset)) == null) {
-                // A compressed batch of an old format has the offset of its last record.
-                hasGaps |=
-                        batch.magic() != BatchLayout.MAGIC
-                                || batch.baseOffset() > nextOffset
-                                || batch.recordCount() != batch.lastOffsetDelta() + 1;
+                hasGaps |= hasGap(batch);
+                hasTransactions |= batch.isTransactional();
                 nextOffset = batch.nextOffset();
                 until = batch.endAt();
             }
@@ -121,9 +132,20 @@ public final class Patch implements AutoCloseable {
         write(records.slice(records.readerIndex(), until - records.readerIndex()));
         boolean isStuck =
                 until == records.readerIndex() || scanner.end() == BatchScanner.End.MALFORMED;
-        return problem == null && nextOffset < untilOffset && isStuck
-                ? "has an invalid batch at offset " + nextOffset
-                : problem;
+        return problem == null && nextOffset < untilOffset && isStuck ? invalidBatch() : problem;
+    }
+
+    private boolean hasGap(RecordBatchView batch) {
+        if (batch.magic() == BatchLayout.MAGIC) {
+            return batch.baseOffset() > nextOffset
+                    || batch.recordCount() != batch.lastOffsetDelta() + 1;
+        }
+        // A compressed batch of an old format shows only the offset of its last record.
+        return batch.isCompressed() ? mayBeCompacted : batch.baseOffset() > nextOffset;
+    }
+
+    private Misfit invalidBatch() {
+        return new Misfit("has an invalid batch at offset " + nextOffset, false);
     }
 
     /// Leaves out the offsets from [#nextOffset] up to `untilOffset` for good.
@@ -142,23 +164,57 @@ public final class Patch implements AutoCloseable {
         nextOffset = fromOffset;
         sizeBytes = 0;
         hasGaps = false;
+        hasTransactions = false;
+        hiddenEpochs.clear();
     }
 
-    private @Nullable String problem(RecordBatchView batch, boolean isFirst) {
+    private @Nullable Misfit problem(RecordBatchView batch, boolean isFirst) {
         long lowest = !isFirst ? nextOffset : range.fromPosition() == 0 ? 0 : range.fromOffset();
         if (!batch.isCrcValid()
                 || batch.baseOffset() < lowest
                 || batch.lastOffset() < nextOffset
                 || batch.lastOffset() >= range.untilOffset()) {
-            return "has an invalid batch at offset " + nextOffset;
+            return invalidBatch();
         }
-        int epoch = state.epochs.epochForOffset(batch.lastOffset());
-        return batch.magic() == BatchLayout.MAGIC
-                        && epoch >= 0
-                        && batch.partitionLeaderEpoch() != epoch
-                ? "has leader epoch %d instead of %d at offset %d"
-                        .formatted(batch.partitionLeaderEpoch(), epoch, nextOffset)
-                : null;
+        int own = state.epochs.epochForOffset(batch.lastOffset());
+        int expected = hiddenEpochs.isEmpty() ? own : Math.max(own, hiddenEpochs.getLast().epoch());
+        int epoch = batch.partitionLeaderEpoch();
+        if (batch.magic() != BatchLayout.MAGIC || expected < 0 || epoch == expected) {
+            return null;
+        }
+        if (epoch > expected && mayHide(epoch, own)) {
+            hiddenEpochs.add(new EpochEntry(epoch, batch.baseOffset()));
+            return null;
+        }
+        return new Misfit(
+                "has leader epoch %d instead of %d at offset %d"
+                        .formatted(epoch, expected, nextOffset),
+                true);
+    }
+
+    /// Whether the damage may have hidden the start of an epoch from recovery, which then lets the
+    /// next one start just after the range. The records there are committed, so this log has not
+    /// diverged before them.
+    private boolean mayHide(int epoch, int ownEpoch) {
+        return state.highWatermark > range.untilOffset()
+                && ownEpoch == state.epochs.epochForOffset(range.untilOffset() - 1)
+                && epoch <= state.epochs.epochForOffset(range.untilOffset());
+    }
+
+    /// Returns the epochs with those that the accepted batches have revealed.
+    LeaderEpochs complete(LeaderEpochs known) {
+        if (hiddenEpochs.isEmpty()) {
+            return known;
+        }
+        LeaderEpochs all = known.truncateFromEnd(hiddenEpochs.getFirst().startOffset());
+        for (EpochEntry entry :
+                Stream.concat(hiddenEpochs.stream(), known.entries().stream()).toList()) {
+            all =
+                    entry.epoch() > all.latestEpoch()
+                            ? all.assign(entry.epoch(), entry.startOffset())
+                            : all;
+        }
+        return all;
     }
 
     private void write(ByteBuf batches) throws IOException {
@@ -186,33 +242,49 @@ public final class Patch implements AutoCloseable {
         boolean isSizeLost =
                 range.untilPosition() == segment.sizeBytes() || fromOffset > range.fromOffset();
         boolean hasNoRecords = fromOffset >= range.untilOffset();
-        boolean isAcceptable =
-                givesUp()
-                        || sizeBytes == range.sizeBytes()
-                        || (isSizeLost && !state.config.compaction().enabled());
         return hasNoRecords
                 || isPartOfCopy
-                || (isAcceptable && !hasGaps)
-                || (sizeBytes > 0 && acceptRecognized());
+                || (!hasGaps
+                        && (givesUp()
+                                || sizeBytes == range.sizeBytes()
+                                || (isSizeLost && !mayBeCompacted)))
+                || (sizeBytes > 0 && (acceptRecognized() || sizeBytes == range.sizeBytes()))
+                || (givesUp() && acceptMix());
+    }
+
+    /// Decides whether batches that were not accepted are better than none, for an operator who
+    /// would otherwise give them up. The markers of transactional ones may be gone from this log.
+    public boolean acceptMix() {
+        return mayBeCompacted && !hasTransactions;
+    }
+
+    /// Whether the batches may have records that this replica's cleaner had removed.
+    boolean needsCompaction() {
+        return mayBeCompacted && sizeBytes > 0 && !isRecognized;
     }
 
     /// Selects the batches whose headers the damaged bytes still show. A replica that has compacted
     /// less also returns others.
     private boolean acceptRecognized() throws IOException {
         long position = range.fromPosition();
-        pieces.clear();
+        var recognized = new ArrayList<Piece>();
         try (var old = SegmentBytes.of(segment);
                 DiskFile fetched = disk.open(file, Disk.Access.READ);
                 var scan =
                         new BatchFileScan(fetched, 0, sizeBytes, BatchFileScan.SCAN_CHUNK_BYTES)) {
             while (position < range.untilPosition() && scan.next()) {
                 if (isRecognized(scan.batch(), old.tolerant(), position)) {
-                    pieces.add(new Piece.Batches(scan.position(), scan.nextPosition()));
+                    recognized.add(new Piece.Batches(scan.position(), scan.nextPosition()));
                     position += scan.batch().sizeBytes();
                 }
             }
         }
-        return !pieces.isEmpty() && position == range.untilPosition();
+        isRecognized = !recognized.isEmpty() && position == range.untilPosition();
+        if (isRecognized) {
+            pieces.clear();
+            pieces.addAll(recognized);
+        }
+        return isRecognized;
     }
 
     /// Whether the headers differ in at most one byte. Those of different batches, or of different

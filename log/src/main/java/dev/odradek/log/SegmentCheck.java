@@ -58,8 +58,7 @@ public final class SegmentCheck {
         } finally {
             state.lock.unlock();
         }
-        Indexes audited =
-                state.config.compaction().enabled() ? Indexes.OF_COMPACTED_LOG : Indexes.ALL;
+        Indexes audited = state.mayBeCompacted() ? Indexes.OF_COMPACTED_LOG : Indexes.ALL;
         this.inspection =
                 new SegmentInspection(
                         disk, access, extent, indexBytes.isEmpty() ? Indexes.NONE : audited);

@@ -22,13 +22,19 @@ public final class SegmentRepair {
 
     private final PartitionLog log;
     private final LogState state;
+    private final PartitionLog.Checkpoints checkpoints;
     private final Segment segment;
     private final int truncations;
     private SegmentDamage damage;
 
-    SegmentRepair(PartitionLog log, LogState state, Segment segment) {
+    SegmentRepair(
+            PartitionLog log,
+            LogState state,
+            PartitionLog.Checkpoints checkpoints,
+            Segment segment) {
         this.log = log;
         this.state = state;
+        this.checkpoints = checkpoints;
         this.segment = segment;
         this.truncations = state.truncations;
         this.damage = segment.damage();
@@ -113,6 +119,13 @@ public final class SegmentRepair {
     /// @param patches an accepted patch for each of the [#ranges], in order
     /// @return false, with nothing changed, if the log has changed or is being rewritten
     public boolean install(List<Patch> patches, BooleanSupplier isCanceled) throws IOException {
+        if (patches.stream().anyMatch(Patch::needsCompaction)) {
+            checkpoints.uncompacted(state.topicPartition);
+        }
+        for (Patch patch : patches) {
+            state.changeEpochs(
+                    epochs -> state.truncations == truncations ? patch.complete(epochs) : epochs);
+        }
         try (var replacement = new SegmentReplacement(log, state, truncations)) {
             return replacement.add(segment, patches, null, isCanceled) && replacement.install();
         }

@@ -30,7 +30,7 @@ public enum PrivateTag {
     HANDOVER(0x4F50),
     /// ReadShareGroupState and its snapshot record: detects a truncation of the partition's log.
     LEADER_EPOCHS(0x4F51),
-    /// Fetch: the damaged offsets that have failed a read, for the console.
+    /// Fetch: the damaged offsets that have failed a read, for the console and for repairs.
     DAMAGE(0x4F52);
 
     private final int number;

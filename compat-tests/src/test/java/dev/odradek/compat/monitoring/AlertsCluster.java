@@ -284,10 +284,11 @@ final class AlertsCluster implements AutoCloseable {
         clusterAdmin.create(DAMAGED, 1, List.of(List.of(4)), Map.of("file.delete.delay.ms", "0"));
         send(DAMAGED, 0).get();
         send(DAMAGED, 0).get();
+        send(DAMAGED, 0).get();
         node(4).stop();
         for (Path disk :
                 List.of(failingDisk, stallingDisk.path(), smallDisk.path().resolve("data"))) {
-            Files.deleteIfExists(disk.resolve("%s-0/%020d.log".formatted(DAMAGED, 0)));
+            Files.deleteIfExists(disk.resolve("%s-0/%020d.log".formatted(DAMAGED, 1)));
         }
         node(4).start();
     }

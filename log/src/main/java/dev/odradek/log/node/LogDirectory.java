@@ -346,9 +346,8 @@ final class LogDirectory implements PartitionLog.Checkpoints {
         return written.getOrDefault(checkpoint, Map.of()).get(partition);
     }
 
-    /// Whether the cleaner has ever started cleaning the log, regardless of the current topic
-    /// config.
-    synchronized boolean wasCleaned(TopicPartition partition) {
+    @Override
+    public synchronized boolean wasCleaned(TopicPartition partition) {
         return written.getOrDefault(OffsetCheckpoint.CLEANER, Map.of()).containsKey(partition);
     }
 

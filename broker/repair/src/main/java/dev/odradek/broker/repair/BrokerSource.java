@@ -1,6 +1,8 @@
 package dev.odradek.broker.repair;
 
 import dev.odradek.broker.client.BrokerClient;
+import dev.odradek.broker.fetch.DamageTag;
+import dev.odradek.broker.repair.OtherReplicas.Fault;
 import dev.odradek.broker.repair.OtherReplicas.Read;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.wire.ErrorCode;
@@ -48,30 +50,46 @@ record BrokerSource(BrokerClient client, int brokerId, boolean isInSync, Partiti
                         .minBytes(1)
                         .maxWaitMs(WAIT_MS_MAX)
                         .maxBytes(FETCH_BYTES)
-                        .topics(List.of(topic)),
+                        .topics(List.of(topic))
+                        .unknownTaggedFields(DamageTag.request()),
                 response -> onDone.accept(resultOf(response)),
-                e -> onDone.accept(new Read.Failed("did not respond (" + e.reason() + ")", false)));
+                e ->
+                        onDone.accept(
+                                new Read.Failed(
+                                        "did not respond (" + e.reason() + ")",
+                                        Fault.UNAVAILABLE)));
     }
 
-    private static Read resultOf(FetchResponse response) {
+    private Read resultOf(FetchResponse response) {
         PartitionData data =
                 response.responses().stream()
                         .flatMap(topic -> topic.partitions().stream())
                         .findFirst()
                         .orElseGet(() -> new PartitionData().errorCode(response.errorCode()));
+        // A replica that is behind the damage can get those records only from the other sources.
+        Fault ifBehind = isInSync ? Fault.UNAVAILABLE : Fault.NO_COPY;
         return switch (ErrorCode.of(data.errorCode())) {
             case NONE ->
                     data.records() instanceof BufferedRecords(ByteBuf batches)
                                     && batches.isReadable()
                             ? new Read.Records(batches)
-                            : new Read.Failed("returned no committed records", false);
+                            : new Read.Failed("returned no committed records", ifBehind);
+            case OFFSET_OUT_OF_RANGE ->
+                    new Read.Failed("does not have these offsets", Fault.NO_COPY);
             case TOPIC_AUTHORIZATION_FAILED ->
                     new Read.Failed(
                             "denied the fetch: grant the brokers' principal Read on the topic",
-                            false);
+                            Fault.UNAVAILABLE);
             case KAFKA_STORAGE_ERROR, CORRUPT_MESSAGE ->
-                    new Read.Failed("cannot read its copy either", true);
-            default -> new Read.Failed("returned " + ErrorCode.of(data.errorCode()), false);
+                    new Read.Failed(
+                            "cannot read its copy either",
+                            Fault.NO_COPY,
+                            DamageTag.find(data) instanceof DamageTag damage
+                                    ? damage.untilOffset()
+                                    : -1);
+            default ->
+                    new Read.Failed(
+                            "returned " + ErrorCode.of(data.errorCode()), Fault.UNAVAILABLE);
         };
     }
 }

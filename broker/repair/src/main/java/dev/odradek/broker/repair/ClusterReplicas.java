@@ -3,12 +3,14 @@ package dev.odradek.broker.repair;
 import dev.odradek.broker.client.BrokerClient;
 import dev.odradek.broker.config.setting.PartitionRange;
 import dev.odradek.broker.config.table.OwnSettings;
+import dev.odradek.broker.format.SchemaCompiler.Source;
 import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.peer.ChannelNames;
 import dev.odradek.broker.replica.ReplicationPart;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.PartitionId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -64,5 +66,12 @@ record ClusterReplicas(NodeContext node, ReplicationPart replication) implements
     public boolean resign(PartitionLog log) {
         return replication.partitions().get(log.topicPartition()) instanceof Partition partition
                 && replication.resignations().request(partition);
+    }
+
+    @Override
+    public boolean startAt(PartitionLog log, long offset) {
+        return replication.partitions().get(log.topicPartition()) instanceof Partition partition
+                && partition.topicId().equals(log.topicId())
+                && partition.deleteRecordsBefore(offset, _ -> {}) == ErrorCode.NONE;
     }
 }

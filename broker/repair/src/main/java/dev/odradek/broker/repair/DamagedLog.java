@@ -21,8 +21,13 @@ final class DamagedLog {
 
     private static final long RETRY_MS_MIN = 250;
     private static final long RETRY_MS_MAX = 30_000;
+    private static final long COPY_PAUSE_MS_MAX = 60 * 60_000;
     private static final long REMINDER_MS = 10 * 60_000;
     private static final int LINES_MAX = 20;
+
+    /// The pause after a failed copy of the whole log, as a multiple of the time that it took.
+    private static final int COPY_PAUSE_FACTOR = 10;
+
     private static final long LEADERSHIP_CHECK_MS = 3_000;
 
     /// Limits the leader changes if no replica turns out to be better.
@@ -35,6 +40,8 @@ final class DamagedLog {
     // The lines since `loggedMs`.
     private final Set<String> logged = new HashSet<>();
     private long loggedMs;
+    private long attemptMs;
+    private long copyDueMs = Long.MIN_VALUE;
     private boolean wasUnavailable = true;
     private volatile boolean areOthersDamaged;
     private volatile boolean hasEnded;
@@ -50,10 +57,12 @@ final class DamagedLog {
         return partition;
     }
 
-    /// Whether the next attempt repeats the expensive parts, which happens ever more rarely. A read
-    /// error may have passed, or an operator may have restored a file.
-    synchronized boolean isThoroughAttemptDue() {
-        return Integer.bitCount(backoff.failures()) <= 1;
+    /// Located damage is read again ever more rarely: a read error may have passed, or an operator
+    /// may have restored a file.
+    synchronized RepairAttempt.Effort beginAttempt() {
+        attemptMs = context.clock.monotonicMs();
+        return new RepairAttempt.Effort(
+                Integer.bitCount(backoff.failures()) <= 1, attemptMs >= copyDueMs);
     }
 
     /// @return the time until the next attempt, in ms
@@ -63,6 +72,10 @@ final class DamagedLog {
             backoff.onSuccess();
         }
         long nowMs = context.clock.monotonicMs();
+        if (attemptMs >= copyDueMs && result.has(RepairResult.Obstacle.DIFFERENT_BATCHES)) {
+            copyDueMs =
+                    nowMs + Math.min(COPY_PAUSE_FACTOR * (nowMs - attemptMs), COPY_PAUSE_MS_MAX);
+        }
         if (nowMs - loggedMs >= REMINDER_MS) {
             logged.clear();
             loggedMs = nowMs;

@@ -71,7 +71,7 @@ final class DirectoryRepairs {
         new RepairAttempt(
                         context,
                         log,
-                        head.isThoroughAttemptDue(),
+                        head.beginAttempt(),
                         result -> {
                             // A repaired log waits too, so that a false alarm cannot repeat at
                             // once.

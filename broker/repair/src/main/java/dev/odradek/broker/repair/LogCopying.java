@@ -32,7 +32,7 @@ final class LogCopying {
         this.log = log;
         this.source = source;
         this.onDone = onDone;
-        this.steps = new Steps(context, log, this::fail);
+        this.steps = new Steps(context, log, reason -> fail(reason, Obstacle.OTHER));
         this.copy = log.repair().copy();
     }
 
@@ -64,7 +64,9 @@ final class LogCopying {
 
     private void onDownloaded(Patch downloaded, Outcome outcome) throws IOException {
         if (outcome instanceof Outcome.Unavailable unavailable) {
-            fail(unavailable.reason());
+            fail(
+                    unavailable.reason(),
+                    unavailable.hasNoCopy() ? Obstacle.SOURCE_DAMAGED : Obstacle.OTHER);
         } else if (copy.add(downloaded, steps::isCanceled)) {
             downloaded.close();
             nextSegment();
@@ -73,12 +75,8 @@ final class LogCopying {
         }
     }
 
-    private void fail(String reason) {
-        end(
-                new Failed(
-                        log.directory() + " with a copy from " + source.name(),
-                        reason,
-                        Obstacle.OTHER));
+    private void fail(String reason, Obstacle obstacle) {
+        end(new Failed(log.directory() + " with a copy from " + source.name(), reason, obstacle));
     }
 
     private void end(RepairResult result) {

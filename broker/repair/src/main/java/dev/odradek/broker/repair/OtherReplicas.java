@@ -14,8 +14,23 @@ interface OtherReplicas {
         record Records(ByteBuf batches) implements Read {}
 
         /// @param reason completes the sentence "broker 2 ..."
-        /// @param isDamaged whether that replica cannot read the offset either
-        record Failed(String reason, boolean isDamaged) implements Read {}
+        /// @param untilOffset the source is known to have no intact record from the requested
+        ///   offset up to this one; -1 if it has not said so
+        record Failed(String reason, Fault fault, long untilOffset) implements Read {
+            Failed(String reason, Fault fault) {
+                this(reason, fault, -1);
+            }
+        }
+    }
+
+    /// Why a source has not supplied a batch.
+    enum Fault {
+        /// It may have the batch, but cannot be read now.
+        UNAVAILABLE,
+        /// Its copy is damaged too, or it has none.
+        NO_COPY,
+        /// Its batch is intact, but contradicts the leader epochs of this replica.
+        DISAGREES
     }
 
     /// Another copy of a log.
@@ -38,6 +53,11 @@ interface OtherReplicas {
 
     /// Returns the command with which an operator gives up offsets.
     String commandToGiveUp(PartitionRange range);
+
+    /// Advances the log start offset of the log's partition.
+    ///
+    /// @return false if this broker is not the leader, or the offset is not committed
+    boolean startAt(PartitionLog log, long offset);
 
     /// Gives up the leadership of the log's partition.
     ///

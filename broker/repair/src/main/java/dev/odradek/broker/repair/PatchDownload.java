@@ -2,6 +2,7 @@ package dev.odradek.broker.repair;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.broker.config.setting.PartitionRange;
+import dev.odradek.broker.repair.OtherReplicas.Fault;
 import dev.odradek.broker.repair.OtherReplicas.Read;
 import dev.odradek.broker.repair.OtherReplicas.Source;
 import dev.odradek.log.Patch;
@@ -27,8 +28,8 @@ final class PatchDownload {
 
         /// No source has returned the batch at the patch's next offset.
         ///
-        /// @param areAllDamaged whether each of them has tried, so that waiting will not help
-        record Unavailable(String reason, boolean areAllDamaged) implements Outcome {}
+        /// @param hasNoCopy whether none of them has it, so that waiting will not help
+        record Unavailable(String reason, boolean hasNoCopy) implements Outcome {}
     }
 
     private final Steps steps;
@@ -96,7 +97,7 @@ final class PatchDownload {
         long before = patch.nextOffset();
         long untilOffset = patch.range().untilOffset();
         steps.context().fetchedBytes.mark(batches.readableBytes());
-        String problem =
+        Patch.Misfit misfit =
                 patch.add(
                         batches,
                         nextGivenUp() instanceof PartitionRange next
@@ -105,7 +106,10 @@ final class PatchDownload {
         if (patch.nextOffset() > before) {
             failed.clear();
         }
-        return problem == null ? null : new Read.Failed(problem, true);
+        return misfit == null
+                ? null
+                : new Read.Failed(
+                        misfit.reason(), misfit.isIntact() ? Fault.DISAGREES : Fault.NO_COPY);
     }
 
     private void finish() throws IOException {
@@ -128,7 +132,7 @@ final class PatchDownload {
                         .collect(Collectors.joining("; "));
         return new Outcome.Unavailable(
                 sources.isEmpty() ? "the partition has no other replica" : reasons,
-                failed.values().stream().allMatch(Read.Failed::isDamaged));
+                failed.values().stream().allMatch(each -> each.fault() == Fault.NO_COPY));
     }
 
     private void end(Outcome outcome) {

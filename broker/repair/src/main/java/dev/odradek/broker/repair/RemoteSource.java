@@ -2,6 +2,7 @@ package dev.odradek.broker.repair;
 
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.RemoteRead;
+import dev.odradek.broker.repair.OtherReplicas.Fault;
 import dev.odradek.broker.repair.OtherReplicas.Read;
 import dev.odradek.wire.ErrorCode;
 import io.netty.buffer.Unpooled;
@@ -44,9 +45,9 @@ record RemoteSource(Partition partition) implements OtherReplicas.Source {
                                     waiting.error() == ErrorCode.NONE
                                             ? "did not respond"
                                             : "returned " + waiting.error(),
-                                    false));
+                                    Fault.UNAVAILABLE));
             case RemoteRead.Empty _, RemoteRead.Local _ ->
-                    onDone.accept(new Read.Failed("has no copy", true));
+                    onDone.accept(new Read.Failed("has no copy", Fault.NO_COPY));
         }
     }
 }

@@ -6,15 +6,23 @@ import dev.odradek.broker.repair.RepairResult.Failed;
 import dev.odradek.broker.repair.RepairResult.Obstacle;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.SegmentRepair;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// Tries once to repair a log: each damaged segment by itself, and then, if compaction is in the
 /// way, the whole log.
 @OwnedBy("its steps")
 final class RepairAttempt {
+    /// The expensive parts that an attempt includes.
+    ///
+    /// @param inspects whether to read located damage again
+    /// @param copies whether to copy the whole log if compaction is in the way
+    record Effort(boolean inspects, boolean copies) {}
+
     record Result(int repairs, List<Failed> failures) {
         boolean has(Obstacle obstacle) {
             return failures.stream().anyMatch(each -> each.obstacle() == obstacle);
@@ -23,23 +31,44 @@ final class RepairAttempt {
 
     private final RepairContext context;
     private final PartitionLog log;
-    private final boolean isThorough;
+    private final Effort effort;
+    private final Steps steps;
+    private final GiveUpAdvice advice;
     private final Consumer<Result> onDone;
     private final List<Failed> failures = new ArrayList<>();
+    private final List<RepairResult.Lost> losses = new ArrayList<>();
     private int repairs;
 
-    /// @param isThorough whether to repeat the expensive parts: reading located damage again, and
-    ///   copying the whole log
-    RepairAttempt(
-            RepairContext context, PartitionLog log, boolean isThorough, Consumer<Result> onDone) {
+    RepairAttempt(RepairContext context, PartitionLog log, Effort effort, Consumer<Result> onDone) {
         this.context = context;
         this.log = log;
-        this.isThorough = isThorough;
+        this.effort = effort;
+        this.steps = new Steps(context, log, this::fail);
+        this.advice = new GiveUpAdvice(context.replicas, log);
         this.onDone = onDone;
     }
 
     void start() {
-        patchNext(log.repair().damaged().iterator());
+        long startOffset = log.logStartOffset();
+        var deleted =
+                new DeletedSegments(
+                        steps,
+                        isSkipped -> {
+                            if (isSkipped) {
+                                onDone.accept(
+                                        new Result(
+                                                log.logStartOffset() > startOffset ? 1 : 0,
+                                                List.of()));
+                            } else {
+                                patchNext(log.repair().damaged().iterator());
+                            }
+                        });
+        steps.run(deleted::skip);
+    }
+
+    private void fail(String reason) {
+        failures.add(new Failed(log.directory(), reason, Obstacle.OTHER));
+        onDone.accept(result());
     }
 
     private void patchNext(Iterator<SegmentRepair> segments) {
@@ -52,10 +81,16 @@ final class RepairAttempt {
                                 count(result);
                                 patchNext(segments);
                             })
-                    .start(isThorough);
-        } else if (isThorough
-                && log.config().compaction().enabled()
-                && result().has(Obstacle.DIFFERENT_BATCHES)) {
+                    .start(effort.inspects());
+        } else if (effort.copies() && result().has(Obstacle.DIFFERENT_BATCHES)) {
+            steps.run(this::copyIfCompacted);
+        } else {
+            onDone.accept(result());
+        }
+    }
+
+    private void copyIfCompacted() throws IOException {
+        if (log.repair().hasCompactionHistory()) {
             copyNext(context.replicas.of(log).stream().filter(Source::isInSync).iterator());
         } else {
             onDone.accept(result());
@@ -76,6 +111,9 @@ final class RepairAttempt {
                             })
                     .start();
         } else {
+            if (result().has(Obstacle.SOURCE_DAMAGED) && !result().has(Obstacle.OTHER)) {
+                advice.forMix().ifPresent(failures::add);
+            }
             onDone.accept(result());
         }
     }
@@ -86,12 +124,15 @@ final class RepairAttempt {
                 repairs++;
                 context.repairs.mark(1);
             }
+            case RepairResult.Lost lost -> losses.add(lost);
             case Failed failed -> failures.add(failed);
             case RepairResult.Unchanged _ -> {}
         }
     }
 
     private Result result() {
-        return new Result(repairs, List.copyOf(failures));
+        return new Result(
+                repairs,
+                Stream.concat(failures.stream(), advice.forLosses(losses).stream()).toList());
     }
 }

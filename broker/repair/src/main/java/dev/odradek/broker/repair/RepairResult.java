@@ -1,11 +1,19 @@
 package dev.odradek.broker.repair;
 
+import java.nio.file.Path;
+
 /// The result of one attempt to repair a segment or a log.
 sealed interface RepairResult {
     record Repaired() implements RepairResult {}
 
     /// Nothing was damaged, or the log has changed meanwhile.
     record Unchanged() implements RepairResult {}
+
+    /// No other replica has the batch at `fromOffset`.
+    ///
+    /// @param untilOffset the end of its damaged range
+    record Lost(Path file, String reason, long fromOffset, long untilOffset)
+            implements RepairResult {}
 
     /// @param line the message for the operator
     record Failed(String line, Obstacle obstacle) implements RepairResult {
@@ -22,6 +30,8 @@ sealed interface RepairResult {
         NO_INTACT_COPY,
         /// The other replicas have other batches there.
         DIFFERENT_BATCHES,
+        /// The source of a whole copy is damaged somewhere.
+        SOURCE_DAMAGED,
         OTHER
     }
 }

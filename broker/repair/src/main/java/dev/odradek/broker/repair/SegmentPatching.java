@@ -89,8 +89,12 @@ final class SegmentPatching {
                 && skipped.isEmpty()
                 && !givenUp.isEmpty()
                 && !steps.isCanceled()) {
-            patch.clear();
-            download(givenUp);
+            if (outcome instanceof Outcome.Different && patch.acceptMix()) {
+                nextRange();
+            } else {
+                patch.clear();
+                download(givenUp);
+            }
             return;
         }
         String subject = range.offsets() + " of " + segment.file();
@@ -100,29 +104,16 @@ final class SegmentPatching {
                 String reason = "the other replicas have different batches there";
                 end(new Failed(subject, reason, Obstacle.DIFFERENT_BATCHES));
             }
-            case Outcome.Unavailable(String reason, boolean areAllDamaged) ->
+            case Outcome.Unavailable(String reason, boolean hasNoCopy) ->
                     end(
-                            areAllDamaged
-                                    ? withoutCopy(subject, reason, patch)
+                            hasNoCopy
+                                    ? new RepairResult.Lost(
+                                            segment.file(),
+                                            reason,
+                                            patch.nextOffset(),
+                                            range.untilOffset())
                                     : new Failed(subject, reason, Obstacle.OTHER));
         }
-    }
-
-    private Failed withoutCopy(String subject, String reason, Patch patch) {
-        var lost =
-                new PartitionRange(
-                        ClusterReplicas.idOf(log),
-                        patch.nextOffset(),
-                        patch.range().untilOffset() - 1);
-        return new Failed(
-                "Failed to repair %s: %s. All other offsets are served. Restore the file from a backup, or delete offsets %s to %s for good with: %s"
-                        .formatted(
-                                subject,
-                                reason,
-                                lost.firstOffset(),
-                                lost.lastOffset(),
-                                replicas.commandToGiveUp(lost)),
-                Obstacle.NO_INTACT_COPY);
     }
 
     private void install() throws IOException {

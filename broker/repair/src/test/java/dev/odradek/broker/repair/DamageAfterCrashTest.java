@@ -18,6 +18,7 @@ import dev.odradek.wire.record.RecordBatchView;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -307,6 +308,33 @@ class DamageAfterCrashTest {
         replicas.start(replica);
 
         assertThat(replica.log().epochs().entries()).isEqualTo(epochs.entries());
+    }
+
+    @Test
+    void repairRestoresAnEpochWhoseStartTheDamageHasHidden() throws IOException {
+        Replicas replicas =
+                Replicas.withClosedSegments(1, 2, new ScrubSettings(1_000, SCRUB.bytesPerSecond()));
+        Replica replica = replicas.get(1);
+        var epochs = replica.log().epochs().entries();
+        long offset = epochs.get(1).startOffset();
+        var segment = Objects.requireNonNull(replica.segments().floorEntry(offset));
+        Batch first =
+                Damage.batchesIn(segment.getValue()).stream()
+                        .filter(each -> each.baseOffset() == offset)
+                        .findAny()
+                        .orElseThrow();
+        replica.machine.kill();
+        replica.disk().delete(Replica.DIRECTORY.resolve(EpochCheckpoint.FILE_NAME));
+        Damage.ZEROS.inflict(replica, segment.getKey(), first, new SplittableRandom(1));
+        replicas.start(replica);
+        assertThat(replica.log().epochs().entries()).isNotEqualTo(epochs);
+
+        replicas.tasks.runForMs(10_000);
+        replica.stop();
+        replicas.start(replica);
+
+        assertIntact(replicas, replica);
+        assertThat(replica.log().epochs().entries()).isEqualTo(epochs);
     }
 
     private static Batch firstBatchWithinAnEpoch(Replica replica) {

@@ -2,6 +2,8 @@ package dev.odradek.broker.repair;
 
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.config.setting.PartitionRange;
+import dev.odradek.broker.format.SchemaCompiler.Source;
+import dev.odradek.broker.repair.OtherReplicas.Fault;
 import dev.odradek.broker.repair.OtherReplicas.Read;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.LogFailureException;
@@ -10,6 +12,7 @@ import dev.odradek.log.PartitionLog;
 import dev.odradek.log.ReadBound;
 import dev.odradek.log.compact.CompactionConfig;
 import dev.odradek.log.index.AbortedTransaction;
+import dev.odradek.log.segment.DamagedRange;
 import dev.odradek.log.segment.SegmentConfig;
 import dev.odradek.sim.MetadataOrder;
 import dev.odradek.sim.NodeCrashed;
@@ -172,6 +175,18 @@ final class Replicas {
         }
 
         @Override
+        public boolean startAt(PartitionLog log, long offset) {
+            boolean leads = ownId == 1;
+            if (leads) {
+                for (Replica each : all) {
+                    each.log().deleteRecordsBefore(offset);
+                    each.log().checkpointStartOffset(_ -> {});
+                }
+            }
+            return leads;
+        }
+
+        @Override
         public boolean resign(PartitionLog log) {
             return resignations.add(ownId);
         }
@@ -201,18 +216,25 @@ final class Replicas {
 
         private Read read(long offset) {
             if (!source.isRunning()) {
-                return new Read.Failed("did not respond", false);
+                return new Read.Failed("did not respond", Fault.UNAVAILABLE);
             }
             Fetched fetched =
                     unchecked.contains(source.id)
                             ? new Fetched(readUnchecked(source, offset), List.of())
                             : fetch(source.log(), offset, ReadBound.HIGH_WATERMARK);
             if (fetched == null) {
-                return new Read.Failed("cannot read its copy either", true);
+                return new Read.Failed(
+                        "cannot read its copy either",
+                        Fault.NO_COPY,
+                        source.log().repair().unavailable().stream()
+                                .filter(range -> range.contains(offset))
+                                .mapToLong(DamagedRange::untilOffset)
+                                .findAny()
+                                .orElse(-1));
             }
             return fetched.batches().isReadable()
                     ? new Read.Records(fetched.batches())
-                    : new Read.Failed("returned no committed records", false);
+                    : new Read.Failed("returned no committed records", Fault.UNAVAILABLE);
         }
     }
 }

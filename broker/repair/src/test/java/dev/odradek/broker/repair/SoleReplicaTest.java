@@ -4,12 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.config.setting.PartitionRange;
 import dev.odradek.broker.fixture.CapturedLog;
+import dev.odradek.log.ReadBound;
 import dev.odradek.log.segment.SegmentFiles.Kind;
 import dev.odradek.sim.Seeds;
+import java.io.IOException;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.logging.Level;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Lost segments that no other replica has.
@@ -51,6 +57,72 @@ class SoleReplicaTest {
                     assertThat(checks.readCommitted().endOffset())
                             .isEqualTo(replicas.records.endOffset());
                 });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1,true", "1,false", "3,true"})
+    void logStartsAfterTheOldestFilesIfAllReplicasLackThem(int count, boolean isStopped)
+            throws IOException {
+        Replicas replicas = Replicas.withClosedSegments(1, count, SCRUB);
+        long startOffset = Long.MAX_VALUE;
+        for (Replica replica : replicas.all) {
+            List<Long> segments = List.copyOf(replica.segments().keySet());
+            startOffset = Math.min(startOffset, segments.get(2));
+            delete(replicas, replica, segments.subList(0, 2), isStopped);
+        }
+
+        replicas.tasks.runForMs(60_000);
+
+        for (Replica replica : replicas.all) {
+            assertThat(replica.log().logStartOffset()).isEqualTo(startOffset);
+            assertThat(replicas.records.batches().tailMap(startOffset).keySet())
+                    .allMatch(offset ->
+                            Replicas.fetch(replica.log(), offset, ReadBound.LAST_STABLE) != null);
+        }
+    }
+
+    @Test
+    void logStartStaysWhileAnotherReplicaMayHaveTheRecords() throws IOException {
+        Replicas replicas = Replicas.withClosedSegments(1, 2, SCRUB);
+        replicas.get(2).stop();
+        delete(replicas, replicas.get(1), List.of(0L), true);
+
+        replicas.tasks.runForMs(60_000);
+
+        assertThat(replicas.get(1).log().logStartOffset()).isZero();
+    }
+
+    @Test
+    void oneCommandGivesUpAllLostSegments() throws IOException {
+        Replicas replicas = Replicas.withClosedSegments(1, 1, SCRUB);
+        replicas.append(120);
+        Replica replica = replicas.get(1);
+        List<Long> segments = List.copyOf(replica.segments().keySet());
+        delete(replicas, replica, List.of(segments.get(1), segments.get(2), segments.get(4)), true);
+        replicas.tasks.runForMs(5_000);
+        assertThat(errors.lines()).hasSize(1);
+
+        runLoggedCommand(replicas);
+
+        NavigableSet<Long> expected = new TreeSet<>(replicas.records.committed());
+        expected.subSet(segments.get(1), segments.get(3)).clear();
+        expected.subSet(segments.get(4), segments.get(5)).clear();
+        assertThat(new ReplicaChecks(replica, replicas.records).readCommitted().batches())
+                .isEqualTo(expected);
+    }
+
+    private static void delete(
+            Replicas replicas, Replica replica, List<Long> segments, boolean isStopped)
+            throws IOException {
+        if (isStopped) {
+            replica.stop();
+        }
+        for (long baseOffset : segments) {
+            replica.disk().delete(Replica.file(baseOffset, Kind.LOG));
+        }
+        if (isStopped) {
+            replicas.start(replica);
+        }
     }
 
     private void runLoggedCommand(Replicas replicas) {
