@@ -467,6 +467,23 @@ tests:
       - {eval_time: 2m, alertname: OdradekLogDamaged, exp_alerts: []}
       - {eval_time: 3m, alertname: OdradekLogDamaged, exp_alerts: [*damaged]}
 
+  - name: a transaction is hanging
+    interval: 1m
+    input_series:
+      - *a1
+      - series: odradek_server_transactions_hangingpartitioncount{job="kafka", instance="a1"}
+        values: 1 1 1 0
+    alert_rule_test:
+      - {eval_time: 1m, alertname: OdradekTransactionHanging, exp_alerts: []}
+      - eval_time: 2m
+        alertname: OdradekTransactionHanging
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster_id: a, node_id: "1", job: kafka, instance: a1}
+            exp_annotations:
+              summary: Node 1 leads a partition with a transaction that no coordinator will end.
+              runbook_url: docs/operating/runbook-recovery.md#end-a-hanging-transaction
+      - {eval_time: 3m, alertname: OdradekTransactionHanging, exp_alerts: []}
+
   - name: a disk is stalled
     interval: 1m
     input_series:

@@ -218,6 +218,17 @@ groups:
           summary: Node {{ $labels.node_id }} has a damaged log segment.
           runbook_url: docs/operating/runbook-disks.md#replace-a-damaged-replica
 
+      - alert: OdradekTransactionHanging
+        expr: |
+          (odradek_server_transactions_hangingpartitioncount > 0)
+          * on (job, instance) group_left (cluster_id, node_id) odradek_node_info
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: Node {{ $labels.node_id }} leads a partition with a transaction that no coordinator will end.
+          runbook_url: docs/operating/runbook-recovery.md#end-a-hanging-transaction
+
       # As in df, reserved blocks are neither used nor free. Earlier releases export only the total size.
       - record: instance:odradek_disk_free:ratio
         expr: |

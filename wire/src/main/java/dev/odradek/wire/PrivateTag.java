@@ -31,7 +31,9 @@ public enum PrivateTag {
     /// ReadShareGroupState and its snapshot record: detects a truncation of the partition's log.
     LEADER_EPOCHS(0x4F51),
     /// Fetch: the damaged offsets that have failed a read, for the console and for repairs.
-    DAMAGE(0x4F52);
+    DAMAGE(0x4F52),
+    /// DescribeTransactions: present if a producer gets a new epoch with each transaction.
+    EPOCH_BUMPS(0x4F53);
 
     private final int number;
 

@@ -19,9 +19,11 @@ import dev.odradek.compat.harness.Shape.Role;
 import dev.odradek.compat.traffic.ClusterAdmin;
 import dev.odradek.compat.traffic.Topics;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -33,6 +35,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -144,6 +147,7 @@ final class AlertsCluster implements AutoCloseable {
         var _ =
                 Await.until(
                         "a remote segment", () -> topics.lastTiered(TIERED, 0), last -> last >= 0);
+        admin.fenceProducers(List.of(DAMAGED)).all().get();
         // The internal topics exist by now, so node 4 gets none of their replicas.
         node(4).start();
         clusterAdmin.create(DISKS, DISK_COUNT, List.of(List.of(4)), Map.of());
@@ -279,16 +283,37 @@ final class AlertsCluster implements AutoCloseable {
                 .resolve("%020d.log".formatted(1));
     }
 
-    /// Restarts node 4 without a closed segment.
-    void loseSegment() throws Exception {
+    /// Restarts node 4 without a closed segment, and without the marker of a transaction.
+    void loseSegmentAndMarker() throws Exception {
         clusterAdmin.create(DAMAGED, 1, List.of(List.of(4)), Map.of("file.delete.delay.ms", "0"));
         send(DAMAGED, 0).get();
         send(DAMAGED, 0).get();
-        send(DAMAGED, 0).get();
+        try (var transactional =
+                Clients.of(cluster.bootstrap()).with("transactional.id", DAMAGED).producer()) {
+            transactional.initTransactions();
+            transactional.beginTransaction();
+            transactional.send(new ProducerRecord<>(DAMAGED, new byte[HALF_A_SEGMENT])).get();
+            transactional.commitTransaction();
+        }
+        Await.until(
+                "the marker",
+                () ->
+                        admin.describeTransactions(List.of(DAMAGED))
+                                        .description(DAMAGED)
+                                        .get()
+                                        .state()
+                                == TransactionState.COMPLETE_COMMIT);
         node(4).stop();
         for (Path disk :
                 List.of(failingDisk, stallingDisk.path(), smallDisk.path().resolve("data"))) {
-            Files.deleteIfExists(disk.resolve("%s-0/%020d.log".formatted(DAMAGED, 1)));
+            if (Files.deleteIfExists(disk.resolve("%s-0/%020d.log".formatted(DAMAGED, 1)))) {
+                try (var last =
+                        FileChannel.open(
+                                disk.resolve("%s-0/%020d.log".formatted(DAMAGED, 2)),
+                                StandardOpenOption.WRITE)) {
+                    last.truncate(last.size() - 1);
+                }
+            }
         }
         node(4).start();
     }

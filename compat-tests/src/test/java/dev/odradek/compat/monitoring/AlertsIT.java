@@ -124,8 +124,9 @@ class AlertsIT {
         }
 
         void damagedSegment() throws Exception {
-            cluster.loseSegment();
+            cluster.loseSegmentAndMarker();
             awaitFiring("OdradekLogDamaged", "node_id='4'");
+            awaitFiring("OdradekTransactionHanging", "node_id='4'");
             cluster.deleteDamagedTopic();
         }
 

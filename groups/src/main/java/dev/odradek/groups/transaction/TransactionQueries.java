@@ -3,6 +3,7 @@ package dev.odradek.groups.transaction;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.text.BoundedRegexMatcher;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.PrivateTag;
 import dev.odradek.wire.coordinator.TransactionLogValue.PartitionsSchema;
 import dev.odradek.wire.message.DescribeTransactionsRequest;
 import dev.odradek.wire.message.DescribeTransactionsResponse;
@@ -10,6 +11,7 @@ import dev.odradek.wire.message.DescribeTransactionsResponse.TopicData;
 import dev.odradek.wire.message.ListTransactionsRequest;
 import dev.odradek.wire.message.ListTransactionsResponse;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
@@ -87,6 +89,10 @@ final class TransactionQueries {
                     .transactionState(known.state().stateName())
                     .transactionTimeoutMs(known.timeoutMs())
                     .transactionStartTimeMs(known.startedAtMs());
+            if (known.clientVersion() >= TransactionMetadata.EPOCH_BUMP_SINCE
+                    && PrivateTag.EPOCH_BUMPS.find(request.unknownTaggedFields()) != null) {
+                described.unknownTaggedFields(List.of(PrivateTag.EPOCH_BUMPS.field(new byte[0])));
+            }
             for (PartitionsSchema topic : known.partitionsByTopic()) {
                 described
                         .topics()

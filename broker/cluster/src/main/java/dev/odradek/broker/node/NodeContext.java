@@ -15,6 +15,7 @@ import dev.odradek.broker.metadata.LiveConfig;
 import dev.odradek.broker.peer.PeerChannels;
 import dev.odradek.broker.peer.PeerClients;
 import dev.odradek.metadata.ClusterImage;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.ToIntFunction;
@@ -79,5 +80,13 @@ public record NodeContext(
     /// thread.
     public int controllerId() {
         return metadata.quorum().leader().leaderId();
+    }
+
+    /// Returns the `--bootstrap-server` of a command that this broker logs for an operator.
+    public String addressForTools() {
+        return Optional.ofNullable(image().broker(nodeId()))
+                .flatMap(broker -> broker.endpoint(interBrokerListener()))
+                .map(endpoint -> endpoint.address().toString())
+                .orElse("HOST:PORT");
     }
 }

@@ -15,7 +15,6 @@ import dev.odradek.wire.PartitionId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 
 /// The other replicas according to this broker's metadata.
 record ClusterReplicas(NodeContext node, ReplicationPart replication) implements OtherReplicas {
@@ -49,13 +48,9 @@ record ClusterReplicas(NodeContext node, ReplicationPart replication) implements
 
     @Override
     public String commandToGiveUp(PartitionRange range) {
-        String address =
-                Optional.ofNullable(node.image().broker(node.nodeId()))
-                        .flatMap(broker -> broker.endpoint(node.interBrokerListener()))
-                        .map(endpoint -> endpoint.address().toString())
-                        .orElse("HOST:PORT");
+
         return "kafka-configs.sh --bootstrap-server %s --alter --entity-type brokers --entity-default --add-config %s=%s"
-                .formatted(address, OwnSettings.REPAIR_GIVE_UP.name(), range);
+                .formatted(node.addressForTools(), OwnSettings.REPAIR_GIVE_UP.name(), range);
     }
 
     static PartitionId idOf(PartitionLog log) {

@@ -39,7 +39,7 @@ public final class ChannelNames {
     /// End offset lookups at partition leaders, for group coordinators and stray logs.
     public static final String END_OFFSETS = "end-offsets";
 
-    /// Fetches of the batches that replace damaged ones.
+    /// Fetches of the batches that replace damaged ones, and queries about hanging transactions.
     public static final String REPAIR = "repair";
 
     /// Offset lookups and fetches that measure consumer lag.

@@ -26,6 +26,7 @@ import dev.odradek.broker.coordinator.StreamsGroupSupport;
 import dev.odradek.broker.coordinator.StreamsGroupSupport.StreamsPlugins;
 import dev.odradek.broker.coordinator.TopicPermissions;
 import dev.odradek.broker.coordinator.TransactionCoordinator;
+import dev.odradek.broker.coordinator.hanging.HangingTransactionMonitor;
 import dev.odradek.broker.metadata.LiveConfig;
 import dev.odradek.broker.metadata.MetadataPublisher;
 import dev.odradek.broker.node.ControllerClient;
@@ -68,6 +69,7 @@ public final class CoordinatorsPart implements NodePart {
     private final ProducerIds producerIds;
     private final MarkerAppender markers;
     private final CoordinatorRuntime<?> transactions;
+    private final HangingTransactionMonitor hanging;
     private final CoordinatorElections elections;
 
     /// The decisions that the group coordinator delegates to the authorizer and to plug-ins.
@@ -113,7 +115,11 @@ public final class CoordinatorsPart implements NodePart {
 
         this.producerIds = openProducerIds(membership);
         this.markers = new MarkerAppender(lookup, groups, node.clock());
-        this.transactions = openTransactions();
+        var client = BrokerClient.of(node, ChannelNames.TRANSACTION_MARKERS, requestTimeoutMs);
+        var markerSender = new MarkerSender(node.nodeId(), client, node.peers(), markers);
+        this.transactions = openTransactions(markerSender);
+        this.hanging =
+                new HangingTransactionMonitor(node, partitions, replication.queue(), markerSender);
 
         this.elections =
                 new CoordinatorElections(
@@ -190,9 +196,7 @@ public final class CoordinatorsPart implements NodePart {
                                                         response.producerIdLen()))));
     }
 
-    private CoordinatorRuntime<?> openTransactions() {
-        var client = BrokerClient.of(node, ChannelNames.TRANSACTION_MARKERS, requestTimeoutMs);
-        var markerSender = new MarkerSender(node.nodeId(), client, node.peers(), markers);
+    private CoordinatorRuntime<?> openTransactions(MarkerSender markerSender) {
         return TransactionCoordinator.open(
                 node.config(),
                 node.clock(),
@@ -269,9 +273,17 @@ public final class CoordinatorsPart implements NodePart {
     }
 
     @Override
+    public void onStarted() {
+        hanging.scheduleCheck();
+    }
+
+    @Override
     public void addMetrics(Metrics metrics) {
         CoordinatorMetrics.addGroups(metrics, groups, groupMeters, groupWorkers, node.clock());
         CoordinatorMetrics.addTransactions(metrics, transactions);
+        metrics.gauge(
+                "odradek.server:type=Transactions,name=HangingPartitionCount",
+                hanging::partitionCount);
         CoordinatorMetrics.addShares(metrics, shares);
         CoordinatorMetrics.addPruning(metrics, partitions, shares.runtime()::partitionCount);
     }

@@ -31,7 +31,10 @@ public final class DescribeTransactionsHandler
             Responder<DescribeTransactionsResponse> reply) {
         var parts =
                 request.transactionalIds().stream()
-                        .map(id -> new DescribeTransactionsRequest().transactionalIds(List.of(id)))
+                        .map(id ->
+                                new DescribeTransactionsRequest()
+                                        .transactionalIds(List.of(id))
+                                        .unknownTaggedFields(request.unknownTaggedFields()))
                         .toList();
         transactions.submitEach(
                 api(),

@@ -1,0 +1,202 @@
+package dev.odradek.broker.coordinator.hanging;
+
+import dev.odradek.base.check.OwnedBy;
+import dev.odradek.base.logging.BugLog;
+import dev.odradek.base.logging.RateLimitedLog;
+import dev.odradek.base.task.TaskQueue;
+import dev.odradek.broker.client.BrokerClient;
+import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.table.LogSettings;
+import dev.odradek.broker.config.table.NodeSettings;
+import dev.odradek.broker.config.table.SecuritySettings;
+import dev.odradek.broker.config.table.TransactionSettings;
+import dev.odradek.broker.coordinator.MarkerSender;
+import dev.odradek.broker.node.NodeContext;
+import dev.odradek.broker.partition.Leadership.Leading;
+import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.partition.Partitions;
+import dev.odradek.broker.peer.ChannelNames;
+import dev.odradek.log.ActiveProducer;
+import dev.odradek.log.LogOffsets;
+import dev.odradek.wire.TopicPartition;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Finds the partitions whose last stable offset is stalled, starts a [Resolution] for their open
+/// transactions, and reports those that it leaves.
+///
+/// Long transactions are normal, so one is checked at once only if it began under an earlier
+/// leader, as all do that have survived a power failure.
+@OwnedBy("its queue")
+public final class HangingTransactionMonitor {
+    private static final Logger log = LoggerFactory.getLogger(HangingTransactionMonitor.class);
+    private static final BugLog bugs = new BugLog(log);
+    private static final long INTERVAL_MS_MIN = 1_000;
+    private static final long RECHECK_MS_MAX = 60_000;
+    private static final int TRANSACTIONS_MAX = 1_000;
+
+    /// A last stable offset below the high watermark.
+    private static final class Stall {
+        final long offset;
+        final long highWatermark;
+        final long sinceMs;
+        long dueMs;
+        boolean needsOperator;
+
+        Stall(LogOffsets offsets, long sinceMs, long dueMs) {
+            this.offset = offsets.lastStableOffset();
+            this.highWatermark = offsets.highWatermark();
+            this.sinceMs = sinceMs;
+            this.dueMs = dueMs;
+        }
+    }
+
+    private final NodeContext node;
+    private final Partitions partitions;
+    private final ClusterInquiry inquiry;
+    private final MarkerSender markers;
+    private final RateLimitedLog reports = RateLimitedLog.forFailures(log);
+    private final long intervalMs;
+    private final long timeoutMsMax;
+    private Map<TopicPartition, Stall> stalls = Map.of();
+    private volatile long partitionCount;
+
+    public HangingTransactionMonitor(
+            NodeContext node, Partitions partitions, TaskQueue queue, MarkerSender markers) {
+        BrokerConfig config = node.config();
+        this.node = node;
+        this.partitions = partitions;
+        this.inquiry =
+                new ClusterInquiry(
+                        BrokerClient.of(
+                                node,
+                                ChannelNames.REPAIR,
+                                config.get(NodeSettings.REQUEST_TIMEOUT_MS)),
+                        queue);
+        this.markers = markers;
+        this.intervalMs =
+                Math.max(
+                        INTERVAL_MS_MIN,
+                        config.get(
+                                TransactionSettings
+                                        .TRANSACTION_ABORT_TIMED_OUT_TRANSACTION_CLEANUP_INTERVAL_MS));
+        this.timeoutMsMax = config.get(TransactionSettings.TRANSACTION_MAX_TIMEOUT_MS);
+    }
+
+    public void scheduleCheck() {
+        inquiry.queue().schedule(intervalMs, this::check);
+    }
+
+    /// Returns the number of partitions with a transaction that needs an operator. Thread-safe.
+    public long partitionCount() {
+        return partitionCount;
+    }
+
+    private void check() {
+        long nowMs = node.clock().monotonicMs();
+        updateStalls(nowMs);
+        List<OpenTransaction> due = takeDue(nowMs);
+        if (due.isEmpty()) {
+            onChecked(Map.of());
+            return;
+        }
+        BrokerConfig config = node.live().current();
+        var limits =
+                new Resolution.Limits(
+                        timeoutMsMax,
+                        !config.get(SecuritySettings.AUTHORIZER_CLASS_NAME).isEmpty(),
+                        node.clock().wallMs() - config.get(LogSettings.PRODUCER_ID_EXPIRATION_MS));
+        var _ =
+                new Resolution(inquiry, markers, limits, due)
+                        .run()
+                        .exceptionally(bug -> {
+                            bugs.report("checking open transactions", bug);
+                            return Map.of();
+                        })
+                        .thenAccept(this::onChecked);
+    }
+
+    private void updateStalls(long nowMs) {
+        var current = new TreeMap<TopicPartition, Stall>();
+        for (Partition partition : partitions.all()) {
+            LogOffsets offsets = partition.log().offsets();
+            if (offsets.lastStableOffset() < offsets.highWatermark()
+                    && partition.leadership() instanceof Leading leading) {
+                Stall stall = stalls.get(partition.topicPartition());
+                if (stall == null || stall.offset != offsets.lastStableOffset()) {
+                    boolean isInherited = offsets.lastStableOffset() < leading.startOffset();
+                    stall =
+                            new Stall(
+                                    offsets,
+                                    nowMs,
+                                    nowMs
+                                            + (isInherited
+                                                    ? 0
+                                                    : Math.min(timeoutMsMax, RECHECK_MS_MAX)));
+                }
+                current.put(partition.topicPartition(), stall);
+            }
+        }
+        stalls = current;
+    }
+
+    private List<OpenTransaction> takeDue(long nowMs) {
+        var due = new ArrayList<OpenTransaction>();
+        var oldestFirst =
+                stalls.entrySet().stream()
+                        .sorted(Comparator.comparingLong(each -> each.getValue().dueMs))
+                        .toList();
+        for (var each : oldestFirst) {
+            Stall stall = each.getValue();
+            if (stall.dueMs <= nowMs
+                    && due.size() < TRANSACTIONS_MAX
+                    && partitions.get(each.getKey()) instanceof Partition partition) {
+                long openMs = nowMs - stall.sinceMs;
+                stall.dueMs =
+                        nowMs
+                                + (stall.needsOperator
+                                        ? openMs / 2
+                                        : Math.min(openMs / 4, RECHECK_MS_MAX));
+                stall.needsOperator = false;
+                for (ActiveProducer producer : partition.log().activeProducers()) {
+                    long firstOffset = producer.transactionFirstOffset();
+                    if (firstOffset >= 0 && firstOffset < stall.highWatermark) {
+                        due.add(new OpenTransaction(partition, producer, openMs));
+                    }
+                }
+            }
+        }
+        return due;
+    }
+
+    private void onChecked(Map<OpenTransaction, String> unresolved) {
+        scheduleCheck();
+        unresolved.forEach((open, reason) -> {
+            if (open.isStillOpen()) {
+                Objects.requireNonNull(stalls.get(open.partition().topicPartition()))
+                                .needsOperator =
+                        true;
+                reports.error(open.toString(), () -> describe(open, reason));
+            }
+        });
+        partitionCount = stalls.values().stream().filter(each -> each.needsOperator).count();
+    }
+
+    private String describe(OpenTransaction open, String reason) {
+        TopicPartition id = open.partition().topicPartition();
+        return "The %s is hanging, and its outcome is unknown: %s. Consumers with read_committed wait there. Abort it with: kafka-transactions.sh --bootstrap-server %s abort --topic %s --partition %d --start-offset %d"
+                .formatted(
+                        open,
+                        reason,
+                        node.addressForTools(),
+                        id.topic(),
+                        id.partition(),
+                        open.producer().transactionFirstOffset());
+    }
+}

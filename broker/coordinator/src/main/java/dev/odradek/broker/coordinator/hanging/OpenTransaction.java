@@ -1,0 +1,26 @@
+package dev.odradek.broker.coordinator.hanging;
+
+import dev.odradek.broker.partition.Partition;
+import dev.odradek.log.ActiveProducer;
+
+/// A transaction that has held back the last stable offset of a partition that this broker leads.
+///
+/// @param openMs a lower bound of its age
+record OpenTransaction(Partition partition, ActiveProducer producer, long openMs) {
+    boolean isStillOpen() {
+        return partition.isLeader()
+                && partition.log().activeProducers().stream()
+                        .anyMatch(now ->
+                                now.transactionFirstOffset() == producer.transactionFirstOffset()
+                                        && now.epoch() == producer.epoch());
+    }
+
+    @Override
+    public String toString() {
+        return "transaction of producer %d at offset %d of %s"
+                .formatted(
+                        producer.producerId(),
+                        producer.transactionFirstOffset(),
+                        partition.topicPartition());
+    }
+}
