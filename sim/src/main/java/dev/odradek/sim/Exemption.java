@@ -370,8 +370,12 @@ public enum Exemption {
         this.reason = reason;
     }
 
-    /// Returns its argument. The call marks the condition as this exemption.
+    /// Returns its argument. The call marks the condition as this exemption, which a [SeedSweep]
+    /// counts.
     public boolean appliesIf(boolean isInExcusedState) {
+        if (isInExcusedState) {
+            ExemptionCounts.onApplied(this);
+        }
         return isInExcusedState;
     }
 

@@ -15,6 +15,7 @@ public final class SeedSweep {
     private final AtomicLong started = new AtomicLong();
     private final AtomicLong finished = new AtomicLong();
     private final AtomicLong failures = new AtomicLong();
+    private final ExemptionCounts exemptions = new ExemptionCounts();
     private final long first;
     private final long countMax;
     private final long nanosMax;
@@ -42,6 +43,7 @@ public final class SeedSweep {
         for (Thread worker : workers) {
             worker.join();
         }
+        exemptions.shares().forEach(share -> System.out.println("Exemption in " + share));
         System.out.printf(
                 "Seeds %d to %d: %s%n",
                 first,
@@ -59,7 +61,7 @@ public final class SeedSweep {
             }
             long seed = first + index;
             try {
-                simulation.accept(seed);
+                exemptions.run(() -> simulation.accept(seed));
             } catch (Throwable e) {
                 report(seed, e, command.apply(seed));
             }
