@@ -79,7 +79,8 @@ public record Stored(int attributes, long maxTimestamp, boolean valid) {
                 .getFirst();
     }
 
-    private static ByteBuffer exchange(Wire wire, byte[] frame) throws IOException {
+    /// Returns the body of the response to a request whose version has no tagged fields.
+    public static ByteBuffer exchange(Wire wire, byte[] frame) throws IOException {
         wire.send(frame);
         if (wire.receive(RESPONSE_TIMEOUT) instanceof Wire.Result.Response(ByteBuffer bytes)) {
             // Both responses use the header version without tagged fields.
