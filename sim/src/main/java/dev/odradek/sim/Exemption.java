@@ -30,6 +30,11 @@ public enum Exemption {
             "A producer whose last batch, or the first of its transaction, was cleaned away before a truncation",
             "No batch is left to rebuild its state from"),
 
+    DAMAGE_LIKE_COMPACTION(
+            "DAMAGE_IS_REPAIRED, REPAIR_REVIVES_NO_KEY",
+            "In a compacted log, a wrong base offset, or batches that a Kafka replica skips; such damage is not inflicted",
+            "The result is a gap, which compaction could have left"),
+
     // Consumer lag
 
     RECENTLY_COMPACTED_RECORD(

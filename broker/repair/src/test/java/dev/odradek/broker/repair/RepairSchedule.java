@@ -6,6 +6,7 @@ import static dev.odradek.broker.repair.RepairInvariant.SCRUB_IS_PACED;
 
 import dev.odradek.broker.repair.Damage.Batch;
 import dev.odradek.log.segment.DamagedRange;
+import dev.odradek.sim.Exemption;
 import dev.odradek.sim.NodeCrashed;
 import dev.odradek.wire.record.BatchScanner;
 import io.netty.buffer.ByteBuf;
@@ -72,7 +73,7 @@ final class RepairSchedule {
     long run() {
         for (int round = 0; round < ROUNDS; round++) {
             for (int i = random.nextInt(8); i > 0; i--) {
-                records.append(replicas.clock.wallMs(), !isCompacted);
+                records.append(replicas.clock.wallMs(), true);
             }
             replicas.all.forEach(this::replicate);
             act(any(replicas.all));
@@ -151,10 +152,13 @@ final class RepairSchedule {
         long baseOffset = any(List.copyOf(segments.keySet()));
         byte[] content = Objects.requireNonNull(segments.get(baseOffset));
         List<Batch> batches = Damage.batchesIn(content);
-        Damage damage = isCompacted ? Damage.PAYLOAD_BIT : any(List.of(Damage.values()));
+        Damage damage = any(List.of(Damage.values()));
         Long next = segments.higherKey(baseOffset);
         // A missing first segment after a power failure looks like an interrupted deletion.
-        boolean isNoticed = damage != Damage.DELETED || baseOffset > 0;
+        boolean isNoticed =
+                (damage != Damage.DELETED || baseOffset > 0)
+                        && !Exemption.DAMAGE_LIKE_COMPACTION.appliesIf(
+                                isCompacted && looksCompacted(replica, damage));
         if (!isNoticed || batches.size() < 2 || !isOriginal(content, next)) {
             return;
         }
@@ -181,6 +185,14 @@ final class RepairSchedule {
                 }
             });
         }
+    }
+
+    private boolean looksCompacted(Replica replica, Damage damage) {
+        return switch (damage) {
+            case BASE_OFFSET_BIT -> true;
+            case PAYLOAD_BIT -> false;
+            default -> replicas.unchecked.contains(replica.id);
+        };
     }
 
     private boolean isOriginal(byte[] content, @Nullable Long nextOffset) {
@@ -282,7 +294,7 @@ final class RepairSchedule {
                     "%s is still damaged: %s",
                     replica,
                     replica.log().repair().unavailable());
-            ReplicaChecks.checkTable(Objects.requireNonNull(batches), records.batches().values());
+            checks.checkCommittedTable(Objects.requireNonNull(batches));
         }
     }
 

@@ -145,6 +145,19 @@ record ReplicaChecks(Replica replica, Records records) {
         return batches;
     }
 
+    /// @param batches the result of [#readAll]
+    void checkCommittedTable(List<ByteBuf> batches) {
+        checkTable(
+                only(readAllCommitted(), batches),
+                only(records.committed(), records.batches().values()));
+    }
+
+    private static List<ByteBuf> only(Set<Long> baseOffsets, Collection<ByteBuf> batches) {
+        return batches.stream()
+                .filter(each -> baseOffsets.contains(each.getLong(each.readerIndex())))
+                .toList();
+    }
+
     static void checkTable(Collection<ByteBuf> read, Collection<ByteBuf> written) {
         REPAIR_REVIVES_NO_KEY.check(
                 table(read).equals(table(written)),
