@@ -5,6 +5,7 @@ import dev.odradek.broker.verify.Finding.Kind;
 import dev.odradek.log.checkpoint.CleanShutdownMarker;
 import dev.odradek.log.checkpoint.MetaProperties;
 import dev.odradek.log.checkpoint.OffsetCheckpoint;
+import dev.odradek.log.checkpoint.PageCacheMark;
 import dev.odradek.log.recover.LogManifest;
 import dev.odradek.log.recover.LogSummary;
 import dev.odradek.log.segment.PartitionDirectoryName;
@@ -29,12 +30,19 @@ final class DirectoryVerifier {
             new EnumMap<>(OffsetCheckpoint.class);
     private final Map<TopicPartition, LogSummary> summaries;
     private final boolean isClean;
+    private final boolean hasPageCache;
 
     DirectoryVerifier(Disk disk, Path directory, Findings findings) {
         this.disk = disk;
         this.directory = directory;
         this.findings = findings;
         this.isClean = CleanShutdownMarker.exists(disk, directory);
+        this.hasPageCache =
+                Boolean.TRUE.equals(
+                        findings.read(
+                                directory,
+                                Kind.NOTE,
+                                () -> PageCacheMark.isValid(disk, directory)));
         findings.read(
                 directory.resolve(MetaProperties.FILE_NAME),
                 Kind.DAMAGE,
@@ -98,6 +106,7 @@ final class DirectoryVerifier {
                         ? new MetadataFiles(disk, path, own).verify()
                         : new RecordedState(
                                 isClean,
+                                hasPageCache,
                                 checkpoint(OffsetCheckpoint.RECOVERY_POINT)
                                         .getOrDefault(partition, 0L),
                                 checkpoint(OffsetCheckpoint.LOG_START).getOrDefault(partition, 0L),

@@ -4,6 +4,7 @@ import dev.odradek.base.disk.Disk;
 import dev.odradek.broker.verify.Finding.Kind;
 import dev.odradek.log.checkpoint.EpochCheckpoint;
 import dev.odradek.log.checkpoint.PartitionMetadata;
+import dev.odradek.log.checkpoint.RollMark;
 import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.producer.ProducerSnapshot;
 import dev.odradek.log.recover.LogSummary;
@@ -39,6 +40,10 @@ final class LogVerifier {
     private final NavigableSet<Long> traces = new TreeSet<>();
     private final NavigableSet<Long> snapshots = new TreeSet<>();
 
+    private long rolledOffset = RollMark.NONE;
+    // Whether startup will complete a swap, which explains missing segments.
+    private boolean hasSwap;
+
     LogVerifier(Disk disk, Path directory, RecordedState recorded, Findings findings) {
         this.disk = disk;
         this.directory = directory;
@@ -49,6 +54,12 @@ final class LogVerifier {
 
     private List<String> list() throws IOException {
         List<String> names = disk.list(directory);
+        rolledOffset = RollMark.offsetIn(names);
+        hasSwap =
+                names.stream()
+                        .map(SegmentFiles::parse)
+                        .anyMatch(
+                                name -> name != null && name.suffix() == SegmentFiles.Suffix.SWAP);
         for (String fileName : names) {
             if (SegmentFiles.parse(fileName) instanceof SegmentFiles.Name name
                     && name.suffix() == SegmentFiles.Suffix.NONE) {
@@ -134,6 +145,15 @@ final class LogVerifier {
         return recorded.isClean() || offset < recorded.flushedOffset();
     }
 
+    /// Whether no crash explains a loss in the segment that ends at `endOffset`, so that recovery
+    /// takes it for damage.
+    private boolean isComplete(long endOffset) {
+        return recorded.isClean()
+                || (segments.containsKey(endOffset)
+                        && (recorded.hasPageCache()
+                                || endOffset <= Math.max(recorded.flushedOffset(), rolledOffset)));
+    }
+
     /// @return the offset up to which the segment's offsets are accounted for
     private long inspect(SegmentExtent segment, Progress progress) throws IOException {
         Indexes audited = recorded.isCompacted() ? Indexes.OF_COMPACTED_LOG : Indexes.ALL;
@@ -142,7 +162,10 @@ final class LogVerifier {
                         disk,
                         Disk.Access.READ_DEVICE,
                         segment,
-                        isFlushed(segment.endOffset()) && segment.sizeBytes() > 0
+                        isComplete(segment.endOffset())
+                                        && (segment.sizeBytes() > 0
+                                                || (segments.containsKey(segment.endOffset())
+                                                        && hasIndex(segment.baseOffset())))
                                 ? audited
                                 : Indexes.NONE);
         for (long left = segment.sizeBytes();
@@ -217,7 +240,10 @@ final class LogVerifier {
         }
         Long lost = traces.ceiling(endOffset);
         if (lost != null && lost < baseOffset && (endOffset >= 0 || hasIndex(lost))) {
-            reportMissing(recorded.unlessCrashed(), lost, baseOffset, "the file is missing");
+            boolean isDamage =
+                    recorded.isClean() || (endOffset >= 0 && isComplete(baseOffset) && !hasSwap);
+            reportMissing(
+                    isDamage ? Kind.DAMAGE : Kind.NOTE, lost, baseOffset, "the file is missing");
         } else if (endOffset >= 0 && !recorded.isCompacted()) {
             reportMissing(
                     Kind.NOTE,

@@ -39,7 +39,7 @@ record MetadataFiles(Disk disk, Path directory, Findings findings) {
         }
         FlushMark mark = findings.read(directory, Kind.NOTE, () -> FlushMark.read(disk, directory));
         return new RecordedState(
-                false, mark == null ? 0 : mark.offset(), snapshotOffset, false, null);
+                false, false, mark == null ? 0 : mark.offset(), snapshotOffset, false, null);
     }
 
     private Path readSnapshot(Path file) throws IOException {

@@ -6,12 +6,14 @@ import org.jspecify.annotations.Nullable;
 /// The entries of one log in its directory's checkpoints and manifest.
 ///
 /// @param isClean whether the node has shut down cleanly, so that all files are complete
+/// @param hasPageCache whether only the process has crashed, so that closed segments are complete
 /// @param flushedOffset the offset below which records were flushed
 /// @param startOffset the checkpointed log start offset, or 0
 /// @param isCompacted whether the cleaner has worked on the log
 /// @param summary from Odradek's clean shutdown, or null
 record RecordedState(
         boolean isClean,
+        boolean hasPageCache,
         long flushedOffset,
         long startOffset,
         boolean isCompacted,
