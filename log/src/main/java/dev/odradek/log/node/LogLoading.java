@@ -374,9 +374,14 @@ final class LogLoading {
         if (summary == null) {
             return checkpointed == null ? 0 : checkpointed;
         }
-        return checkpointed == null
-                ? summary.logStartOffset()
-                : Math.min(checkpointed, summary.logStartOffset());
+        if (checkpointed != null) {
+            return Math.min(checkpointed, summary.logStartOffset());
+        }
+        // As in Kafka, a log that started with its first segment serves older ones that are put
+        // back.
+        return summary.logStartOffset() == summary.segments().getFirst().baseOffset()
+                ? 0
+                : summary.logStartOffset();
     }
 
     private RecoveryRequest request(LogToLoad at, LogConfig config) {

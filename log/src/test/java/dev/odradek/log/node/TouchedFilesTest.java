@@ -103,4 +103,19 @@ final class TouchedFilesTest {
             assertThat(node.directories.incompleteAtStartup()).containsExactly(TestNode.ORDERS);
         }
     }
+
+    @Test
+    void servesAnOldestSegmentThatIsPutBack() throws IOException {
+        try (TestNode node = written("data", true, List.of(3))) {
+            for (Kind kind : Kind.values()) {
+                Files.deleteIfExists(first(node, kind));
+            }
+            assertThat(node.start().logStartOffset()).isEqualTo(3);
+            node.stop();
+
+            copyFirstSegment(written("backup", true, List.of(3)), node);
+
+            assertThat(TestNode.values(node.start())).isEqualTo(VALUES);
+        }
+    }
 }
