@@ -24,7 +24,7 @@ final class PlantedClusterBugs {
                                             "<init>",
                                             "topicId",
                                             "broker.replica.PlantedReplica#truncatedToHighWatermark"))
-                            .foundBy(ReplicationLedger.COMMITTED_ON_ALL_IN_SYNC, 1, BUILD)
+                            .foundBy(ReplicationLedger.COMMITTED_ON_ALL_IN_SYNC, 4, BUILD)
                             .missedByUnitTests(),
                     bug(2, "FOREIGN_EPOCH_TRUSTED")
                             .describedAs(

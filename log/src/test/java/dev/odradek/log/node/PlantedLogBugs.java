@@ -53,7 +53,7 @@ final class PlantedLogBugs {
                             .describedAs(
                                     "like KAFKA-3968: a power loss leaves a gap in a log that is not compacted")
                             .plantedBy(dropCall("log.RollMarker", "beforeRoll", "set"))
-                            .foundBy(RECOVERED_RECORDS_MATCH, 1, BUILD),
+                            .foundBy(RECOVERED_RECORDS_MATCH, 23, BUILD),
                     bug(17, "PARTITION_NAME_NOT_SYNCED")
                             .describedAs(
                                     "KAFKA-3968: a flush does not sync the name of a new log's directory")
@@ -120,7 +120,7 @@ final class PlantedLogBugs {
                                             "log.recover.LogRecovery",
                                             "openTrusted",
                                             "readUnflushed"))
-                            .foundBy(EPOCHS_MATCH, 18, BUILD)
+                            .foundBy(EPOCHS_MATCH, 41, BUILD)
                             .missedByUnitTests(),
                     bug(13, "HIGH_WATERMARK_NOT_FLUSHED")
                             .describedAs(

@@ -25,7 +25,7 @@ final class PlantedTieredLogBugs {
                             .plantedBy(
                                     dropCall("log.LogFlush", "beforeRoll", "secureFirstSegment"),
                                     dropCall("log.RollMarker", "beforeRoll", "allowingForce"))
-                            .foundBy(REMOTE_RECORDS_EXIST, 139, BUILD),
+                            .foundBy(REMOTE_RECORDS_EXIST, 154, BUILD),
                     bug(16, "TIERED_LOG_LOADED_AS_LOCAL")
                             .describedAs(
                                     "like KAFKA-15351: a restart moves the log start to the first local segment")
@@ -44,7 +44,7 @@ final class PlantedTieredLogBugs {
                                             "log.TieredRetention",
                                             "deleteBeforeStart",
                                             "writeIfPossible"))
-                            .foundBy(REMOTE_RECORDS_EXIST, 31, BUILD),
+                            .foundBy(REMOTE_RECORDS_EXIST, 113, BUILD),
                     bug(16, "EPOCHS_OF_REMOTE_RECORDS_NOT_FLUSHED")
                             .describedAs(
                                     "like KAFKA-16541: local retention deletes the only durable trace of an epoch")
@@ -88,7 +88,7 @@ final class PlantedTieredLogBugs {
                             .describedAs(
                                     "like KAFKA-16541: a follower loses the epochs that it took from remote storage")
                             .plantedBy(dropCall("log.LogTrimmer", "restartFrom", "write"))
-                            .foundBy(EPOCHS_MATCH, 60, BUILD),
+                            .foundBy(EPOCHS_MATCH, 62, BUILD),
                     bug(17, "RESTART_WITHOUT_DURABLE_PRODUCERS")
                             .describedAs(
                                     "like KAFKA-9892: a follower loses the producers that it took from remote storage")
