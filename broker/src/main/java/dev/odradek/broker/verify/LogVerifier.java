@@ -201,7 +201,12 @@ final class LogVerifier {
         if (next == null) {
             return null;
         }
-        long endOffset = SegmentOverlap.replacedUntil(disk, directory, segment.baseOffset(), next);
+        long endOffset =
+                SegmentOverlap.replacedUntil(
+                        disk,
+                        directory,
+                        segment.baseOffset(),
+                        segments.navigableKeySet().tailSet(next, true));
         if (endOffset == next) {
             return null;
         }

@@ -8,6 +8,7 @@ import dev.odradek.log.segment.SegmentFiles.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.function.LongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,7 +32,10 @@ record OutdatedSegments(
         }
         long endOffset =
                 SegmentOverlap.replacedUntil(
-                        disk(), request.directory(), segment.baseOffset(), nextBaseOffset);
+                        disk(),
+                        request.directory(),
+                        segment.baseOffset(),
+                        new TreeSet<>(later.stream().map(Segment::baseOffset).toList()));
         List<Segment> outdated =
                 later.stream().takeWhile(each -> each.baseOffset() < endOffset).toList();
         if (outdated.isEmpty()) {

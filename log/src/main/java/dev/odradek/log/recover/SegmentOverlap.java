@@ -6,37 +6,97 @@ import dev.odradek.log.index.OffsetIndex;
 import dev.odradek.log.segment.BatchFileScan;
 import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.log.segment.SegmentFiles.Kind;
+import dev.odradek.wire.record.BatchLayout;
+import dev.odradek.wire.record.RecordBatchView;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.NavigableSet;
 
 /// Recognizes a segment that reaches beyond the start of the next. A directory that is copied in
 /// two passes has both the cleaner's merged segment and those that it replaces.
 public final class SegmentOverlap {
     private SegmentOverlap() {}
 
-    /// Returns the offset up to which a segment replaces the later ones, or `nextBaseOffset` if it
-    /// replaces none. It must be intact. No CRC covers a base offset, so a single batch beyond the
-    /// next segment's start also needs an index that confirms it.
+    /// The fields of a batch that show whether another is the same one before a cleaning.
+    private record Identity(
+            long baseOffset, long nextOffset, int records, int crc, boolean hasDeleteHorizon) {
+        static Identity of(RecordBatchView batch) {
+            return new Identity(
+                    batch.baseOffset(),
+                    batch.nextOffset(),
+                    batch.recordCount(),
+                    batch.crc(),
+                    (batch.attributes() & BatchLayout.DELETE_HORIZON_BIT) != 0);
+        }
+
+        boolean mayComeFrom(Identity original) {
+            return baseOffset == original.baseOffset
+                    && nextOffset == original.nextOffset
+                    && (crc == original.crc || records < original.records || hasDeleteHorizon);
+        }
+    }
+
+    /// Returns the offset up to which a segment replaces the later ones, or the base offset of the
+    /// next if it replaces none. It must be intact. No CRC covers a base offset, so a single batch
+    /// beyond the next segment's start must also agree with the indexes and the later segments.
+    ///
+    /// @param later their base offsets, at least one
     public static long replacedUntil(
+            Disk disk, Path directory, long baseOffset, NavigableSet<Long> later)
+            throws IOException {
+        try (DiskFile file =
+                        disk.open(
+                                SegmentFiles.path(directory, baseOffset, Kind.LOG),
+                                Disk.Access.READ);
+                var scan = scan(file, 0, BatchFileScan.SCAN_CHUNK_BYTES)) {
+            Identity last = null;
+            int overlapping = 0;
+            while (scan.nextVerified()
+                    && (last == null || scan.batch().baseOffset() >= last.nextOffset())) {
+                last = Identity.of(scan.batch());
+                overlapping += last.nextOffset() > later.first() ? 1 : 0;
+            }
+            if (last == null || overlapping == 0 || scan.end() != BatchFileScan.End.COMPLETE) {
+                return later.first();
+            }
+            boolean isConfirmed =
+                    overlapping > 1
+                            || (isIndexed(disk, directory, baseOffset, later.first())
+                                    && fitsInto(disk, directory, later, last));
+            return isConfirmed ? last.nextOffset() : later.first();
+        }
+    }
+
+    /// An outdated segment has the original of a merged batch, unless it was copied before that was
+    /// written. The cleaner never merges the last segment.
+    private static boolean fitsInto(
+            Disk disk, Path directory, NavigableSet<Long> later, Identity merged)
+            throws IOException {
+        long baseOffset = later.headSet(merged.nextOffset()).last();
+        try (DiskFile file =
+                        disk.open(
+                                SegmentFiles.path(directory, baseOffset, Kind.LOG),
+                                Disk.Access.READ);
+                var scan = scan(file, 0, BatchFileScan.LOOKUP_CHUNK_BYTES)) {
+            while (scan.next()) {
+                if (scan.batch().lastOffset() >= merged.baseOffset()) {
+                    return merged.mayComeFrom(Identity.of(scan.batch()));
+                }
+            }
+            return baseOffset < later.last();
+        }
+    }
+
+    private static boolean isIndexed(
             Disk disk, Path directory, long baseOffset, long nextBaseOffset) throws IOException {
-        long distance = nextBaseOffset - baseOffset;
-        boolean isIndexed =
-                intBeforeEnd(
-                                        disk,
-                                        SegmentFiles.path(directory, baseOffset, Kind.TIME_INDEX),
-                                        Integer.BYTES)
-                                >= distance
-                        || intBeforeEnd(
-                                        disk,
-                                        SegmentFiles.path(directory, baseOffset, Kind.OFFSET_INDEX),
-                                        OffsetIndex.ENTRY_BYTES)
-                                >= distance;
-        return verifiedEnd(
-                disk,
-                SegmentFiles.path(directory, baseOffset, Kind.LOG),
-                nextBaseOffset,
-                isIndexed);
+        Path times = SegmentFiles.path(directory, baseOffset, Kind.TIME_INDEX);
+        Path offsets = SegmentFiles.path(directory, baseOffset, Kind.OFFSET_INDEX);
+        return baseOffset
+                        + Math.max(
+                                intBeforeEnd(disk, times, Integer.BYTES),
+                                intBeforeEnd(disk, offsets, OffsetIndex.ENTRY_BYTES))
+                >= nextBaseOffset;
     }
 
     /// Returns the relative offset in the last entry of an index, or 0 if it has none.
@@ -48,22 +108,6 @@ public final class SegmentOverlap {
             }
         }
         return field.getInt(0);
-    }
-
-    private static long verifiedEnd(Disk disk, Path segment, long nextBaseOffset, boolean isIndexed)
-            throws IOException {
-        try (DiskFile file = disk.open(segment, Disk.Access.READ);
-                var scan = scan(file, 0, BatchFileScan.SCAN_CHUNK_BYTES)) {
-            long endOffset = 0;
-            int witnesses = isIndexed ? 1 : 0;
-            while (scan.nextVerified() && scan.batch().baseOffset() >= endOffset) {
-                endOffset = scan.batch().nextOffset();
-                witnesses += endOffset > nextBaseOffset ? 1 : 0;
-            }
-            return scan.end() == BatchFileScan.End.COMPLETE && witnesses > 1
-                    ? endOffset
-                    : nextBaseOffset;
-        }
     }
 
     /// Returns the position of the first batch from position `from` on that ends at or after

@@ -377,6 +377,22 @@ final class DamagedLogTest {
         assertThat(node.start().logEndOffset()).isEqualTo(endOffset);
     }
 
+    /// The first recovery puts the wrong offset into the index.
+    @ParameterizedTest
+    @ValueSource(longs = {27, 1 << 24})
+    void wrongBaseOffsetOutdatesNoLaterSegment(long baseOffset) throws IOException {
+        losePowerAndRecoveryPoint(RollMark.NONE);
+        byte[] bytes = Files.readAllBytes(file(10, Kind.LOG));
+        ByteBuffer.wrap(bytes).putLong(9 * BATCH_BYTES, baseOffset);
+        Files.write(file(10, Kind.LOG), bytes);
+
+        node.start();
+        log = node.killAndRestart();
+
+        assertThat(countFrom(20)).isEqualTo(20);
+        assertThat(keptFiles()).isEmpty();
+    }
+
     private void losePowerAndRecoveryPoint(long rolledFrom) throws IOException {
         node.kill();
         node.trustsPageCache = false;
