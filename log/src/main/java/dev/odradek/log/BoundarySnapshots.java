@@ -5,11 +5,14 @@ import dev.odradek.base.disk.DiskFailureKind;
 import dev.odradek.log.producer.ProducerSnapshot;
 import dev.odradek.log.producer.ProducerStates;
 import dev.odradek.log.recover.ProducerReplay;
+import dev.odradek.log.segment.Segment;
 import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.log.segment.SegmentFiles.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -105,6 +108,31 @@ final class BoundarySnapshots {
         }
         new ProducerReplay(environment.handles(), producers).replayTo(segments.all(), offset);
         return producers;
+    }
+
+    /// Returns the first offset of the oldest transaction that is open at an offset of a segment,
+    /// or whose earlier abort the segment's index lacks; `offset` if there is none. Takes the
+    /// segments lock itself.
+    long decidedBefore(Segment segment, long offset) throws IOException {
+        state.segmentsLock.lock();
+        try {
+            ProducerStates producers = stateAt(segment.baseOffset());
+            var undecided = new TreeSet<Long>();
+            new ProducerReplay(
+                            state.environment.handles(),
+                            producers,
+                            aborted -> undecided.add(aborted.firstOffset()))
+                    .replayTo(List.of(segment), offset);
+            if (!undecided.isEmpty()) {
+                segment.transactionIndex()
+                        .entries()
+                        .forEach(listed -> undecided.remove(listed.firstOffset()));
+            }
+            producers.entries().forEach(entry -> undecided.add(entry.transactionFirstOffset()));
+            return Objects.requireNonNullElse(undecided.ceiling(0L), offset);
+        } finally {
+            state.segmentsLock.unlock();
+        }
     }
 
     /// @return false if the disk is full

@@ -34,7 +34,8 @@ import org.slf4j.LoggerFactory;
 /// still open was committed. Its marker may be anywhere later, but an early one does no harm.
 ///
 /// If the damaged segment's own index may be incomplete, a missing entry proves nothing. Every
-/// transaction whose marker may be lost is then aborted, so that no aborted record becomes visible.
+/// transaction whose marker may be lost, and that no later marker commits by its epoch, is then
+/// aborted, so that no aborted record becomes visible.
 final class LostMarkers {
     private static final Logger log = LoggerFactory.getLogger(LostMarkers.class);
     private static final int MARKER_BYTES = 78;
@@ -85,10 +86,11 @@ final class LostMarkers {
         boolean commits = damaged.replayMark() != ReplayMark.TRANSACTIONS && hasIndexFile(damaged);
         if (commits) {
             unlisted.removeIf(this::isStillOpen);
-            removeCommittedLater(unlisted, freeOffsets);
+
         } else {
             removeUnaffected(unlisted, freeOffsets);
         }
+        removeCommittedLater(unlisted, freeOffsets, commits);
         long offset = lost.fromOffset();
         for (Open open : unlisted) {
             while (markers.containsKey(offset)) {
@@ -173,22 +175,31 @@ final class LostMarkers {
 
     /// Removes the transactions whose producer's next marker is a commit. Reads this segment and
     /// the next, and further ones only while the markers of the rest would not fit.
-    private void removeCommittedLater(List<Open> committed, long freeOffsets) throws IOException {
-        var commits = new HashMap<Long, Boolean>();
+    ///
+    /// @param isAnyEpoch false if the marker must have the next producer epoch (KIP-890), which
+    ///   proves that it ends this transaction and no later one
+    private void removeCommittedLater(List<Open> committed, long freeOffsets, boolean isAnyEpoch)
+            throws IOException {
+        var commits = new HashMap<Long, NextMarker>();
         List<Segment> segments = fromTheDamaged();
         for (int i = 0; i < segments.size() && !committed.isEmpty(); i++) {
             boolean isIntact = readNextMarkers(segments.get(i), commits);
-            committed.removeIf(open -> commits.getOrDefault(open.producerId(), false));
+            committed.removeIf(open ->
+                    commits.get(open.producerId()) instanceof NextMarker next
+                            && next.commits()
+                            && (isAnyEpoch || next.epoch() == open.epoch() + 1));
             if (!isIntact || (i > 0 && committed.size() <= freeOffsets)) {
                 return;
             }
         }
     }
 
-    /// Notes whether the first marker of each further producer is a commit.
+    private record NextMarker(boolean commits, short epoch) {}
+
+    /// Notes the first marker of each further producer.
     ///
     /// @return false if damage hides the rest of the segment
-    private boolean readNextMarkers(Segment segment, Map<Long, Boolean> commits)
+    private boolean readNextMarkers(Segment segment, Map<Long, NextMarker> commits)
             throws IOException {
         int position = segment.equals(damaged) ? range.untilPosition() : 0;
         try (var source = SegmentBytes.of(segment);
@@ -201,7 +212,10 @@ final class LostMarkers {
             while (scan.nextVerified()) {
                 if (scan.batch().isControl()) {
                     commits.putIfAbsent(
-                            scan.batch().producerId(), !AbortIndexAudit.isAbort(scan.batch()));
+                            scan.batch().producerId(),
+                            new NextMarker(
+                                    !AbortIndexAudit.isAbort(scan.batch()),
+                                    scan.batch().producerEpoch()));
                 }
             }
             return !scan.hasEndedEarly();

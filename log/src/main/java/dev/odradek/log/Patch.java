@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 /// | the batches | evidence |
 /// | --- | --- |
 /// | fill the range exactly | their source has compacted it as far as this replica |
-/// | have every offset of a range whose size is lost | the log was never compacted |
+/// | have every offset of a range whose size is lost | the topic is not compacted |
 /// | fill the range with headers that are still recognizable | they are the batches that were there |
 ///
 /// An operator may [#giveUpTo] offsets that no replica has, or [#acceptMix].
@@ -247,15 +247,19 @@ public final class Patch implements AutoCloseable {
                 || (!hasGaps
                         && (givesUp()
                                 || sizeBytes == range.sizeBytes()
-                                || (isSizeLost && !mayBeCompacted)))
+                                || (isSizeLost && !state.config.compaction().enabled())))
                 || (sizeBytes > 0 && (acceptRecognized() || sizeBytes == range.sizeBytes()))
                 || (givesUp() && acceptMix());
     }
 
     /// Decides whether batches that were not accepted are better than none, for an operator who
-    /// would otherwise give them up. The markers of transactional ones may be gone from this log.
-    public boolean acceptMix() {
-        return mayBeCompacted && !hasTransactions;
+    /// would otherwise give them up. No transaction may be involved, because each replica removes
+    /// markers at its own time.
+    public boolean acceptMix() throws IOException {
+        return mayBeCompacted
+                && !hasTransactions
+                && new BoundarySnapshots(state).decidedBefore(segment, range.fromOffset())
+                        == range.fromOffset();
     }
 
     /// Whether the batches may have records that this replica's cleaner had removed.

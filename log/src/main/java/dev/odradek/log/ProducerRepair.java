@@ -77,6 +77,7 @@ final class ProducerRepair {
                                     <= aborted.get(i).lastStableOffset();
         }
         if (!isRight && !current.equals(repaired)) {
+            current.decidedOffset(0);
             ReplayMark.TRANSACTIONS.set(current);
         }
     }

@@ -1,7 +1,6 @@
 package dev.odradek.log;
 
 import dev.odradek.base.disk.Disk;
-import dev.odradek.log.producer.ProducerEntry;
 import dev.odradek.log.segment.DamagedRange;
 import dev.odradek.log.segment.ReplayMark;
 import dev.odradek.log.segment.Segment;
@@ -70,24 +69,11 @@ public final class SegmentRepair {
         }
         damage = found;
         if (segment.replayMark() == ReplayMark.TRANSACTIONS && !ranges().isEmpty()) {
-            segment.decidedOffset(decidedBefore(ranges().getFirst().fromOffset()));
+            segment.decidedOffset(
+                    new BoundarySnapshots(state)
+                            .decidedBefore(segment, ranges().getFirst().fromOffset()));
         }
         return segment.isDamaged();
-    }
-
-    /// Returns the first offset of the oldest transaction that is open at `offset`, or `offset`.
-    private long decidedBefore(long offset) throws IOException {
-        state.segmentsLock.lock();
-        try {
-            return new BoundarySnapshots(state)
-                    .stateAt(offset).entries().stream()
-                            .mapToLong(ProducerEntry::transactionFirstOffset)
-                            .filter(first -> first >= 0)
-                            .min()
-                            .orElse(offset);
-        } finally {
-            state.segmentsLock.unlock();
-        }
     }
 
     /// @return damage without ranges if only the device has wrong bytes

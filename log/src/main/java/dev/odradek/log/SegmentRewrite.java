@@ -166,7 +166,7 @@ final class SegmentRewrite {
     private OpenTransactions transactionsAtStart() throws IOException {
         SegmentList segments = state.segments;
         int own = Math.max(0, segments.floor(damaged.baseOffset()));
-        int from = state.mayBeCompacted() ? 0 : own;
+        int from = state.config.compaction().enabled() ? 0 : own;
         OpenTransactions open = snapshotOf(segments.get(from));
         while (open == null && from > 0) {
             open = snapshotOf(segments.get(--from));
@@ -186,7 +186,7 @@ final class SegmentRewrite {
 
     private @Nullable OpenTransactions snapshotOf(Segment segment) throws IOException {
         long offset = segment.baseOffset();
-        return state.mayBeCompacted()
+        return state.config.compaction().enabled()
                 ? null
                 : OpenTransactions.ofSnapshot(
                         disk,

@@ -484,6 +484,39 @@ final class DamagedLogTest {
         assertThat(index).hasBinaryContent(entries);
     }
 
+    @ParameterizedTest
+    @CsvSource({"0,1", "1,0"})
+    void givingUpAbortsUnlessTheEpochOfALaterCommitProvesTheOutcome(int markerEpoch, int aborts)
+            throws IOException {
+        log.roll();
+        log.appendAsLeader(
+                batch().at(NOW_MS).producer(9, 0, 0).transactional().ofSize(1, 100),
+                0,
+                AppendOrigin.CLIENT);
+        appendAsProducer(7);
+        appendAsProducer(8);
+        log.appendAsLeader(
+                batch().producer(9, markerEpoch, -1).marker(true, 1), 0, AppendOrigin.COORDINATOR);
+        node.kill();
+        byte[] bytes = Files.readAllBytes(file(40, Kind.LOG));
+        Arrays.fill(bytes, BATCH_BYTES, 3 * BATCH_BYTES, (byte) 0);
+        Files.write(file(40, Kind.LOG), bytes);
+        log = node.start();
+        log.highWatermark(44);
+
+        var repair = log.repair().damaged().getFirst();
+        assertThat(repair.inspect(() -> false)).isTrue();
+        assertThat(log.repair().committedReadsEnd()).isEqualTo(40);
+        try (var patch = repair.newPatch(repair.ranges().getFirst())) {
+            patch.giveUpTo(43);
+            assertThat(repair.install(List.of(patch), () -> false)).isTrue();
+        }
+
+        var slice = (LogSlice) log.read(40, 1 << 20, ReadBound.LAST_STABLE, true);
+        slice.release();
+        assertThat(slice.abortedTransactions()).hasSize(aborts);
+    }
+
     private void appendAsProducer(long producerId) {
         log.appendAsLeader(
                 batch().at(NOW_MS).producer(producerId, 0, 0).ofSize(1, 100),
