@@ -47,13 +47,19 @@ public final class HangingTransactionMonitor {
         final long highWatermark;
         final long sinceMs;
         long dueMs;
-        boolean needsOperator;
+        // The results of the last two checks. One can be wrong while a coordinator moves.
+        boolean wasUnresolved;
+        boolean isUnresolved;
 
         Stall(LogOffsets offsets, long sinceMs, long dueMs) {
             this.offset = offsets.lastStableOffset();
             this.highWatermark = offsets.highWatermark();
             this.sinceMs = sinceMs;
             this.dueMs = dueMs;
+        }
+
+        boolean needsOperator() {
+            return wasUnresolved && isUnresolved;
         }
     }
 
@@ -160,10 +166,11 @@ public final class HangingTransactionMonitor {
                 long openMs = nowMs - stall.sinceMs;
                 stall.dueMs =
                         nowMs
-                                + (stall.needsOperator
+                                + (stall.needsOperator()
                                         ? openMs / 2
                                         : Math.min(openMs / 4, RECHECK_MS_MAX));
-                stall.needsOperator = false;
+                stall.wasUnresolved = stall.isUnresolved;
+                stall.isUnresolved = false;
                 for (ActiveProducer producer : partition.log().activeProducers()) {
                     long firstOffset = producer.transactionFirstOffset();
                     if (firstOffset >= 0 && firstOffset < stall.highWatermark) {
@@ -179,13 +186,14 @@ public final class HangingTransactionMonitor {
         scheduleCheck();
         unresolved.forEach((open, reason) -> {
             if (open.isStillOpen()) {
-                Objects.requireNonNull(stalls.get(open.partition().topicPartition()))
-                                .needsOperator =
-                        true;
-                reports.error(open.toString(), () -> describe(open, reason));
+                Stall stall = Objects.requireNonNull(stalls.get(open.partition().topicPartition()));
+                stall.isUnresolved = true;
+                if (stall.needsOperator()) {
+                    reports.error(open.toString(), () -> describe(open, reason));
+                }
             }
         });
-        partitionCount = stalls.values().stream().filter(each -> each.needsOperator).count();
+        partitionCount = stalls.values().stream().filter(Stall::needsOperator).count();
     }
 
     private String describe(OpenTransaction open, String reason) {

@@ -61,6 +61,7 @@ final class Resolution {
                                         judge(each, views.get(each.producer().producerId()))))
                 // The first search spares producers a needless fence. Only the second is final.
                 .thenCompose(_ -> searchMarkers())
+                .thenCompose(_ -> dropChanged())
                 .thenCompose(_ ->
                         ClusterInquiry.inTurn(
                                 oneOfEachProducer().iterator(),
@@ -93,6 +94,18 @@ final class Resolution {
             case UNKNOWN_OUTCOME -> unresolved.put(open, "its coordinator may have ended it");
             case FORGOTTEN -> forgotten.put(open, view);
         }
+    }
+
+    /// A search takes a while, and a fence would abort a transaction that has begun meanwhile.
+    private CompletableFuture<Void> dropChanged() {
+        return forgotten.isEmpty()
+                ? CompletableFuture.allOf()
+                : inquiry.coordinatorsOf(producersOf(forgotten.keySet()))
+                        .thenAccept(views ->
+                                forgotten
+                                        .values()
+                                        .removeIf(view ->
+                                                !view.equals(views.get(view.producerId()))));
     }
 
     private boolean isLate(OpenTransaction open) {
@@ -156,11 +169,14 @@ final class Resolution {
         if (!(failure.getCause() instanceof RequestFailedException request)) {
             throw new CompletionException(failure);
         }
-        transactions.stream()
-                .filter(each -> forgotten.containsKey(each) || isLate(each))
+        // A coordinator that cannot be reached may still end the others.
+        forgotten
+                .keySet()
                 .forEach(each ->
                         unresolved.putIfAbsent(
-                                each, "it could not be checked, because " + request.reason()));
+                                each,
+                                "its coordinator has forgotten it, and a further check failed because "
+                                        + request.reason()));
         return unresolved;
     }
 
