@@ -82,7 +82,7 @@ final class RepairAttempt {
                                 patchNext(segments);
                             })
                     .start(effort.inspects());
-        } else if (effort.copies() && result().has(Obstacle.DIFFERENT_BATCHES)) {
+        } else if (effort.copies() && hasFailed(Obstacle.DIFFERENT_BATCHES)) {
             steps.run(this::copyIfCompacted);
         } else {
             onDone.accept(result());
@@ -111,7 +111,7 @@ final class RepairAttempt {
                             })
                     .start();
         } else {
-            if (result().has(Obstacle.SOURCE_DAMAGED) && !result().has(Obstacle.OTHER)) {
+            if (hasFailed(Obstacle.SOURCE_DAMAGED) && !hasFailed(Obstacle.OTHER)) {
                 advice.forMix().ifPresent(failures::add);
             }
             onDone.accept(result());
@@ -128,6 +128,10 @@ final class RepairAttempt {
             case Failed failed -> failures.add(failed);
             case RepairResult.Unchanged _ -> {}
         }
+    }
+
+    private boolean hasFailed(Obstacle obstacle) {
+        return new Result(repairs, failures).has(obstacle);
     }
 
     private Result result() {
