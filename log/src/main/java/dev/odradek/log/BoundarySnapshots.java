@@ -106,7 +106,7 @@ final class BoundarySnapshots {
                 break;
             }
         }
-        new ProducerReplay(environment.handles(), producers).replayTo(segments.all(), offset);
+        new ProducerReplay(producers).replayTo(segments.all(), offset);
         return producers;
     }
 
@@ -118,10 +118,7 @@ final class BoundarySnapshots {
         try {
             ProducerStates producers = stateAt(segment.baseOffset());
             var undecided = new TreeSet<Long>();
-            new ProducerReplay(
-                            state.environment.handles(),
-                            producers,
-                            aborted -> undecided.add(aborted.firstOffset()))
+            new ProducerReplay(producers, aborted -> undecided.add(aborted.firstOffset()))
                     .replayTo(List.of(segment), offset);
             if (!undecided.isEmpty()) {
                 segment.transactionIndex()

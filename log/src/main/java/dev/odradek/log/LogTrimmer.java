@@ -214,7 +214,7 @@ final class LogTrimmer {
         // The snapshot at the first segment of a tiered log stands for the remote records.
         long replayableFrom = Math.max(state.startOffset, before.first().baseOffset() - 1);
         producers.reload(replayableFrom, offset, environment.clock().wallMs());
-        new ProducerReplay(environment.handles(), producers).replayTo(state.segments.all(), offset);
+        new ProducerReplay(producers).replayTo(state.segments.all(), offset);
         if (segment.replayMark() != null && segment.sizeBytes() == 0) {
             ReplayMark.clear(segment);
         } else if (segment.isDamaged()) {

@@ -32,7 +32,7 @@ final class ProducerRepair {
         this.repaired = repaired;
         this.current = repaired;
         this.replayed = snapshots.stateAt(repaired.baseOffset());
-        this.replay = new ProducerReplay(state.environment.handles(), replayed, aborted::add);
+        this.replay = new ProducerReplay(replayed, aborted::add);
     }
 
     /// The mark stays if this fails.

@@ -7,6 +7,7 @@ import dev.odradek.log.checkpoint.PartitionMetadata;
 import dev.odradek.log.checkpoint.RollMark;
 import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.producer.ProducerSnapshot;
+import dev.odradek.log.recover.CrashWindow;
 import dev.odradek.log.recover.LogSummary;
 import dev.odradek.log.recover.SegmentOverlap;
 import dev.odradek.log.segment.DamagedRange;
@@ -38,9 +39,11 @@ final class LogVerifier {
     private final NavigableMap<Long, Long> segments = new TreeMap<>();
     // The base offsets of the segments for which there is an index or a summary.
     private final NavigableSet<Long> traces = new TreeSet<>();
+    // The base offsets of the segments whose deletion has begun.
+    private final NavigableSet<Long> deleted = new TreeSet<>();
     private final NavigableSet<Long> snapshots = new TreeSet<>();
 
-    private long rolledOffset = RollMark.NONE;
+    private CrashWindow window;
     // Whether startup will complete a swap, which explains missing segments.
     private boolean hasSwap;
 
@@ -49,20 +52,21 @@ final class LogVerifier {
         this.directory = directory;
         this.recorded = recorded;
         this.findings = findings;
+        this.window = recorded.window(RollMark.NONE);
         findings.read(directory, Kind.DAMAGE, this::list);
     }
 
     private List<String> list() throws IOException {
         List<String> names = disk.list(directory);
-        rolledOffset = RollMark.offsetIn(names);
-        hasSwap =
-                names.stream()
-                        .map(SegmentFiles::parse)
-                        .anyMatch(
-                                name -> name != null && name.suffix() == SegmentFiles.Suffix.SWAP);
+        window = recorded.window(RollMark.offsetIn(names));
         for (String fileName : names) {
-            if (SegmentFiles.parse(fileName) instanceof SegmentFiles.Name name
-                    && name.suffix() == SegmentFiles.Suffix.NONE) {
+            if (!(SegmentFiles.parse(fileName) instanceof SegmentFiles.Name name)) {
+                continue;
+            }
+            hasSwap |= name.suffix() == SegmentFiles.Suffix.SWAP;
+            if (name.suffix() == SegmentFiles.Suffix.DELETED) {
+                deleted.add(name.offset());
+            } else if (name.suffix() == SegmentFiles.Suffix.NONE) {
                 switch (name.kind()) {
                     case LOG ->
                             segments.put(
@@ -98,12 +102,21 @@ final class LogVerifier {
                         recorded.unlessCrashed(),
                         () -> LeaderEpochs.of(EpochCheckpoint.read(disk, directory)));
         snapshots.forEach(this::verifySnapshot);
+        var ranges =
+                new RangeReport(
+                        disk,
+                        window,
+                        Objects.requireNonNullElse(epochs, LeaderEpochs.EMPTY),
+                        recorded.isCompacted(),
+                        findings);
         long endOffset = -1;
         for (var segment = segments.firstEntry();
                 segment != null;
                 segment = segments.higherEntry(segment.getKey())) {
             long baseOffset = segment.getKey();
-            checkGap(endOffset, baseOffset);
+            if (!ranges.isCut()) {
+                checkGap(endOffset, baseOffset);
+            }
             var extent =
                     new SegmentExtent(
                             directory,
@@ -116,7 +129,7 @@ final class LogVerifier {
                     findings.read(
                             extent.file(SegmentFiles.Kind.LOG),
                             Kind.DAMAGE,
-                            () -> inspect(extent, progress));
+                            () -> inspect(extent, ranges, progress));
             endOffset = Objects.requireNonNullElse(reached, extent.endOffset());
         }
         checkEnd(Math.max(endOffset, recorded.startOffset()));
@@ -145,24 +158,16 @@ final class LogVerifier {
         return recorded.isClean() || offset < recorded.flushedOffset();
     }
 
-    /// Whether no crash explains a loss in the segment that ends at `endOffset`, so that recovery
-    /// takes it for damage.
-    private boolean isComplete(long endOffset) {
-        return recorded.isClean()
-                || (segments.containsKey(endOffset)
-                        && (recorded.hasPageCache()
-                                || endOffset <= Math.max(recorded.flushedOffset(), rolledOffset)));
-    }
-
     /// @return the offset up to which the segment's offsets are accounted for
-    private long inspect(SegmentExtent segment, Progress progress) throws IOException {
+    private long inspect(SegmentExtent segment, RangeReport ranges, Progress progress)
+            throws IOException {
         Indexes audited = recorded.isCompacted() ? Indexes.OF_COMPACTED_LOG : Indexes.ALL;
         var inspection =
                 new SegmentInspection(
                         disk,
                         Disk.Access.READ_DEVICE,
                         segment,
-                        isComplete(segment.endOffset())
+                        !window.contains(segment.endOffset())
                                         && (segment.sizeBytes() > 0
                                                 || (segments.containsKey(segment.endOffset())
                                                         && hasIndex(segment.baseOffset())))
@@ -178,7 +183,10 @@ final class LogVerifier {
         if (!damage.ranges().isEmpty() && skipReplaced(segment) instanceof Long replacedUntil) {
             return replacedUntil;
         }
-        damage.ranges().forEach(range -> report(segment, range));
+        ranges.add(
+                segment,
+                segments.navigableKeySet().tailSet(segment.baseOffset(), false),
+                damage.ranges());
         if (damage.suspicion() instanceof String fault) {
             findings.add(Kind.DAMAGE, segment.file(SegmentFiles.Kind.LOG), fault);
         }
@@ -221,23 +229,6 @@ final class LogVerifier {
         return Objects.requireNonNullElse(segments.ceilingKey(endOffset), logEndOffset());
     }
 
-    private void report(SegmentExtent segment, DamagedRange range) {
-        Path file = segment.file(SegmentFiles.Kind.LOG);
-        boolean isTail = range.untilOffset() == SegmentExtent.UNKNOWN_END;
-        if (range.untilOffset() <= Math.max(range.fromOffset(), recorded.startOffset())) {
-            findings.add(
-                    Kind.NOTE, file, range, range.problem() + ", but no record there is needed");
-        } else if (isTail && !isFlushed(range.fromOffset())) {
-            findings.add(
-                    Kind.NOTE,
-                    file,
-                    range,
-                    range.problem() + ", as after a crash; startup truncates the log there");
-        } else {
-            findings.add(Kind.DAMAGE, file, range, range.problem());
-        }
-    }
-
     /// @param endOffset the end of the previous segment, or -1 before the first
     private void checkGap(long endOffset, long baseOffset) {
         if (baseOffset <= Math.max(endOffset, recorded.startOffset())) {
@@ -246,7 +237,11 @@ final class LogVerifier {
         Long lost = traces.ceiling(endOffset);
         if (lost != null && lost < baseOffset && (endOffset >= 0 || hasIndex(lost))) {
             boolean isDamage =
-                    recorded.isClean() || (endOffset >= 0 && isComplete(baseOffset) && !hasSwap);
+                    window.isLost(
+                            baseOffset,
+                            endOffset < 0,
+                            hasIndex(lost),
+                            hasSwap || deleted.contains(lost));
             reportMissing(
                     isDamage ? Kind.DAMAGE : Kind.NOTE, lost, baseOffset, "the file is missing");
         } else if (endOffset >= 0 && !recorded.isCompacted()) {

@@ -1,6 +1,8 @@
 package dev.odradek.broker.verify;
 
+import dev.odradek.log.recover.CrashWindow;
 import dev.odradek.log.recover.LogSummary;
+import dev.odradek.log.recover.RecoveryRequest.Trust;
 import org.jspecify.annotations.Nullable;
 
 /// The entries of one log in its directory's checkpoints and manifest.
@@ -18,6 +20,12 @@ record RecordedState(
         long startOffset,
         boolean isCompacted,
         @Nullable LogSummary summary) {
+    CrashWindow window(long rolledFrom) {
+        Trust afterCrash = hasPageCache ? Trust.PAGE_CACHE : Trust.FLUSHED;
+        return new CrashWindow(
+                isClean ? Trust.CLEAN_STOP : afterCrash, flushedOffset, rolledFrom, startOffset);
+    }
+
     /// Returns the kind of finding for a fault that a crash could have caused.
     Finding.Kind unlessCrashed() {
         return isClean ? Finding.Kind.DAMAGE : Finding.Kind.NOTE;

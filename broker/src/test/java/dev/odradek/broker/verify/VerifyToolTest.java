@@ -30,12 +30,15 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// The log has the segments 0, 10 and 20, each with ten batches of one record.
 @SuppressWarnings("NullAway.Init") // injected by JUnit
@@ -220,5 +223,33 @@ class VerifyToolTest {
         assertThat(verify(other).err()).contains("Give a directory of log.dirs");
         assertThat(verify(other.resolve("x")).err()).contains("does not exist");
         assertThat(verify().status()).isEqualTo(Report.USAGE_ERROR);
+    }
+
+    /// After a power failure, the batch at offset 25 is invalid.
+    @ParameterizedTest
+    @CsvSource({"0, 25", "25, 25", "26, 30", "30, 30"})
+    void printsTheDecisionOfTheNextStartup(long recoveryPoint, long expectedEnd)
+            throws IOException {
+        Files.delete(data.resolve(".kafka_cleanshutdown"));
+        Files.writeString(
+                data.resolve("recovery-point-offset-checkpoint"),
+                "0\n1\norders 0 " + recoveryPoint + "\n");
+        damage(25);
+
+        String printed = verify(data).out();
+
+        assertThat(printed).startsWith("Damaged:");
+        assertThat(printed.contains("startup truncates the log there, and sets the rest aside"))
+                .as(printed)
+                .isEqualTo(expectedEnd == 25);
+        LogDirectories logs = open();
+        try {
+            assertThat(
+                            Objects.requireNonNull(logs.get(new TopicPartition("orders", 0)))
+                                    .logEndOffset())
+                    .isEqualTo(expectedEnd);
+        } finally {
+            logs.close(1);
+        }
     }
 }

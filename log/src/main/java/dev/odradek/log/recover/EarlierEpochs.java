@@ -1,11 +1,13 @@
 package dev.odradek.log.recover;
 
-import dev.odradek.base.disk.FileLease;
-import dev.odradek.base.disk.HandleCache;
 import dev.odradek.log.epoch.EpochEntry;
 import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.segment.BatchFileScan;
+import dev.odradek.log.segment.HeaderRules;
 import dev.odradek.log.segment.Segment;
+import dev.odradek.log.verify.BatchInspection;
+import dev.odradek.log.verify.BatchVisitor;
+import dev.odradek.log.verify.SegmentExtent;
 import dev.odradek.wire.record.RecordBatchView;
 import java.io.IOException;
 import java.util.List;
@@ -17,37 +19,37 @@ import org.jspecify.annotations.Nullable;
 /// checkpointed. A crash then brings back records without their epochs, and as the leader, this
 /// replica would not notice a follower that diverges among them. The same applies if the epoch
 /// checkpoint is lost.
-final class EarlierEpochs {
-    private final HandleCache handles;
+final class EarlierEpochs implements BatchVisitor {
+
     private final long untilOffset;
     private LeaderEpochs found = LeaderEpochs.EMPTY;
     // The epoch that the previous batch starts, unless the next batch contradicts it.
     private @Nullable EpochEntry unconfirmed;
+    private boolean isDone;
 
-    private EarlierEpochs(HandleCache handles, long untilOffset) {
-        this.handles = handles;
+    private EarlierEpochs(long untilOffset) {
         this.untilOffset = untilOffset;
     }
 
     /// Returns `known`, extended back to `startOffset` as far as the segments have epochs.
     static LeaderEpochs extend(
-            LeaderEpochs known,
-            long startOffset,
-            long endOffset,
-            List<Segment> segments,
-            HandleCache handles)
+            LeaderEpochs known, long startOffset, long endOffset, List<Segment> segments)
             throws IOException {
         EpochEntry earliest = known.earliest();
         long knownFrom = earliest == null ? endOffset : earliest.startOffset();
         if (knownFrom <= startOffset) {
             return known;
         }
-        var earlier = new EarlierEpochs(handles, knownFrom);
-        for (int i = 0; i < segments.size(); i++) {
-            boolean isDeleted =
-                    i + 1 < segments.size() && segments.get(i + 1).baseOffset() <= startOffset;
-            if (!isDeleted && !earlier.read(segments.get(i))) {
-                break;
+        var earlier = new EarlierEpochs(knownFrom);
+        for (int i = 0; i < segments.size() && !earlier.isDone; i++) {
+            Segment segment = segments.get(i);
+            long nextBaseOffset =
+                    i + 1 < segments.size()
+                            ? segments.get(i + 1).baseOffset()
+                            : SegmentExtent.UNKNOWN_END;
+            if (nextBaseOffset > startOffset && segment.baseOffset() < knownFrom) {
+                new BatchInspection(SegmentExtent.of(segment, nextBaseOffset), earlier)
+                        .finish(segment, BatchFileScan.SCAN_CHUNK_BYTES);
             }
         }
         LeaderEpochs all = earlier.withUnconfirmed();
@@ -57,38 +59,31 @@ final class EarlierEpochs {
         return all;
     }
 
-    /// @return whether the next segment must be read too
-    private boolean read(Segment segment) throws IOException {
-        if (segment.baseOffset() >= untilOffset) {
-            return false;
-        }
-        FileLease lease = handles.leaseExisting(segment.logFile());
-        try (var scan =
-                segment.scan(lease, 0, segment.sizeBytes(), BatchFileScan.SCAN_CHUNK_BYTES)) {
-            while (scan.nextAroundDamage()) {
-                RecordBatchView batch = scan.batch();
-                if (batch.baseOffset() >= untilOffset) {
-                    return false;
-                }
-                int epoch = batch.partitionLeaderEpoch();
-                if (epoch < 0 && found.isEmpty() && unconfirmed == null) {
-                    // Old message formats have no epochs, and would be read in vain after every
-                    // crash.
-                    return false;
-                }
-                if (epoch >= 0) {
-                    onBatch(epoch, batch.baseOffset());
-                }
-            }
-            return true;
-        } finally {
-            lease.release();
+    @Override
+    public boolean trusts(RecordBatchView header, int position) {
+        return true;
+    }
+
+    @Override
+    public boolean isDone() {
+        return isDone;
+    }
+
+    @Override
+    public void onBatch(RecordBatchView batch, int position) {
+        int epoch = batch.partitionLeaderEpoch();
+        // Old message formats have no epochs, and would be read in vain after every crash.
+        isDone =
+                batch.baseOffset() >= untilOffset
+                        || (epoch < 0 && found.isEmpty() && unconfirmed == null);
+        if (!isDone && epoch >= 0) {
+            onEpoch(epoch, batch.baseOffset());
         }
     }
 
-    private void onBatch(int epoch, long offset) {
+    private void onEpoch(int epoch, long offset) {
         if (unconfirmed != null
-                && !RecoveredEpochs.isOutlier(found.latestEpoch(), unconfirmed.epoch(), epoch)) {
+                && !HeaderRules.isOutlier(found.latestEpoch(), unconfirmed.epoch(), epoch)) {
             found = withUnconfirmed();
         }
         unconfirmed = epoch > found.latestEpoch() ? new EpochEntry(epoch, offset) : null;

@@ -14,6 +14,8 @@ import dev.odradek.log.segment.Segment;
 import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.log.segment.SegmentFiles.Kind;
 import dev.odradek.log.segment.SegmentRecovery;
+import dev.odradek.log.verify.SegmentExtent;
+import dev.odradek.log.verify.SegmentVisitor;
 import java.io.IOException;
 import java.io.SyncFailedException;
 import java.nio.file.NoSuchFileException;
@@ -48,8 +50,7 @@ public final class LogRecovery {
     private Trust trust;
     // The later of the checkpointed and the marked log start offset.
     private long recordedStart;
-    // The offset of the RollMark.
-    private long rolledFrom = RollMark.NONE;
+
     private final Disk disk;
     private final Path directory;
     private final ProducerStates producers;
@@ -99,10 +100,13 @@ public final class LogRecovery {
         LeftoverFiles.RemainingFiles files = leftovers.cleanUp();
         long markedStart = LogStartMark.offsetIn(files.fileNames());
         recordedStart = Math.max(request.logStartOffset(), markedStart);
-        rolledFrom = RollMark.offsetIn(files.fileNames());
-        long unsyncedFrom = Math.max(request.recoveryPoint(), rolledFrom);
-        lost.markMissing(
-                files.segments(), files.orphanOffsets(), recordedStart, unsyncedFrom, trust);
+        var window =
+                new CrashWindow(
+                        trust,
+                        request.recoveryPoint(),
+                        RollMark.offsetIn(files.fileNames()),
+                        recordedStart);
+        lost.markMissing(files.segments(), files.orphanOffsets(), window);
         leftovers.deleteOrphans(files);
         producers.snapshots().addAll(files.snapshots());
         epochs.readCheckpoint();
@@ -110,15 +114,18 @@ public final class LogRecovery {
         for (long baseOffset : files.segments()) {
             found.add(newSegment(baseOffset));
         }
-        int firstUntrusted = untrustedFrom(found);
+        int firstUntrusted = untrustedFrom(found, window);
         if (firstUntrusted == found.size() && epochs.current().isEmpty()) {
             // The last records supply the latest epoch, without which a follower could not find
             // where its log diverges from the leader's.
-            firstUntrusted = SegmentIndexer.lastWithRecords(disk, found);
+            firstUntrusted = lastWithRecords(found);
             trust = firstUntrusted == found.size() ? trust : Trust.PAGE_CACHE;
         }
         boolean scanned = firstUntrusted < found.size();
-        openSegments(found, scanned ? found.get(firstUntrusted).baseOffset() : Long.MAX_VALUE);
+        openSegments(
+                found,
+                window.with(trust),
+                scanned ? found.get(firstUntrusted).baseOffset() : Long.MAX_VALUE);
         long endOffset = readEndOffset();
         check.atEnd(endOffset);
         long checkpointedStart = plausibleStart(endOffset);
@@ -142,7 +149,7 @@ public final class LogRecovery {
                                 epochs.current());
         // The mark also applies to a log that the checkpoint does not list.
         startOffset = Math.max(startOffset, Math.min(markedStart, checkpointedStart));
-        epochs.finish(segments, startOffset, endOffset);
+        LeaderEpochs finalEpochs = epochs.finish(segments, startOffset, endOffset);
         finishProducers(startOffset, endOffset, scanned);
         ReplayMark.load(disk, directory, files.fileNames(), segments);
         for (Segment segment : segments.subList(0, segments.size() - 1)) {
@@ -172,7 +179,7 @@ public final class LogRecovery {
         return new RecoveredLog(
                 List.copyOf(segments),
                 producers,
-                epochs.current(),
+                finalEpochs,
                 startOffset,
                 endOffset,
                 recoveryPoint,
@@ -182,15 +189,17 @@ public final class LogRecovery {
     }
 
     /// @param untrustedOffset the segment that contains it, and the later ones, are scanned
-    private void openSegments(List<Segment> found, long untrustedOffset) throws IOException {
-        var indexer = new SegmentIndexer(request, trust, check, producers, epochs, rolledFrom);
+    private void openSegments(List<Segment> found, CrashWindow window, long untrustedOffset)
+            throws IOException {
+        var indexer = new SegmentIndexer(request, trust, producers);
+        var survey = new CutSurvey(disk, window, check, epochs.scanned(), request.compacted());
         var outdated = new OutdatedSegments(request, damagedFiles, this::newSegment);
         boolean isCut = false;
         for (int i = 0; i < found.size() && !isCut; i++) {
             Segment segment = found.get(i);
             List<Segment> later = found.subList(i + 1, found.size());
             if (later.isEmpty()) {
-                openLast(indexer, segment, untrustedOffset == Long.MAX_VALUE);
+                openLast(indexer, survey, segment, untrustedOffset == Long.MAX_VALUE);
             } else {
                 String indexProblem = openIndexes(segment, false);
                 if (check.keepsDamage()) {
@@ -199,8 +208,10 @@ public final class LogRecovery {
                 long nextBaseOffset = later.getFirst().baseOffset();
                 if (nextBaseOffset <= untrustedOffset) {
                     openTrusted(indexer, segment, nextBaseOffset, indexProblem);
+                } else if (check.keepsDamage() && !window.contains(nextBaseOffset)) {
+                    rebuild(indexer, segment, nextBaseOffset, epochs.scanned());
                 } else {
-                    isCut = openUntrusted(indexer, segment, later);
+                    isCut = recover(indexer, survey, segment, later);
                 }
             }
             segments.add(segment);
@@ -238,21 +249,24 @@ public final class LogRecovery {
 
     /// Returns the index of the first segment to scan, or the number of segments if all are
     /// trusted.
-    private int untrustedFrom(List<Segment> found) {
-        if (trust == Trust.CLEAN_STOP) {
-            return found.size();
-        }
-        if (trust == Trust.PAGE_CACHE) {
-            return Math.max(0, found.size() - 1);
-        }
-        int first = 0;
-        for (int i = 0; i < found.size(); i++) {
-            // Segments below the log start offset need no recovery.
-            if (found.get(i).baseOffset() <= Math.max(request.recoveryPoint(), recordedStart)) {
-                first = i;
-            }
+    private static int untrustedFrom(List<Segment> found, CrashWindow window) {
+        int first = found.size();
+        long nextBaseOffset = SegmentExtent.UNKNOWN_END;
+        while (first > 0 && window.isScanned(nextBaseOffset)) {
+            nextBaseOffset = found.get(--first).baseOffset();
         }
         return first;
+    }
+
+    /// Returns the index of the last segment with records, or the number of segments if all are
+    /// empty.
+    private int lastWithRecords(List<Segment> found) throws IOException {
+        for (int i = found.size() - 1; i >= 0; i--) {
+            if (disk.sizeBytes(found.get(i).logFile()) > 0) {
+                return i;
+            }
+        }
+        return found.size();
     }
 
     /// @return why the indexes must be rebuilt, or null
@@ -278,36 +292,23 @@ public final class LogRecovery {
             throws IOException {
         if (indexProblem != null) {
             logRebuild(segment, indexProblem);
-            rebuild(indexer, segment, nextBaseOffset);
+            rebuild(indexer, segment, nextBaseOffset, _ -> {});
             segment.indexes().write();
         }
         if (request.trust() == Trust.PAGE_CACHE && nextBaseOffset > request.recoveryPoint()) {
-            epochs.readUnflushed(segment);
+            epochs.readUnflushed(segment, nextBaseOffset);
         }
-    }
-
-    /// @return whether the log ends with this closed segment
-    private boolean openUntrusted(SegmentIndexer indexer, Segment segment, List<Segment> later)
-            throws IOException {
-        epochs.readToTheEnd();
-        long nextBaseOffset = later.getFirst().baseOffset();
-        if (check.keepsDamage() && nextBaseOffset <= rolledFrom) {
-            // It has no torn write. The checkpoint of the recovery point is only behind, or lost.
-            rebuild(indexer, segment, nextBaseOffset);
-            return false;
-        }
-        return recover(indexer, segment, later);
     }
 
     /// New batches are appended to the last segment, so no invalid bytes may remain at its end.
-    private void openLast(SegmentIndexer indexer, Segment segment, boolean isTrusted)
+    private void openLast(
+            SegmentIndexer indexer, CutSurvey survey, Segment segment, boolean isTrusted)
             throws IOException {
         if (!isTrusted) {
-            epochs.readToTheEnd();
-            recover(indexer, segment, List.of());
+            recover(indexer, survey, segment, List.of());
         } else if (openIndexes(segment, true) instanceof String problem) {
             logRebuild(segment, problem);
-            recover(indexer, segment, List.of());
+            recover(indexer, survey, segment, List.of());
             segment.indexes().write();
         }
     }
@@ -323,12 +324,13 @@ public final class LogRecovery {
     ///
     /// @param later the following segments
     /// @return whether they were removed
-    private boolean recover(SegmentIndexer indexer, Segment segment, List<Segment> later)
+    private boolean recover(
+            SegmentIndexer indexer, CutSurvey survey, Segment segment, List<Segment> later)
             throws IOException {
         startScan(segment);
         producers.snapshot(trust == Trust.FLUSHED);
         SegmentRecovery.startRebuild(segment, !later.isEmpty());
-        Cut cut = indexer.indexUntilCut(segment, later);
+        Cut cut = indexer.indexUntilCut(segment, survey, later);
         scannedBytes += segment.sizeBytes();
         if (cut != null) {
             check.beforeCut(cut);
@@ -346,7 +348,11 @@ public final class LogRecovery {
     }
 
     /// Rebuilds the indexes of a flushed, closed segment around any damage.
-    private void rebuild(SegmentIndexer indexer, Segment segment, long nextBaseOffset)
+    private void rebuild(
+            SegmentIndexer indexer,
+            Segment segment,
+            long nextBaseOffset,
+            SegmentVisitor epochReader)
             throws IOException {
         lost.markIfShortened(segment, nextBaseOffset);
         boolean hasAbortIndex = lost.hasAbortIndex(segment);
@@ -355,12 +361,14 @@ public final class LogRecovery {
         startScan(segment);
         SegmentRecovery.startRebuild(segment, true);
         indexer.indexAroundDamage(
-                segment, nextBaseOffset, !laterSnapshots.isEmpty(), hasAbortIndex);
+                segment,
+                nextBaseOffset,
+                epochReader,
+                () ->
+                        !laterSnapshots.isEmpty()
+                                && (hasAbortIndex || !producers.hasOpenTransactions()));
         scannedBytes += segment.sizeBytes();
-        if (segment.isDamaged()) {
-            SegmentRecovery.keepAborted(
-                    segment, SegmentRecovery.readOldAborted(segment), nextBaseOffset);
-        }
+
         SegmentRecovery.commitRebuild(segment);
         if (!laterSnapshots.isEmpty()) {
             producers.snapshots().addAll(laterSnapshots);
@@ -386,7 +394,7 @@ public final class LogRecovery {
         // snapshot and that segment can no longer be replayed.
         long first = segments.isEmpty() ? offset : segments.getFirst().baseOffset();
         producers.reload(Math.max(recordedStart, first - 1), offset, request.nowMs());
-        var replay = new ProducerReplay(request.handles(), producers);
+        var replay = new ProducerReplay(producers);
         replay.replayTo(segments, offset);
         scannedBytes += replay.readBytes();
     }

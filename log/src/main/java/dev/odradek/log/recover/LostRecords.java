@@ -3,7 +3,6 @@ package dev.odradek.log.recover;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskFile;
 import dev.odradek.log.index.CorruptIndexException;
-import dev.odradek.log.recover.RecoveryRequest.Trust;
 import dev.odradek.log.segment.BatchFileScan;
 import dev.odradek.log.segment.Segment;
 import dev.odradek.log.segment.SegmentFiles;
@@ -57,13 +56,7 @@ final class LostRecords {
     ///
     /// @param segments the base offsets of the segments; receives those of the placeholders
     /// @param orphans the base offsets of indexes whose segment was not visibly being deleted
-    /// @param unsyncedFrom the segments that end at or before this offset were flushed
-    void markMissing(
-            TreeSet<Long> segments,
-            Set<Long> orphans,
-            long startOffset,
-            long unsyncedFrom,
-            Trust trust)
+    void markMissing(TreeSet<Long> segments, Set<Long> orphans, CrashWindow window)
             throws IOException {
         var candidates = new TreeSet<>(orphans);
         candidates.addAll(summaries.keySet());
@@ -71,19 +64,16 @@ final class LostRecords {
         for (long baseOffset : candidates.reversed()) {
             Long previous = segments.lower(baseOffset);
             Long next = segments.higher(baseOffset);
-            if (next == null || next <= startOffset || !hadRecords(baseOffset)) {
+            if (next == null || next <= window.startOffset() || !hadRecords(baseOffset)) {
                 continue;
             }
-            // A power failure may keep any part of an unsynced creation or deletion.
-            boolean mayBeUnsynced =
-                    trust == Trust.FLUSHED && (previous == null || next > unsyncedFrom);
+
             boolean mayBeElsewhere =
                     previous == null
                             ? request.startRule() == StartRule.CHECKPOINT
                             : content(previous).endOffset() > baseOffset;
-            // Operators free a full disk by deleting all files of the oldest segments.
-            boolean isDeliberate = previous == null && !orphans.contains(baseOffset);
-            if (!mayBeUnsynced && !mayBeElsewhere && !isDeliberate) {
+            if (window.isLost(
+                    next, previous == null, orphans.contains(baseOffset), mayBeElsewhere)) {
                 mark(baseOffset, baseOffset, next);
                 // Retention falls back on this time.
                 disk.lastModifiedMs(file(baseOffset), disk.lastModifiedMs(file(next)));

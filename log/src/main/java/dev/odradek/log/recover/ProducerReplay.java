@@ -1,14 +1,17 @@
 package dev.odradek.log.recover;
 
-import dev.odradek.base.disk.FileLease;
-import dev.odradek.base.disk.HandleCache;
 import dev.odradek.log.index.AbortedTransaction;
 import dev.odradek.log.producer.CompletedTransaction;
 import dev.odradek.log.producer.ProducerStates;
 import dev.odradek.log.segment.BatchFileScan;
+import dev.odradek.log.segment.BatchFileScan.Header;
+import dev.odradek.log.segment.DamagedRange;
 import dev.odradek.log.segment.DamagedSegmentException;
 import dev.odradek.log.segment.ReplayMark;
 import dev.odradek.log.segment.Segment;
+import dev.odradek.log.verify.BatchInspection;
+import dev.odradek.log.verify.BatchVisitor;
+import dev.odradek.log.verify.SegmentExtent;
 import dev.odradek.wire.record.RecordBatchView;
 import java.io.IOException;
 import java.util.List;
@@ -19,19 +22,18 @@ import org.jspecify.annotations.Nullable;
 /// wrong producer field can open a transaction that never ends. Reports a damaged range, sets the
 /// [ReplayMark], and continues.
 public final class ProducerReplay {
-    private final HandleCache handles;
+
     private final ProducerStates producers;
     private final Consumer<AbortedTransaction> onAborted;
     private long readBytes;
 
-    public ProducerReplay(HandleCache handles, ProducerStates producers) {
-        this(handles, producers, _ -> {});
+    public ProducerReplay(ProducerStates producers) {
+        this(producers, _ -> {});
     }
 
     /// @param onAborted receives the entries that the transaction indexes should have
-    public ProducerReplay(
-            HandleCache handles, ProducerStates producers, Consumer<AbortedTransaction> onAborted) {
-        this.handles = handles;
+    public ProducerReplay(ProducerStates producers, Consumer<AbortedTransaction> onAborted) {
+
         this.producers = producers;
         this.onAborted = onAborted;
     }
@@ -63,9 +65,11 @@ public final class ProducerReplay {
     public void replayTo(List<Segment> segments, long untilOffset) throws IOException {
         for (int i = 0; i < segments.size() && producers.endOffset() < untilOffset; i++) {
             long endOffset =
-                    i + 1 < segments.size() ? segments.get(i + 1).baseOffset() : untilOffset;
+                    i + 1 < segments.size()
+                            ? segments.get(i + 1).baseOffset()
+                            : SegmentExtent.UNKNOWN_END;
             if (producers.endOffset() < endOffset) {
-                replay(segments.get(i), Math.min(endOffset, untilOffset));
+                replay(segments.get(i), endOffset, Math.min(endOffset, untilOffset));
             }
         }
         producers.endOffset(untilOffset);
@@ -75,26 +79,44 @@ public final class ProducerReplay {
         return readBytes;
     }
 
-    private void replay(Segment segment, long untilOffset) throws IOException {
-        int from = (int) segment.positionOf(producers.endOffset());
-        FileLease lease = handles.leaseExisting(segment.logFile());
-        try (var scan =
-                segment.scan(lease, from, segment.sizeBytes(), BatchFileScan.SCAN_CHUNK_BYTES)) {
-            do {
-                while (producers.endOffset() < untilOffset
-                        && scan.nextVerified()
-                        && scan.batch().baseOffset() < untilOffset) {
-                    if (apply(scan.batch(), producers) instanceof AbortedTransaction aborted) {
-                        onAborted.accept(aborted);
-                    }
-                }
-                if (scan.hasEndedEarly()) {
-                    skip(scan.damage(), producers);
-                }
-            } while (scan.hasEndedEarly() && scan.skipDamage(producers.endOffset(), untilOffset));
-            readBytes += scan.nextPosition() - from;
-        } finally {
-            lease.release();
+    private void replay(Segment segment, long endOffset, long untilOffset) throws IOException {
+        var inspection =
+                new BatchInspection(
+                                SegmentExtent.of(segment, endOffset),
+                                new Replay(segment, untilOffset))
+                        .from(
+                                (int) segment.positionOf(producers.endOffset()),
+                                producers.endOffset());
+        inspection.finish(segment, BatchFileScan.SCAN_CHUNK_BYTES);
+        readBytes += inspection.inspectedBytes();
+    }
+
+    private final class Replay implements BatchVisitor {
+        private final Segment segment;
+        private final long untilOffset;
+
+        Replay(Segment segment, long untilOffset) {
+            this.segment = segment;
+            this.untilOffset = untilOffset;
+        }
+
+        @Override
+        public void onBatch(RecordBatchView batch, int position) {
+            if (batch.baseOffset() >= untilOffset) {
+                producers.endOffset(untilOffset);
+            } else if (apply(batch, producers) instanceof AbortedTransaction aborted) {
+                onAborted.accept(aborted);
+            }
+        }
+
+        @Override
+        public void onDamage(DamagedRange range, @Nullable Header next) throws IOException {
+            skip(new DamagedSegmentException(segment, range), producers);
+        }
+
+        @Override
+        public boolean isDone() {
+            return producers.endOffset() >= untilOffset;
         }
     }
 }

@@ -1,16 +1,15 @@
 package dev.odradek.log.recover;
 
 import dev.odradek.base.disk.Disk;
-import dev.odradek.base.disk.FileLease;
 import dev.odradek.log.checkpoint.CorruptCheckpointException;
 import dev.odradek.log.checkpoint.EpochCheckpoint;
 import dev.odradek.log.epoch.EpochEntry;
 import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.recover.RecoveryRequest.Trust;
 import dev.odradek.log.segment.BatchFileScan;
-import dev.odradek.log.segment.BatchFileScan.Header;
 import dev.odradek.log.segment.Segment;
-import dev.odradek.wire.record.RecordBatchView;
+import dev.odradek.log.verify.BatchInspection;
+import dev.odradek.log.verify.SegmentExtent;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,19 +24,19 @@ final class RecoveredEpochs {
     private final RecoveryRequest request;
     private final Disk disk;
     private final Path directory;
-    private LeaderEpochs epochs = LeaderEpochs.EMPTY;
+    private ScannedEpochs scanned;
     private LeaderEpochs epochsOnDisk = LeaderEpochs.EMPTY;
     private boolean hasEpochFile;
-    private boolean readsToTheEnd;
 
     RecoveredEpochs(RecoveryRequest request) {
         this.request = request;
         this.disk = request.handles().disk();
         this.directory = request.directory();
+        this.scanned = new ScannedEpochs(LeaderEpochs.EMPTY, request.recoveryPoint());
     }
 
     LeaderEpochs current() {
-        return epochs;
+        return scanned.current();
     }
 
     void readCheckpoint() throws IOException {
@@ -53,7 +52,7 @@ final class RecoveredEpochs {
                     directory,
                     e.getMessage());
         }
-        epochs = epochsOnDisk;
+        scanned = new ScannedEpochs(epochsOnDisk, request.recoveryPoint());
     }
 
     StartRule startRule() {
@@ -62,83 +61,31 @@ final class RecoveredEpochs {
                 : request.startRule();
     }
 
-    /// Notes that every batch from the next one to the end of the log is scanned.
-    void readToTheEnd() {
-        readsToTheEnd = true;
-    }
-
-    /// Takes the epoch of the scan's current batch, unless it is damaged. For a trusted segment,
+    /// Returns the visitor for a scan that continues to the end of the log. For an earlier segment,
     /// the checkpoint outweighs a header, and [EarlierEpochs] stands in for a lost checkpoint.
-    void onBatch(BatchFileScan scan) throws IOException {
-        RecordBatchView batch = scan.batch();
-        int epoch = batch.partitionLeaderEpoch();
-        if (readsToTheEnd
-                && epoch >= 0
-                && !precedesKnownEpochs(batch.lastOffset())
-                && !hasDamagedEpoch(scan)) {
-            // An epoch of truncated records may start inside the batch that replaced them.
-            epochs = epochs.confirm(epoch, batch.baseOffset()).confirm(epoch, batch.lastOffset());
-        }
-    }
-
-    boolean agreesWith(Header header) {
-        return precedesKnownEpochs(header.baseOffset())
-                || epochs.epochForOffset(header.baseOffset()) == header.leaderEpoch();
-    }
-
-    /// The checkpoint omits the epochs of deleted records, so their batches cannot contradict it.
-    /// [EarlierEpochs] reads those that turn out not to be deleted.
-    private boolean precedesKnownEpochs(long offset) {
-        return epochs.earliest() instanceof EpochEntry earliest && offset < earliest.startOffset();
-    }
-
-    /// Whether the epoch of the current batch is out of order, while the checkpoint agrees with the
-    /// next batch. It must not replace the entries that the scrub needs to find and repair it.
-    private boolean hasDamagedEpoch(BatchFileScan scan) throws IOException {
-        long offset = scan.batch().baseOffset();
-        int epoch = scan.batch().partitionLeaderEpoch();
-        return offset < request.recoveryPoint()
-                && epoch != epochs.epochForOffset(offset)
-                && scan.headerAt(scan.nextPosition()) instanceof Header next
-                && next.baseOffset() > offset
-                && agreesWith(next)
-                && isOutlier(epochs.epochForOffset(offset - 1), epoch, next.leaderEpoch());
-    }
-
-    /// Whether the epochs before and after a batch are in order, but its own is not between them.
-    /// No CRC covers that field.
-    static boolean isOutlier(int before, int epoch, int after) {
-        return before <= after && (epoch < before || epoch > after);
+    ScannedEpochs scanned() {
+        return scanned;
     }
 
     /// Reads the leader epochs of a trusted segment's batches from the recovery point on.
-    void readUnflushed(Segment segment) throws IOException {
-        readsToTheEnd = true;
-        int from = (int) segment.positionOf(request.recoveryPoint());
-        FileLease lease = request.handles().leaseExisting(segment.logFile());
-        try (var scan =
-                segment.scan(lease, from, segment.sizeBytes(), BatchFileScan.LOOKUP_CHUNK_BYTES)) {
-            while (scan.nextAroundDamage()) {
-                onBatch(scan);
-            }
-        } finally {
-            lease.release();
-        }
+    void readUnflushed(Segment segment, long nextBaseOffset) throws IOException {
+        new BatchInspection(SegmentExtent.of(segment, nextBaseOffset), scanned)
+                .from((int) segment.positionOf(request.recoveryPoint()), request.recoveryPoint())
+                .finish(segment, BatchFileScan.LOOKUP_CHUNK_BYTES);
     }
 
     void clear() {
-        epochs = LeaderEpochs.EMPTY;
+        scanned = new ScannedEpochs(LeaderEpochs.EMPTY, request.recoveryPoint());
     }
 
     /// Limits the epochs to the recovered log, and writes the checkpoint if they have changed.
-    void finish(List<Segment> segments, long startOffset, long endOffset) throws IOException {
-        epochs = epochs.truncateFromEnd(endOffset);
+    LeaderEpochs finish(List<Segment> segments, long startOffset, long endOffset)
+            throws IOException {
+        LeaderEpochs epochs = current().truncateFromEnd(endOffset);
         if (request.trust() != Trust.CLEAN_STOP
                 || epochsOnDisk.isEmpty()
                 || startRule() == StartRule.CHECKPOINT) {
-            epochs =
-                    EarlierEpochs.extend(
-                            epochs, startOffset, endOffset, segments, request.handles());
+            epochs = EarlierEpochs.extend(epochs, startOffset, endOffset, segments);
         }
         epochs = epochs.truncateFromStart(startOffset);
         // Until the log start offset is checkpointed, the next recovery would take it from the
@@ -148,5 +95,6 @@ final class RecoveredEpochs {
         if (!wouldRaiseStart && !epochs.entries().equals(epochsOnDisk.entries())) {
             EpochCheckpoint.write(disk, directory, epochs.entries());
         }
+        return epochs;
     }
 }

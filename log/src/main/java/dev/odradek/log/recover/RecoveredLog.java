@@ -1,5 +1,6 @@
 package dev.odradek.log.recover;
 
+import dev.odradek.base.check.Invariant;
 import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.producer.ProducerStates;
 import dev.odradek.log.segment.Segment;
@@ -23,6 +24,33 @@ public record RecoveredLog(
         long scannedBytes,
         long truncatedBytes,
         boolean directoryDurable) {
+    public RecoveredLog {
+        Segment last = segments.getLast();
+        for (int i = 1; i < segments.size(); i++) {
+            Invariant.check(
+                    segments.get(i - 1).baseOffset() < segments.get(i).baseOffset(),
+                    "The recovered segments are out of order");
+        }
+        Invariant.check(
+                logStartOffset <= logEndOffset
+                        && recoveryPoint <= logEndOffset
+                        && last.baseOffset() <= logEndOffset,
+                "The recovered log ends at offset %d, below its start offset %d, its recovery point %d or its last segment %d",
+                logEndOffset,
+                logStartOffset,
+                recoveryPoint,
+                last.baseOffset());
+        Invariant.check(
+                epochs.entries().stream()
+                        .allMatch(each ->
+                                each.startOffset() >= logStartOffset
+                                        && each.startOffset() <= logEndOffset),
+                "The recovered log has offsets %d to %d, but the leader epochs %s",
+                logStartOffset,
+                logEndOffset,
+                epochs);
+    }
+
     /// Returns a copy with the given durability of the partition directory.
     public RecoveredLog directoryDurable(boolean durable) {
         return new RecoveredLog(

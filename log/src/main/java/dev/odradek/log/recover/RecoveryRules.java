@@ -1,13 +1,17 @@
 package dev.odradek.log.recover;
 
-/// Decides what recovery does where the valid batches of a scanned segment end before the log does.
-/// The first row that applies decides.
+/// Decides what recovery does where the valid batches end before the log does. The first row that
+/// applies decides.
 ///
 /// | finding | evidence | decision |
 /// | --- | --- | --- |
 /// | a gap before the next segment | the segments are known to have been contiguous | cut and save |
 /// | | otherwise, because compaction leaves such gaps | keep |
-/// | invalid bytes | they are no torn write, and a repair is possible | keep as damaged |
+/// | a missing `.log` file | a crash explains it, or its records may be elsewhere | keep |
+/// | | it was the oldest, and its indexes are gone too, as when an operator frees a disk | keep |
+/// | | otherwise | keep as damaged |
+/// | invalid bytes outside the [CrashWindow], in a closed segment | | keep as damaged |
+/// | other invalid bytes | they are no torn write, and a repair is possible | keep as damaged |
 /// | | records follow, or the bytes were flushed | cut and save |
 /// | | they may be a torn write, or space that Kafka has preallocated | cut |
 /// | | otherwise | cut and save |
@@ -29,6 +33,13 @@ final class RecoveryRules {
     /// @param wasContiguous whether the next segment is known to have started where this one ended
     /// @param mayBeCompacted whether there is any sign that the log was compacted since
     record Gap(boolean wasContiguous, boolean mayBeCompacted) implements Evidence {}
+
+    /// @param hasIndexes whether indexes remain, and not only an entry in the manifest
+    /// @param mayBeUnsynced whether a crash may have interrupted its creation or deletion
+    /// @param mayBeElsewhere whether an earlier segment or remote storage may have its records
+    record MissingSegment(
+            boolean isOldest, boolean hasIndexes, boolean mayBeUnsynced, boolean mayBeElsewhere)
+            implements Evidence {}
 
     /// @param mayBeTorn whether this kind of crash can leave such bytes in unflushed records
     /// @param mayBePreallocated whether they are longer than any damage that a scan can cross
@@ -57,8 +68,16 @@ final class RecoveryRules {
                     gap.wasContiguous() && !gap.mayBeCompacted()
                             ? Decision.CUT_AND_SAVE
                             : Decision.KEEP;
+            case MissingSegment segment -> decideOn(segment);
             case InvalidBytes bytes -> decideOn(bytes);
         };
+    }
+
+    private static Decision decideOn(MissingSegment segment) {
+        boolean isDeliberate = segment.isOldest() && !segment.hasIndexes();
+        return segment.mayBeUnsynced() || segment.mayBeElsewhere() || isDeliberate
+                ? Decision.KEEP
+                : Decision.KEEP_AS_DAMAGED;
     }
 
     private static Decision decideOn(InvalidBytes bytes) {

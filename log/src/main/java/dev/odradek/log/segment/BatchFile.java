@@ -34,7 +34,7 @@ public final class BatchFile {
     }
 
     /// Leases the file, whether or not its segment is part of the log.
-    FileLease lease() throws IOException {
+    public FileLease lease() throws IOException {
         return paths.handles().leaseExisting(paths.log());
     }
 

@@ -58,7 +58,11 @@ public final class BatchFileScan implements AutoCloseable {
     }
 
     /// The fields of a batch that its CRC does not cover.
-    public record Header(long baseOffset, int leaderEpoch) {}
+    public record Header(long baseOffset, int leaderEpoch) {
+        public static Header of(RecordBatchView batch) {
+            return new Header(batch.baseOffset(), batch.partitionLeaderEpoch());
+        }
+    }
 
     private enum Checksum {
         UNCHECKED,
@@ -72,7 +76,10 @@ public final class BatchFileScan implements AutoCloseable {
     private final DiskFile file;
     private final int until;
     private final RecordBatchView view = new RecordBatchView();
+    private final int chunkBytes;
     private ByteBuf window;
+    // The current header, once the window has moved on to the next.
+    private @Nullable ByteBuf savedHeader;
     private int windowAt;
     private int windowBytes;
     private int position;
@@ -93,6 +100,7 @@ public final class BatchFileScan implements AutoCloseable {
         this.segment = segment;
         this.file = file;
         this.until = until;
+        this.chunkBytes = chunkBytes;
         this.window = PooledByteBufAllocator.DEFAULT.directBuffer(chunkBytes, Integer.MAX_VALUE);
         this.position = from;
         this.next = from;
@@ -144,8 +152,15 @@ public final class BatchFileScan implements AutoCloseable {
     /// Whether compaction explains the gap before the current batch. A wrong base offset does not,
     /// which the following batch reveals; nor does a wrong length that has led past other batches.
     private boolean mayBeCompacted(long expected) throws IOException {
-        return !isBatchAt(next + view.sizeBytes(), expected + view.lastOffsetDelta() + 1)
-                && isPreviousValid();
+        boolean isMisplaced =
+                headerAt(next + view.sizeBytes()) instanceof Header following
+                        && HeaderRules.explainGap(
+                                        expected,
+                                        view.baseOffset(),
+                                        view.nextOffset(),
+                                        following.baseOffset())
+                                == HeaderRules.GapCause.WRONG_OFFSET;
+        return !isMisplaced && isPreviousValid();
     }
 
     /// Whether the batch that the scan last returned, if any, matches its CRC.
@@ -177,8 +192,23 @@ public final class BatchFileScan implements AutoCloseable {
         }
     }
 
-    private boolean isBatchAt(int at, long baseOffset) throws IOException {
-        return headerAt(at) instanceof Header header && header.baseOffset() == baseOffset;
+    /// Whether the following header continues the offsets of the current batch, which confirms its
+    /// length. The next call of [#next] reuses the read; only the header of [#batch] stays
+    /// available.
+    public boolean isContinued() throws IOException {
+        int left = until - next;
+        if (left < HEADER_BYTES || view.magic() != MAGIC) {
+            return false;
+        }
+        if (next + HEADER_BYTES > windowAt + windowBytes) {
+            if (savedHeader == null) {
+                savedHeader = PooledByteBufAllocator.DEFAULT.directBuffer(HEADER_BYTES);
+            }
+            savedHeader.clear().writeBytes(window, position - windowAt, HEADER_BYTES);
+            view.wrapHeader(savedHeader, 0);
+            load(next, HEADER_BYTES, Math.min(left, chunkBytes));
+        }
+        return window.getLong(next - windowAt) == view.nextOffset();
     }
 
     /// Returns the unverified header at position `at`, or null if no batch of magic 2 starts there.
@@ -230,24 +260,6 @@ public final class BatchFileScan implements AutoCloseable {
         return false;
     }
 
-    /// Like [#next] in the scan of a [Segment], but continues after damage, without reporting it.
-    public boolean nextAroundDamage() throws IOException {
-        long baseOffset = Objects.requireNonNull(segment).baseOffset();
-        while (!next()) {
-            if (!hasEndedEarly()) {
-                return false;
-            }
-            if (!isPreviousValid()) {
-                // Its length may have led past intact batches.
-                next = position;
-            }
-            if (!skipDamage(baseOffset, baseOffset + Integer.MAX_VALUE)) {
-                return false;
-            }
-        }
-        return true;
-    }
-
     private boolean isValidAt(int at) throws IOException {
         try (var candidate = probeAt(at)) {
             return candidate.nextVerified() && !candidate.hasZeroedOffset();
@@ -255,17 +267,13 @@ public final class BatchFileScan implements AutoCloseable {
     }
 
     /// Whether zeros that end within the header may have changed the base offset of the current
-    /// batch, which follows damage. It then consists of the low bytes of the offset that the next
-    /// batch implies.
+    /// batch, which follows damage.
     private boolean hasZeroedOffset() throws IOException {
-        long baseOffset = view.baseOffset();
-        if (baseOffset == 0) {
-            return true;
-        }
-        int zeroBits = Long.numberOfLeadingZeros(baseOffset) / Byte.SIZE * Byte.SIZE;
-        return headerAt(next) instanceof Header following
-                && following.baseOffset() > view.nextOffset()
-                && (following.baseOffset() - view.nextOffset()) << zeroBits == 0;
+        return view.baseOffset() == 0
+                || (headerAt(next) instanceof Header following
+                        && HeaderRules.isZeroed(
+                                view.baseOffset(),
+                                following.baseOffset() - view.lastOffsetDelta() - 1));
     }
 
     /// Advances to the next batch, loads it and verifies its CRC.
@@ -339,13 +347,6 @@ public final class BatchFileScan implements AutoCloseable {
         return end;
     }
 
-    /// Ends the scan before the current batch, which the caller has found to be out of order.
-    public void reject() {
-        checksum = Checksum.VALID;
-        next = position;
-        end = End.OUT_OF_ORDER;
-    }
-
     /// Whether the scan has ended before the end of its range.
     public boolean hasEndedEarly() {
         return end != End.NOT_YET && end != End.COMPLETE;
@@ -366,6 +367,9 @@ public final class BatchFileScan implements AutoCloseable {
     @Override
     public void close() {
         window.release();
+        if (savedHeader != null) {
+            savedHeader.release();
+        }
     }
 
     private boolean end(End reason) {

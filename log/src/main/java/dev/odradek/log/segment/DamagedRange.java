@@ -9,6 +9,9 @@ package dev.odradek.log.segment;
 public record DamagedRange(
         long fromOffset, long untilOffset, int fromPosition, int untilPosition, String problem) {
 
+    /// The problem of a batch that the file ends within.
+    public static final String INCOMPLETE_BATCH = "incomplete batch";
+
     public boolean contains(long offset) {
         return offset >= fromOffset && offset < untilOffset;
     }

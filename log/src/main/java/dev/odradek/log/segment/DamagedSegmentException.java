@@ -19,6 +19,11 @@ public final class DamagedSegmentException extends IOException {
         this(segment, position, false, null, corruptAt(position, problem));
     }
 
+    /// Describes damage that a replay has come across.
+    public DamagedSegmentException(Segment segment, DamagedRange found) {
+        this(segment, found.fromPosition(), found.problem());
+    }
+
     private DamagedSegmentException(
             Segment segment,
             int position,

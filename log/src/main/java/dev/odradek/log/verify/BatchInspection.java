@@ -1,23 +1,30 @@
 package dev.odradek.log.verify;
 
 import dev.odradek.base.disk.DiskFile;
-import dev.odradek.log.epoch.LeaderEpochs;
+import dev.odradek.base.disk.FileLease;
 import dev.odradek.log.segment.BatchFileScan;
 import dev.odradek.log.segment.BatchFileScan.Header;
 import dev.odradek.log.segment.DamagedRange;
+import dev.odradek.log.segment.DamagedSegmentException;
+import dev.odradek.log.segment.HeaderRules;
+import dev.odradek.log.segment.HeaderRules.GapCause;
+import dev.odradek.log.segment.Segment;
 import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.RecordBatchView;
+import java.io.EOFException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Divides a `.log` file into intact batches and [DamagedRange]s, in steps. The CRC of a batch
-/// covers neither its base offset nor its leader epoch, so those are compared with its neighbors.
+/// Divides a `.log` file into intact batches and [DamagedRange]s. Every reader that continues after
+/// damage is a [SegmentVisitor] of this class, so that recovery, the scrub and `odradek-verify.sh`
+/// see the same ranges.
 public final class BatchInspection {
     private final SegmentExtent segment;
-    private final BatchVisitor visitor;
+    private final SegmentVisitor visitor;
     private final List<DamagedRange> ranges = new ArrayList<>();
+    private int firstPosition;
     private int position;
     // The offset after the last intact batch.
     private long nextOffset;
@@ -30,32 +37,82 @@ public final class BatchInspection {
     // Whether the batch at `position` overlaps the one before it, and either may be wrong.
     private boolean isDisputed;
 
-    public BatchInspection(SegmentExtent segment, BatchVisitor visitor) {
+    public BatchInspection(SegmentExtent segment, SegmentVisitor visitor) {
         this.segment = segment;
         this.visitor = visitor;
         this.nextOffset = segment.baseOffset();
+    }
+
+    /// Starts at `batchPosition` instead, with the first batch that ends at or after `offset`.
+    public BatchInspection from(int batchPosition, long offset) {
+        firstPosition = batchPosition;
+        position = batchPosition;
+        nextOffset = Math.max(offset, segment.baseOffset());
+        return this;
+    }
+
+    /// Starts with the first intact batch after the damage at `damagePosition` instead.
+    public BatchInspection fromDamage(int damagePosition) {
+        isSearching = true;
+        return from(damagePosition, nextOffset);
     }
 
     /// Inspects about `bytes` more bytes.
     ///
     /// @return false if the inspection is complete
     public boolean step(DiskFile file, int bytes) throws IOException {
+        long stopAt = Math.min(segment.sizeBytes(), (long) position + bytes);
+        advance(file, stopAt, BatchFileScan.SCAN_CHUNK_BYTES, true);
+        return hasMoreBefore(segment.sizeBytes());
+    }
+
+    /// Inspects the rest at once. Damage longer than [BatchFileScan#DAMAGE_BYTES_MAX] extends to
+    /// the end of the file, so that a startup does not search preallocated space.
+    public void finish(DiskFile file, int chunkBytes) throws IOException {
+        advance(file, segment.sizeBytes(), chunkBytes, false);
+    }
+
+    /// Like [#finish(DiskFile, int)], for the segment of a log.
+    public void finish(Segment source, int chunkBytes) throws IOException {
+        FileLease lease = source.file().lease();
+        try {
+            finish(lease.file(), chunkBytes);
+        } catch (EOFException e) {
+            throw new DamagedSegmentException(source, position, String.valueOf(e.getMessage()));
+        } finally {
+            lease.release();
+        }
+    }
+
+    private void advance(DiskFile file, long stopAt, int chunkBytes, boolean crossesLongDamage)
+            throws IOException {
         int sizeBytes = segment.sizeBytes();
-        long stopAt = Math.min(sizeBytes, (long) position + bytes);
-        while (position < stopAt) {
-            int chunkBytes = Math.min(BatchFileScan.SCAN_CHUNK_BYTES, sizeBytes - position);
-            try (var scan = new BatchFileScan(file, position, sizeBytes, chunkBytes)) {
+        while (hasMoreBefore(stopAt)) {
+            try (var scan =
+                    new BatchFileScan(
+                            file,
+                            position,
+                            sizeBytes,
+                            Math.min(chunkBytes, sizeBytes - position))) {
                 if (isSearching) {
-                    search(scan);
+                    search(scan, crossesLongDamage);
                 } else {
                     readBatches(scan, stopAt);
                 }
             }
         }
         if (position == sizeBytes) {
-            endRange(segment.endOffset());
+            endRange(null);
         }
-        return position < sizeBytes;
+    }
+
+    private boolean hasMoreBefore(long stopAt) {
+        return position < stopAt && !visitor.isDone();
+    }
+
+    /// Returns the number of bytes inspected so far.
+    public int inspectedBytes() {
+        return position - firstPosition;
     }
 
     public List<DamagedRange> ranges() {
@@ -68,23 +125,33 @@ public final class BatchInspection {
     }
 
     private void readBatches(BatchFileScan scan, long stopAt) throws IOException {
-        while (position < stopAt) {
-            if (!scan.nextVerified()) {
+        while (hasMoreBefore(stopAt)) {
+            if (!scan.next() || !(isTrusted(scan) || scan.verify())) {
                 skipInvalid(scan);
                 return;
             }
-            RecordBatchView batch = scan.batch();
-            String found = offsetProblem(scan, batch);
-            found = found != null ? found : epochProblem(scan, batch);
-            if (found != null) {
+            if (headerProblem(scan) instanceof String found) {
                 beginRange(found);
             } else {
-                endRange(batch.baseOffset());
-                visitor.onBatch(batch, position);
-                nextOffset = batch.nextOffset();
-                previousEpoch = batch.partitionLeaderEpoch();
+                accept(scan);
             }
             position = scan.nextPosition();
+        }
+    }
+
+    private boolean isTrusted(BatchFileScan scan) throws IOException {
+        return problem == null && visitor.trusts(scan.batch(), position) && scan.isContinued();
+    }
+
+    private void accept(BatchFileScan scan) throws IOException {
+        RecordBatchView batch = scan.batch();
+        if (problem != null) {
+            endRange(Header.of(batch));
+        }
+        if (!visitor.isDone()) {
+            visitor.onBatch(scan);
+            nextOffset = batch.nextOffset();
+            previousEpoch = batch.partitionLeaderEpoch();
         }
     }
 
@@ -93,7 +160,7 @@ public final class BatchInspection {
         if (scan.end() != BatchFileScan.End.CRC_MISMATCH) {
             beginRange(
                     scan.end() == BatchFileScan.End.CUT_OFF
-                            ? "incomplete batch"
+                            ? DamagedRange.INCOMPLETE_BATCH
                             : "invalid batch header");
             isSearching = true;
             return;
@@ -109,61 +176,64 @@ public final class BatchInspection {
         }
     }
 
-    private void search(BatchFileScan scan) throws IOException {
+    private void search(BatchFileScan scan, boolean crossesLongDamage) throws IOException {
         isSearching = !scan.skipDamage(nextOffset, segment.offsetBound());
-        position =
-                isSearching
-                        ? (int)
-                                Math.min(
-                                        segment.sizeBytes(),
-                                        (long) position + BatchFileScan.DAMAGE_BYTES_MAX)
-                        : scan.nextPosition();
+        if (!isSearching) {
+            position = scan.nextPosition();
+        } else if (crossesLongDamage) {
+            position += Math.min(segment.sizeBytes() - position, BatchFileScan.DAMAGE_BYTES_MAX);
+        } else {
+            position = segment.sizeBytes();
+        }
     }
 
-    private @Nullable String offsetProblem(BatchFileScan scan, RecordBatchView batch)
-            throws IOException {
+    private @Nullable String headerProblem(BatchFileScan scan) throws IOException {
+        RecordBatchView batch = scan.batch();
+        if (hasWrongOffset(scan, batch)) {
+            return "wrong base offset " + batch.baseOffset();
+        }
+        if (hasWrongEpoch(scan, batch)) {
+            return "leader epoch "
+                    + batch.partitionLeaderEpoch()
+                    + " instead of "
+                    + segment.epochs().epochForOffset(batch.baseOffset());
+        }
+        return problem == null ? visitor.problem(batch, nextOffset) : null;
+    }
+
+    private boolean hasWrongOffset(BatchFileScan scan, RecordBatchView batch) throws IOException {
         long baseOffset = batch.baseOffset();
         // The first batch may begin below the segment, after a follower was truncated within it.
         boolean isWrong =
                 isDisputed
                         || batch.lastOffsetDelta() < 0
-                        || (position == 0 ? batch.lastOffset() : baseOffset) < nextOffset
+                        || (position == firstPosition ? batch.lastOffset() : baseOffset)
+                                < nextOffset
                         || Math.max(baseOffset, batch.lastOffset()) >= segment.offsetBound();
         isDisputed = false;
         if (!isWrong
                 && baseOffset != nextOffset
                 && scan.headerAt(scan.nextPosition()) instanceof Header next) {
-            boolean isMisplaced = next.baseOffset() == nextOffset + batch.lastOffsetDelta() + 1;
-            isDisputed = !isMisplaced && next.baseOffset() <= batch.lastOffset();
-            isWrong = isMisplaced || isDisputed;
+            GapCause cause =
+                    HeaderRules.explainGap(
+                            nextOffset, baseOffset, batch.nextOffset(), next.baseOffset());
+            isDisputed = cause == GapCause.DISPUTED;
+            return cause != GapCause.REMOVED_BATCHES;
         }
-        return isWrong ? "wrong base offset " + baseOffset : null;
+        return isWrong;
     }
 
-    /// The checkpoint of the epochs has no checksum either. It outweighs a batch only if the
-    /// batch's neighbors agree with it.
-    private @Nullable String epochProblem(BatchFileScan scan, RecordBatchView batch)
-            throws IOException {
-        int epoch = batch.partitionLeaderEpoch();
-        Integer previous = previousEpoch;
-        if (batch.magic() != BatchLayout.MAGIC || (previous != null && previous == epoch)) {
-            return null;
-        }
-        LeaderEpochs epochs = segment.epochs();
-        int expected = epochs.epochForOffset(batch.baseOffset());
-        int before = epochs.epochForOffset(nextOffset - 1);
-        int lowest = before < 0 ? expected : before;
-        if (expected < 0
-                || (epoch >= lowest && epoch <= epochs.epochForOffset(batch.nextOffset()))) {
-            return null;
-        }
-        Header next = scan.headerAt(scan.nextPosition());
-        boolean isConfirmed =
-                (previous != null || next != null)
-                        && (previous == null || before < 0 || previous == before)
-                        && (next == null
-                                || next.leaderEpoch() == epochs.epochForOffset(next.baseOffset()));
-        return isConfirmed ? "leader epoch " + epoch + " instead of " + expected : null;
+    private boolean hasWrongEpoch(BatchFileScan scan, RecordBatchView batch) throws IOException {
+        return batch.magic() == BatchLayout.MAGIC
+                && !segment.epochs().isEmpty()
+                && (previousEpoch == null || previousEpoch != batch.partitionLeaderEpoch())
+                && HeaderRules.hasWrongEpoch(
+                        segment.epochs(),
+                        nextOffset,
+                        previousEpoch,
+                        Header.of(batch),
+                        batch.nextOffset(),
+                        scan.headerAt(scan.nextPosition()));
     }
 
     private void beginRange(String found) {
@@ -173,11 +243,14 @@ public final class BatchInspection {
         }
     }
 
-    private void endRange(long untilOffset) {
+    private void endRange(@Nullable Header next) throws IOException {
         if (problem != null) {
-            ranges.add(
-                    new DamagedRange(nextOffset, untilOffset, problemPosition, position, problem));
+            long untilOffset = next == null ? segment.endOffset() : next.baseOffset();
+            var range =
+                    new DamagedRange(nextOffset, untilOffset, problemPosition, position, problem);
             problem = null;
+            ranges.add(range);
+            visitor.onDamage(range, next);
         }
     }
 }

@@ -1,9 +1,11 @@
 package dev.odradek.log.verify;
 
 import dev.odradek.log.epoch.LeaderEpochs;
+import dev.odradek.log.segment.Segment;
 import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.log.segment.SegmentFiles.Kind;
 import java.nio.file.Path;
+import java.util.Objects;
 
 /// The facts about a segment that do not come from its own files.
 ///
@@ -13,6 +15,21 @@ import java.nio.file.Path;
 public record SegmentExtent(
         Path directory, long baseOffset, long endOffset, int sizeBytes, LeaderEpochs epochs) {
     public static final long UNKNOWN_END = Long.MAX_VALUE;
+
+    /// Returns an extent whose leader epochs are not to be judged.
+    public static SegmentExtent of(Path logFile, long baseOffset, long endOffset, long sizeBytes) {
+        return new SegmentExtent(
+                Objects.requireNonNull(logFile.getParent()),
+                baseOffset,
+                endOffset,
+                Math.clamp(sizeBytes, 0, Integer.MAX_VALUE),
+                LeaderEpochs.EMPTY);
+    }
+
+    /// Returns the extent of an open segment, as far as the segment itself knows it.
+    public static SegmentExtent of(Segment segment, long endOffset) {
+        return of(segment.logFile(), segment.baseOffset(), endOffset, segment.sizeBytes());
+    }
 
     public Path file(Kind kind) {
         return SegmentFiles.path(directory, baseOffset, kind);

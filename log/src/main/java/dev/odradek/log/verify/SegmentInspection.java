@@ -45,7 +45,7 @@ public final class SegmentInspection {
                         ? null
                         : new IndexAudits(
                                 disk, access, segment, indexes == Indexes.OF_COMPACTED_LOG);
-        this.batches = new BatchInspection(segment, audits == null ? (_, _) -> {} : audits);
+        this.batches = new BatchInspection(segment, audits == null ? _ -> {} : audits);
     }
 
     /// Inspects about `bytes` more bytes.

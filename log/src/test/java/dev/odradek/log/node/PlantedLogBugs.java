@@ -164,7 +164,7 @@ final class PlantedLogBugs {
                                     "Redpanda #15112: recovery keeps the epochs of lost records")
                             .plantedBy(
                                     replaceCall(
-                                            "log.recover.RecoveredEpochs",
+                                            "log.recover.ScannedEpochs",
                                             "onBatch",
                                             "confirm",
                                             "log.node.PlantedCode#onlyLaterEpochs"))

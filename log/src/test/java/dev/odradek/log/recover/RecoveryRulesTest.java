@@ -7,6 +7,7 @@ import dev.odradek.log.recover.RecoveryRules.Flushed;
 import dev.odradek.log.recover.RecoveryRules.Following;
 import dev.odradek.log.recover.RecoveryRules.Gap;
 import dev.odradek.log.recover.RecoveryRules.InvalidBytes;
+import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -46,5 +47,51 @@ class RecoveryRulesTest {
     private static Decision decide(
             Flushed flushed, Following following, boolean mayBeTorn, boolean isLong) {
         return RecoveryRules.decide(new InvalidBytes(flushed, following, mayBeTorn, isLong));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "false,false,KEEP_AS_DAMAGED",
+        "false,true,KEEP_AS_DAMAGED",
+        "true,true,KEEP_AS_DAMAGED",
+        "true,false,KEEP"
+    })
+    void missingSegmentIsLostUnlessExplained(
+            boolean isOldest, boolean hasIndexes, Decision unexplained) {
+        for (boolean mayBeUnsynced : List.of(false, true)) {
+            for (boolean mayBeElsewhere : List.of(false, true)) {
+                assertThat(
+                                RecoveryRules.decide(
+                                        new RecoveryRules.MissingSegment(
+                                                isOldest,
+                                                hasIndexes,
+                                                mayBeUnsynced,
+                                                mayBeElsewhere)))
+                        .isEqualTo(mayBeUnsynced || mayBeElsewhere ? Decision.KEEP : unexplained);
+            }
+        }
+    }
+
+    /// The segment ends at offset 10.
+    @ParameterizedTest
+    @CsvSource({
+        "CLEAN_STOP, 0, -1, 0, false, false",
+        "PAGE_CACHE, 0, -1, 0, false, false",
+        "FLUSHED, 9, 9, 9, true, true",
+        "FLUSHED, 9, 10, 9, true, false",
+        "FLUSHED, 10, -1, 0, false, false",
+        "FLUSHED, 0, -1, 10, false, false"
+    })
+    void onlyAPowerFailureTearsAClosedSegment(
+            RecoveryRequest.Trust trust,
+            long recoveryPoint,
+            long rolledFrom,
+            long startOffset,
+            boolean isScanned,
+            boolean mayBeTorn) {
+        var window = new CrashWindow(trust, recoveryPoint, rolledFrom, startOffset);
+
+        assertThat(window.isScanned(10)).isEqualTo(isScanned);
+        assertThat(window.contains(10)).isEqualTo(mayBeTorn);
     }
 }

@@ -9,9 +9,14 @@ import dev.odradek.log.recover.Cut;
 import dev.odradek.log.recover.DamagedFiles;
 import dev.odradek.log.recover.RecoveryCheck;
 import dev.odradek.log.segment.BatchFileScan;
+import dev.odradek.log.segment.HeaderRules;
+import dev.odradek.log.verify.BatchInspection;
+import dev.odradek.log.verify.BatchVisitor;
+import dev.odradek.log.verify.SegmentExtent;
 import dev.odradek.wire.record.RecordBatchView;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -76,8 +81,7 @@ final class MetadataLogCheck implements RecoveryCheck {
     }
 
     private boolean contradictsEpochs(long offset, int epoch) {
-        int checkpointed = epochs.epochForOffset(offset);
-        return checkpointed >= 0 && epoch >= 0 && checkpointed != epoch;
+        return epoch >= 0 && HeaderRules.contradicts(epochs, offset, epoch);
     }
 
     @Override
@@ -122,33 +126,33 @@ final class MetadataLogCheck implements RecoveryCheck {
     /// Returns the position in the damaged segment at which the snapshot ends, or null if damage
     /// hides that position and later records may exist.
     private @Nullable Integer positionAfterSnapshot(Cut cut) throws IOException {
-        int sizeBytes = Math.clamp(cut.position() + cut.invalidBytes(), 0, Integer.MAX_VALUE);
-        try (DiskFile file = disk.open(cut.file(), Disk.Access.READ);
-                var scan =
-                        new BatchFileScan(
-                                file, cut.position(), sizeBytes, BatchFileScan.SCAN_CHUNK_BYTES)) {
-
-            long endOffset = cut.offset();
-            do {
-                while (scan.nextVerified()) {
-                    // The batch at the cut may have a damaged base offset.
-                    if (scan.position() == cut.position()) {
-                        continue;
+        var extent =
+                SegmentExtent.of(
+                        cut.file(),
+                        cut.offset(),
+                        cut.nextBaseOffset(),
+                        cut.position() + cut.invalidBytes());
+        var boundaries = new ArrayList<Integer>();
+        BatchVisitor search =
+                (batch, position) -> {
+                    if (batch.baseOffset() == snapshotOffset) {
+                        boundaries.add(position);
+                    } else if (batch.nextOffset() == snapshotOffset) {
+                        boundaries.add(position + batch.sizeBytes());
                     }
-                    endOffset = scan.batch().nextOffset();
-                    if (scan.batch().baseOffset() == snapshotOffset) {
-                        return scan.position();
-                    } else if (endOffset == snapshotOffset) {
-                        return scan.nextPosition();
-                    }
-                }
-            } while (scan.hasEndedEarly() && scan.skipDamage(cut.offset(), cut.nextBaseOffset()));
-            boolean endsWithSnapshot =
-                    cut.nextBaseOffset() == Long.MAX_VALUE
-                            && endOffset < snapshotOffset
-                            && flushed.offset() <= snapshotOffset;
-            return endsWithSnapshot ? sizeBytes : null;
+                };
+        var inspection = new BatchInspection(extent, search).fromDamage(cut.position());
+        try (DiskFile file = disk.open(cut.file(), Disk.Access.READ)) {
+            inspection.finish(file, BatchFileScan.SCAN_CHUNK_BYTES);
         }
+        if (!boundaries.isEmpty()) {
+            return boundaries.getFirst();
+        }
+        boolean endsWithSnapshot =
+                cut.nextBaseOffset() == Long.MAX_VALUE
+                        && inspection.nextOffset() < snapshotOffset
+                        && flushed.offset() <= snapshotOffset;
+        return endsWithSnapshot ? extent.sizeBytes() : null;
     }
 
     private void onLoss(Path file, String problem) throws IOException {

@@ -52,7 +52,7 @@ class PlantedRepairBugsTest extends PlantedBugSuite {
                             .describedAs("a crash removes the intact batches after a damaged one")
                             .plantedBy(
                                     dropCall(
-                                            "log.recover.SegmentIndexer",
+                                            "log.recover.CutSurvey$Pass",
                                             "following",
                                             "keepsDamage"))
                             .foundBy(RepairInvariant.REPAIR_LOSES_NOTHING, 10, LONG),

@@ -1,0 +1,52 @@
+package dev.odradek.log.recover;
+
+import dev.odradek.log.checkpoint.RollMark;
+import dev.odradek.log.recover.RecoveryRequest.Trust;
+import dev.odradek.log.recover.RecoveryRules.MissingSegment;
+import dev.odradek.log.verify.SegmentExtent;
+
+/// The part of a log that the last stop may have left incomplete. Anything that is wrong outside of
+/// it is damage. The methods identify a segment by the base offset of the next one, or
+/// [SegmentExtent#UNKNOWN_END].
+///
+/// @param recoveryPoint the checkpointed offset below which everything was flushed
+/// @param rolledFrom the offset of the [RollMark]
+/// @param startOffset the recorded log start offset
+public record CrashWindow(Trust trust, long recoveryPoint, long rolledFrom, long startOffset) {
+    /// Whether recovery scans a segment even if its indexes are valid.
+    public boolean isScanned(long nextBaseOffset) {
+        return switch (trust) {
+            case CLEAN_STOP -> false;
+            case PAGE_CACHE -> nextBaseOffset == SegmentExtent.UNKNOWN_END;
+            case FLUSHED -> nextBaseOffset > Math.max(recoveryPoint, startOffset);
+        };
+    }
+
+    /// Whether a segment may have a torn write. The checkpoint of the recovery point can be behind,
+    /// or lost.
+    public boolean contains(long nextBaseOffset) {
+        return isScanned(nextBaseOffset) && nextBaseOffset > rolledFrom;
+    }
+
+    /// Whether the next segment is known to have started where this one ended.
+    boolean wasContiguous(long nextBaseOffset) {
+        return rolledFrom != RollMark.NONE && nextBaseOffset > rolledFrom;
+    }
+
+    /// Whether the records of a segment whose `.log` file is missing count as lost; see
+    /// [MissingSegment].
+    public boolean isLost(
+            long nextBaseOffset, boolean isOldest, boolean hasIndexes, boolean mayBeElsewhere) {
+        // A power failure may keep any part of an unsynced creation or deletion.
+        boolean mayBeUnsynced = contains(nextBaseOffset) || (trust == Trust.FLUSHED && isOldest);
+        return nextBaseOffset > startOffset
+                && RecoveryRules.decide(
+                                new MissingSegment(
+                                        isOldest, hasIndexes, mayBeUnsynced, mayBeElsewhere))
+                        == RecoveryRules.Decision.KEEP_AS_DAMAGED;
+    }
+
+    CrashWindow with(Trust lower) {
+        return new CrashWindow(lower, recoveryPoint, rolledFrom, startOffset);
+    }
+}
