@@ -2,6 +2,7 @@ package dev.odradek.log;
 
 import dev.odradek.base.disk.FileStamp;
 import dev.odradek.log.LogState.End;
+import dev.odradek.log.checkpoint.Mark;
 import dev.odradek.log.compact.CleanableLog;
 import dev.odradek.log.producer.ProducerStates;
 import dev.odradek.log.recover.LogSummary;
@@ -160,6 +161,28 @@ public final class LogMaintenance {
                     offset);
         }
         return endOffset >= offset;
+    }
+
+    /// Removes a mark in the background, unless the log is closed first.
+    public void clearLater(Mark mark) {
+        state.environment.scheduler().run(() -> clear(mark));
+    }
+
+    private void clear(Mark mark) {
+        state.segmentsLock.lock();
+        try {
+            if (!state.health.isClosed()) {
+                state.marks().clear(mark);
+            }
+        } catch (IOException e) {
+            log.warn(
+                    "Failed to delete {} in {}; the next process will retry: {}",
+                    mark.fileName(),
+                    state.directory,
+                    e.toString());
+        } finally {
+            state.segmentsLock.unlock();
+        }
     }
 
     /// Whether some unflushed data was written by an earlier process.

@@ -1,7 +1,7 @@
 package dev.odradek.log;
 
 import dev.odradek.base.logging.RateLimitedLog;
-import dev.odradek.log.checkpoint.LogStartMark;
+import dev.odradek.log.checkpoint.Mark;
 import dev.odradek.wire.ErrorCode;
 import java.io.IOException;
 import java.util.function.Consumer;
@@ -19,7 +19,7 @@ final class LogStartCheckpoint {
     private final LogState state;
     private final EpochFile epochFile;
     private final PartitionLog.Checkpoints checkpoints;
-    // The offset of the LogStartMark. Changed under the segments lock.
+    // The offset of the Mark.LOG_START. Changed under the segments lock.
     private long markedOffset = UNREAD;
     // Changed under the state lock.
     private volatile long durableOffset;
@@ -112,7 +112,7 @@ final class LogStartCheckpoint {
     }
 
     /// Like [#write], but only a failed log directory is an error. In particular a full disk must
-    /// not prevent the deletion of segments. A [LogStartMark] then records the offset, because a
+    /// not prevent the deletion of segments. A [Mark#LOG_START] then records the offset, because a
     /// restart without it would take expired records for missing remote ones.
     void writeIfPossible() {
         try {
@@ -141,7 +141,7 @@ final class LogStartCheckpoint {
         }
     }
 
-    /// Replaces a [LogStartMark] with the checkpoint if the disk has space again. Kafka would not
+    /// Replaces a [Mark#LOG_START] with the checkpoint if the disk has space again. Kafka would not
     /// lower the mark when it truncates the log. The caller holds the segments lock.
     void retireMark() throws IOException {
         if (state.startOffset == 0 || markedOffset() == 0) {
@@ -164,14 +164,14 @@ final class LogStartCheckpoint {
 
     private void mark(long offset) throws IOException {
         markedOffset = UNREAD;
-        LogStartMark.set(state.environment.disk(), state.directory, offset);
+        state.marks().replace(Mark.LOG_START, offset > 0 ? offset : Mark.NONE);
         markedOffset = offset;
     }
 
     private long markedOffset() throws IOException {
         state.segmentsLock.checkHeld();
         if (markedOffset == UNREAD) {
-            markedOffset = LogStartMark.offsetIn(state.environment.disk().list(state.directory));
+            markedOffset = Math.max(0, state.marks().offset(Mark.LOG_START));
         }
         return markedOffset;
     }

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.odradek.base.check.BrokenInvariantException;
 import dev.odradek.base.check.Invariant;
 import dev.odradek.base.disk.ResidentReads;
+import dev.odradek.log.checkpoint.Marks;
 import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.producer.ProducerStates;
 import dev.odradek.log.recover.RecoveredLog;
@@ -376,5 +377,9 @@ final class LogState {
 
     private static long lastStable(long unstable, long high) {
         return unstable >= 0 && unstable < high ? unstable : high;
+    }
+
+    Marks marks() {
+        return new Marks(environment.disk(), directory);
     }
 }

@@ -3,7 +3,7 @@ package dev.odradek.log;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.odradek.base.check.Invariant;
 import dev.odradek.log.LogState.End;
-import dev.odradek.log.checkpoint.TruncationMark;
+import dev.odradek.log.checkpoint.Mark;
 import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.producer.ProducerStates;
 import dev.odradek.log.recover.ProducerReplay;
@@ -201,7 +201,7 @@ final class LogTrimmer {
         List<Segment> dropped = before.all().subList(keptCount, before.size());
         Segment segment = before.get(keptCount - 1);
         state.invalidateReadsFrom(offset);
-        TruncationMark.set(environment.disk(), state.directory);
+        state.marks().set(Mark.TRUNCATING);
         flush.truncateTo(offset);
         state.highWatermark = Math.min(state.highWatermark, offset);
         removeFromTheEnd(dropped);
@@ -226,7 +226,7 @@ final class LogTrimmer {
         // durable.
         flush.flushUpTo(offset);
         forceTruncation(segment);
-        TruncationMark.clear(environment.disk(), state.directory);
+        state.marks().clear(Mark.TRUNCATING);
         state.updateFirstUnstableOffset();
         Invariant.check(
                 state.startOffset <= state.highWatermark
@@ -298,7 +298,7 @@ final class LogTrimmer {
         flush.makeDirectoryDurable();
         List<Segment> dropped = state.segments.all();
         state.truncations++;
-        TruncationMark.set(environment.disk(), state.directory);
+        state.marks().set(Mark.TRUNCATING);
         // Remove the old segments first, because one of them may have the same name as the new
         // segment.
         if (state.hasRemoteRecords()) {
@@ -317,7 +317,7 @@ final class LogTrimmer {
     private void begin(long startOffset, long offset, LeaderEpochs epochs) throws IOException {
         Segment segment = appender.newSegment(offset);
         environment.disk().syncDirectory(state.directory);
-        TruncationMark.clear(environment.disk(), state.directory);
+        state.marks().clear(Mark.TRUNCATING);
         flush.restartAt(offset);
         state.tieredUpTo(TieredOffset.NONE);
         state.epochs = epochs;

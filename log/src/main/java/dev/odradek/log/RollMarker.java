@@ -2,10 +2,10 @@ package dev.odradek.log;
 
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.task.LoopGuard;
-import dev.odradek.log.checkpoint.RollMark;
+import dev.odradek.log.checkpoint.Mark;
 import java.io.IOException;
 
-/// Keeps the [RollMark] of a log up to date.
+/// Keeps the [Mark#ROLLED] of a log up to date.
 final class RollMarker {
     private static final long UNREAD = Long.MIN_VALUE;
 
@@ -28,18 +28,18 @@ final class RollMarker {
     boolean beforeRoll(long flushedOffset) throws IOException {
         state.lock.checkHeld();
         if (markedOffset == UNREAD) {
-            markedOffset = RollMark.offsetIn(disk.list(state.directory));
+            markedOffset = state.marks().offset(Mark.ROLLED);
         }
         boolean isCompacted = state.config.compaction().enabled();
         boolean isRight =
                 isCompacted
-                        ? markedOffset == RollMark.NONE
-                        : markedOffset != RollMark.NONE
+                        ? markedOffset == Mark.NONE
+                        : markedOffset != Mark.NONE
                                 && markedOffset <= state.end.segment().baseOffset();
         if (!isRight) {
-            long offset = isCompacted ? RollMark.NONE : baseOffsetAt(flushedOffset);
+            long offset = isCompacted ? Mark.NONE : baseOffsetAt(flushedOffset);
             markedOffset = UNREAD;
-            RollMark.set(disk, state.directory, offset);
+            state.marks().replace(Mark.ROLLED, offset);
             LoopGuard.allowingForce(() -> disk.syncDirectory(state.directory));
             markedOffset = offset;
         }
@@ -51,8 +51,7 @@ final class RollMarker {
         state.lock.checkHeld();
         long offset = baseOffsetAt(flushedOffset);
         if (markedOffset >= 0 && offset > markedOffset) {
-            markedOffset =
-                    RollMark.advance(disk, state.directory, markedOffset, offset) ? offset : UNREAD;
+            markedOffset = state.marks().move(Mark.ROLLED, markedOffset, offset) ? offset : UNREAD;
         }
     }
 

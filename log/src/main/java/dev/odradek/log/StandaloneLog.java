@@ -3,10 +3,10 @@ package dev.odradek.log;
 import dev.odradek.log.checkpoint.PageCacheMark;
 import dev.odradek.log.checkpoint.PartitionMetadata;
 import dev.odradek.log.recover.LogRecovery;
+import dev.odradek.log.recover.LogStart;
 import dev.odradek.log.recover.RecoveredLog;
 import dev.odradek.log.recover.RecoveryCheck;
 import dev.odradek.log.recover.RecoveryRequest;
-import dev.odradek.log.recover.StartRule;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import java.io.IOException;
@@ -35,8 +35,7 @@ public final class StandaloneLog {
                                 directory,
                                 config.segments(),
                                 environment.producers(),
-                                0,
-                                StartRule.LOCAL,
+                                LogStart.FIRST_SEGMENT,
                                 0,
                                 RecoveryRequest.Trust.FLUSHED,
                                 PageCacheMark.mayHideFailedWrites(environment.disk(), directory),

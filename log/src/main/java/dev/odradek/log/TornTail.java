@@ -1,6 +1,6 @@
 package dev.odradek.log;
 
-import dev.odradek.log.checkpoint.TruncationMark;
+import dev.odradek.log.checkpoint.Mark;
 import dev.odradek.log.segment.Segment;
 import dev.odradek.wire.record.BatchScanner;
 import io.netty.buffer.ByteBuf;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Until that sync, a power failure could restore the removed bytes. Part of a batch is harmless,
 /// because recovery drops it. A whole batch could reappear in place of a later one, so in that case
-/// the log rejects appends until the truncation is durable, and a [TruncationMark] makes the next
+/// the log rejects appends until the truncation is durable, and a [Mark#TRUNCATING] makes the next
 /// process complete it.
 ///
 /// Callers must hold the log's lock, except for [#force].
@@ -63,7 +63,7 @@ final class TornTail {
             return;
         }
         if (endsWithWholeBatch(segment)) {
-            TruncationMark.set(state.environment.disk(), state.directory);
+            state.marks().set(Mark.TRUNCATING);
         }
         long cutBytes = segment.isRetired() ? 0 : segment.truncateTornTail();
         torn = null;
@@ -113,7 +113,7 @@ final class TornTail {
                     && cut.removedWholeBatch()
                     && state.health.failure() == null
                     && !state.health.isClosed()) {
-                TruncationMark.clear(state.environment.disk(), state.directory);
+                state.marks().clear(Mark.TRUNCATING);
             }
         } finally {
             state.lock.unlock();

@@ -3,8 +3,8 @@ package dev.odradek.broker.verify;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.broker.verify.Finding.Kind;
 import dev.odradek.log.checkpoint.EpochCheckpoint;
+import dev.odradek.log.checkpoint.Mark;
 import dev.odradek.log.checkpoint.PartitionMetadata;
-import dev.odradek.log.checkpoint.RollMark;
 import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.producer.ProducerSnapshot;
 import dev.odradek.log.recover.CrashWindow;
@@ -52,13 +52,13 @@ final class LogVerifier {
         this.directory = directory;
         this.recorded = recorded;
         this.findings = findings;
-        this.window = recorded.window(RollMark.NONE);
+        this.window = recorded.window(Mark.NONE);
         findings.read(directory, Kind.DAMAGE, this::list);
     }
 
     private List<String> list() throws IOException {
         List<String> names = disk.list(directory);
-        window = recorded.window(RollMark.offsetIn(names));
+        window = recorded.window(Mark.ROLLED.offsetIn(names));
         for (String fileName : names) {
             if (!(SegmentFiles.parse(fileName) instanceof SegmentFiles.Name name)) {
                 continue;

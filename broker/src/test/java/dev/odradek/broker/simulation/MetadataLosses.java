@@ -1,6 +1,6 @@
 package dev.odradek.broker.simulation;
 
-import dev.odradek.raft.store.IncompleteMark;
+import dev.odradek.log.checkpoint.Mark;
 import dev.odradek.raft.store.MetadataFileException;
 import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.SimDisk;
@@ -50,7 +50,10 @@ final class MetadataLosses {
     private static boolean isIncomplete(ClusterNode node) {
         return node.machine
                         .disk()
-                        .peek(node.metadataLogDir().resolve(LOG).resolve(IncompleteMark.FILE_NAME))
+                        .peek(
+                                node.metadataLogDir()
+                                        .resolve(LOG)
+                                        .resolve(Mark.INCOMPLETE.fileName()))
                 != null;
     }
 

@@ -13,6 +13,7 @@ import dev.odradek.log.LogEnvironment;
 import dev.odradek.log.LogFailureException;
 import dev.odradek.log.LogTimers;
 import dev.odradek.log.PartitionLog;
+import dev.odradek.log.checkpoint.Mark;
 import dev.odradek.log.compact.CleanableLog;
 import dev.odradek.log.compact.LogCleaner;
 import dev.odradek.log.node.LogDirectoryView.FutureLog;
@@ -603,9 +604,18 @@ public final class LogDirectories {
         }
     }
 
-    /// Returns the partitions whose logs were found at startup to have lost records.
-    public Set<TopicPartition> incompleteAtStartup() {
-        return loading.incomplete();
+    /// Whether a startup has found that the partition's log has lost records, and it has not been
+    /// in sync since.
+    public boolean hasLostRecords(TopicPartition partition) {
+        return loading.losses().hasLostRecords(partition);
+    }
+
+    /// Notes that the replica has all committed records. Does not block.
+    public void onInSync(TopicPartition partition) {
+        if (loading.losses().onInSync(partition)
+                && get(partition) instanceof PartitionLog complete) {
+            complete.maintenance().clearLater(Mark.LOST_RECORDS);
+        }
     }
 
     /// Returns the broker epoch of the previous process, for the broker's registration.

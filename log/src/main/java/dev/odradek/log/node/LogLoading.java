@@ -7,15 +7,16 @@ import dev.odradek.log.LogConfig;
 import dev.odradek.log.LogEnvironment;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.checkpoint.CorruptCheckpointException;
+import dev.odradek.log.checkpoint.Marks;
 import dev.odradek.log.checkpoint.OffsetCheckpoint;
 import dev.odradek.log.checkpoint.PartitionMetadata;
 import dev.odradek.log.recover.LogRecovery;
+import dev.odradek.log.recover.LogStart;
 import dev.odradek.log.recover.LogSummary;
 import dev.odradek.log.recover.RecoveredLog;
 import dev.odradek.log.recover.RecoveryCheck;
 import dev.odradek.log.recover.RecoveryRequest;
 import dev.odradek.log.recover.RecoveryRequest.Trust;
-import dev.odradek.log.recover.StartRule;
 import dev.odradek.log.recover.SummarizedLog;
 import dev.odradek.log.segment.PartitionDirectoryName;
 import dev.odradek.log.segment.PartitionDirectoryName.Purpose;
@@ -29,7 +30,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -63,7 +63,6 @@ final class LogLoading {
     private final AtomicInteger resumedCount = new AtomicInteger();
     private final AtomicLong progressLoggedMs = new AtomicLong();
     private final StartupLosses losses = new StartupLosses();
-    private Set<TopicPartition> incomplete = Set.of();
 
     LogLoading(
             LogEnvironment environment,
@@ -103,10 +102,10 @@ final class LogLoading {
                 (directory, each) -> directory.health().failed(String.valueOf(each.getMessage())));
         logs.values().removeIf(this::isLost);
         futures.values().removeIf(this::isLost);
-        incomplete = losses.finish();
+        boolean isComplete = losses.finish();
         directories.stream()
                 .filter(directory -> !failedDirectories.containsKey(directory))
-                .forEach(directory -> directory.markLoaded(incomplete.isEmpty()));
+                .forEach(directory -> directory.markLoaded(isComplete));
         if (logs.isEmpty()) {
             return;
         }
@@ -155,9 +154,8 @@ final class LogLoading {
         return logs;
     }
 
-    /// See [StartupLosses].
-    Set<TopicPartition> incomplete() {
-        return incomplete;
+    StartupLosses losses() {
+        return losses;
     }
 
     /// Returns the loaded future logs, whether or not their source logs exist.
@@ -273,6 +271,7 @@ final class LogLoading {
                     losses.checkTopicId(loaded);
                 }
             }
+            recordLoss(found);
             loaded.highWatermark(highWatermark);
             loaded.maintenance().markFromEarlierProcess();
             PartitionLog other = target.putIfAbsent(partition, loaded);
@@ -328,6 +327,7 @@ final class LogLoading {
         } else {
             created = open(at, topicId, config);
         }
+        recordLoss(at);
         created.maintenance().scheduleBackgroundFlush();
         return created;
     }
@@ -345,7 +345,7 @@ final class LogLoading {
             Trust trust,
             @Nullable LogSummary summary)
             throws IOException {
-        return open(
+        var at =
                 new LogToLoad(
                         directory,
                         path,
@@ -353,9 +353,16 @@ final class LogLoading {
                         trust,
                         previous.logStartOffset(),
                         previous.checkpointOffset(),
-                        summary),
-                null,
-                config);
+                        summary);
+        PartitionLog reopened = open(at, null, config);
+        recordLoss(at);
+        return reopened;
+    }
+
+    private void recordLoss(LogToLoad at) throws IOException {
+        if (!at.isFuture()) {
+            losses.onOpened(at.partition(), new Marks(environment.disk(), at.path()));
+        }
     }
 
     private static void preallocate(RecoveredLog log, LogConfig config) throws IOException {
@@ -366,34 +373,14 @@ final class LogLoading {
         }
     }
 
-    /// Prefers the manifest, which has a checksum, to a checkpoint that is lost or would delete
-    /// more.
-    private static long startOffset(LogToLoad at) {
-        Long checkpointed = at.startOffset();
-        LogSummary summary = at.summary();
-        if (summary == null) {
-            return checkpointed == null ? 0 : checkpointed;
-        }
-        if (checkpointed != null) {
-            return Math.min(checkpointed, summary.logStartOffset());
-        }
-        // As in Kafka, a log that started with its first segment serves older ones that are put
-        // back.
-        return summary.logStartOffset() == summary.segments().getFirst().baseOffset()
-                ? 0
-                : summary.logStartOffset();
-    }
-
     private RecoveryRequest request(LogToLoad at, LogConfig config) {
-        Long startOffset = at.startOffset();
-        StartRule tieredRule = startOffset == null ? StartRule.EPOCHS : StartRule.CHECKPOINT;
+
         return new RecoveryRequest(
                 environment.handles(),
                 at.path(),
                 config.segments(),
                 environment.producers(),
-                startOffset(at),
-                config.tiering().enabled() ? tieredRule : StartRule.LOCAL,
+                LogStart.of(config.tiering().enabled(), at.startOffset(), at.summary()),
                 at.recoveryPoint(),
                 at.trust(),
                 at.directory().mayHideFailedWrites(),

@@ -1,8 +1,11 @@
 package dev.odradek.log.node;
 
 import dev.odradek.log.PartitionLog;
+import dev.odradek.log.checkpoint.Mark;
+import dev.odradek.log.checkpoint.Marks;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
+import java.io.IOException;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -19,6 +22,9 @@ final class StartupLosses {
     private final Set<TopicPartition> expected = ConcurrentHashMap.newKeySet();
     private final Set<TopicPartition> found = ConcurrentHashMap.newKeySet();
     private final Set<TopicPartition> incomplete = ConcurrentHashMap.newKeySet();
+
+    // The partitions with a loss from this or an earlier startup that have not been in sync since.
+    private final Set<TopicPartition> unresolved = ConcurrentHashMap.newKeySet();
 
     /// Notes the partitions that had records according to a checkpoint.
     void expect(Map<TopicPartition, Long> checkpoint) {
@@ -55,8 +61,29 @@ final class StartupLosses {
         }
     }
 
-    /// Returns the partitions that have lost records. Call it once, after all logs are loaded.
-    Set<TopicPartition> finish() {
+    /// Reads or writes the [Mark#LOST_RECORDS] of a log that has been loaded, created or moved.
+    void onOpened(TopicPartition partition, Marks marks) throws IOException {
+        if (incomplete.contains(partition)
+                || unresolved.contains(partition)
+                || marks.isSet(Mark.LOST_RECORDS)) {
+            unresolved.add(partition);
+            marks.set(Mark.LOST_RECORDS);
+        }
+    }
+
+    boolean hasLostRecords(TopicPartition partition) {
+        return unresolved.contains(partition);
+    }
+
+    /// @return whether the partition had lost records
+    boolean onInSync(TopicPartition partition) {
+        return unresolved.remove(partition);
+    }
+
+    /// Call it once, after all logs are loaded.
+    ///
+    /// @return whether no record was lost since the previous process
+    boolean finish() {
         expected.removeAll(found);
         for (TopicPartition partition : new TreeSet<>(expected)) {
             log.warn(
@@ -67,6 +94,9 @@ final class StartupLosses {
         incomplete.addAll(expected);
         expected.clear();
         found.clear();
-        return Set.copyOf(incomplete);
+        unresolved.addAll(incomplete);
+        boolean isComplete = incomplete.isEmpty();
+        incomplete.clear();
+        return isComplete;
     }
 }

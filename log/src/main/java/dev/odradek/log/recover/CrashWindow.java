@@ -1,6 +1,6 @@
 package dev.odradek.log.recover;
 
-import dev.odradek.log.checkpoint.RollMark;
+import dev.odradek.log.checkpoint.Mark;
 import dev.odradek.log.recover.RecoveryRequest.Trust;
 import dev.odradek.log.recover.RecoveryRules.MissingSegment;
 import dev.odradek.log.verify.SegmentExtent;
@@ -10,7 +10,7 @@ import dev.odradek.log.verify.SegmentExtent;
 /// [SegmentExtent#UNKNOWN_END].
 ///
 /// @param recoveryPoint the checkpointed offset below which everything was flushed
-/// @param rolledFrom the offset of the [RollMark]
+/// @param rolledFrom the offset of the [Mark#ROLLED]
 /// @param startOffset the recorded log start offset
 public record CrashWindow(Trust trust, long recoveryPoint, long rolledFrom, long startOffset) {
     /// Whether recovery scans a segment even if its indexes are valid.
@@ -30,7 +30,7 @@ public record CrashWindow(Trust trust, long recoveryPoint, long rolledFrom, long
 
     /// Whether the next segment is known to have started where this one ended.
     boolean wasContiguous(long nextBaseOffset) {
-        return rolledFrom != RollMark.NONE && nextBaseOffset > rolledFrom;
+        return rolledFrom != Mark.NONE && nextBaseOffset > rolledFrom;
     }
 
     /// Whether the records of a segment whose `.log` file is missing count as lost; see

@@ -1,10 +1,9 @@
 package dev.odradek.log.recover;
 
 import dev.odradek.base.disk.Disk;
-import dev.odradek.log.checkpoint.LogStartMark;
+import dev.odradek.log.checkpoint.Mark;
+import dev.odradek.log.checkpoint.Marks;
 import dev.odradek.log.checkpoint.PartitionMetadata;
-import dev.odradek.log.checkpoint.RollMark;
-import dev.odradek.log.checkpoint.TruncationMark;
 import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.index.CorruptIndexException;
 import dev.odradek.log.producer.ProducerStates;
@@ -21,6 +20,7 @@ import java.io.SyncFailedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,8 +48,7 @@ public final class LogRecovery {
     private final LostRecords lost;
     private final DamagedFiles damagedFiles;
     private Trust trust;
-    // The later of the checkpointed and the marked log start offset.
-    private long recordedStart;
+    private LogStart start;
 
     private final Disk disk;
     private final Path directory;
@@ -67,6 +66,7 @@ public final class LogRecovery {
         this.check = check;
         this.request = request;
         this.trust = request.trust();
+        this.start = request.start();
         this.disk = request.handles().disk();
         this.directory = request.directory();
         this.lost = new LostRecords(request, summary);
@@ -92,89 +92,38 @@ public final class LogRecovery {
     }
 
     private RecoveredLog run() throws IOException {
-        boolean truncating = TruncationMark.isSet(disk, directory);
+        var marks = new Marks(disk, directory);
+        boolean truncating = marks.isSet(Mark.TRUNCATING);
         if (truncating && trust == Trust.PAGE_CACHE) {
             trust = Trust.FLUSHED;
         }
         var leftovers = new LeftoverFiles(disk, directory);
         LeftoverFiles.RemainingFiles files = leftovers.cleanUp();
-        long markedStart = LogStartMark.offsetIn(files.fileNames());
-        recordedStart = Math.max(request.logStartOffset(), markedStart);
+        start = start.withMark(Mark.LOG_START.offsetIn(files.fileNames()));
         var window =
                 new CrashWindow(
                         trust,
                         request.recoveryPoint(),
-                        RollMark.offsetIn(files.fileNames()),
-                        recordedStart);
+                        Mark.ROLLED.offsetIn(files.fileNames()),
+                        start.recorded());
         lost.markMissing(files.segments(), files.orphanOffsets(), window);
         leftovers.deleteOrphans(files);
         producers.snapshots().addAll(files.snapshots());
         epochs.readCheckpoint();
-        List<Segment> found = new ArrayList<>();
-        for (long baseOffset : files.segments()) {
-            found.add(newSegment(baseOffset));
-        }
-        int firstUntrusted = untrustedFrom(found, window);
-        if (firstUntrusted == found.size() && epochs.current().isEmpty()) {
-            // The last records supply the latest epoch, without which a follower could not find
-            // where its log diverges from the leader's.
-            firstUntrusted = lastWithRecords(found);
-            trust = firstUntrusted == found.size() ? trust : Trust.PAGE_CACHE;
-        }
-        boolean scanned = firstUntrusted < found.size();
-        openSegments(
-                found,
-                window.with(trust),
-                scanned ? found.get(firstUntrusted).baseOffset() : Long.MAX_VALUE);
-        long endOffset = readEndOffset();
-        check.atEnd(endOffset);
-        long checkpointedStart = plausibleStart(endOffset);
-        if (segments.isEmpty()) {
-            endOffset = startOver(recordedStart);
-        } else if (endOffset < checkpointedStart) {
-            request.beforeRepair().onRepair();
-            log.warn(
-                    "Deleting all segments of {} because its log end offset {} is below its log"
-                            + " start offset {}",
-                    directory,
-                    endOffset,
-                    recordedStart);
-            endOffset = startOver(recordedStart);
-        }
-        long startOffset =
-                epochs.startRule()
-                        .startOffset(
-                                checkpointedStart,
-                                segments.getFirst().baseOffset(),
-                                epochs.current());
-        // The mark also applies to a log that the checkpoint does not list.
-        startOffset = Math.max(startOffset, Math.min(markedStart, checkpointedStart));
+
+        boolean scanned = openSegments(files.segments(), window);
+        long endOffset = settleEnd();
+        long startOffset = start.offset(segments.getFirst().baseOffset(), epochs.ifCheckpointed());
         LeaderEpochs finalEpochs = epochs.finish(segments, startOffset, endOffset);
         finishProducers(startOffset, endOffset, scanned);
-        ReplayMark.load(disk, directory, files.fileNames(), segments);
+        ReplayMark.load(files.fileNames(), segments);
         for (Segment segment : segments.subList(0, segments.size() - 1)) {
             segment.seal();
         }
-        long recoveryPoint =
-                trust == Trust.CLEAN_STOP
-                        ? endOffset
-                        : Math.min(request.recoveryPoint(), endOffset);
-        boolean directoryDurable = trust == Trust.CLEAN_STOP;
-        if (trust == Trust.FLUSHED && scanned && recoveryPoint < endOffset) {
-            // Flush the recovered records, because they are served from now on and so must survive
-            // the next crash.
-            PartitionMetadata.force(disk, directory, request.mayHideFailedWrites());
-            forceFrom(recoveryPoint);
-            recoveryPoint = endOffset;
-            directoryDurable = true;
-        } else if (scanned && recoveryPoint >= endOffset) {
-            // A truncation may have been interrupted. Make it durable, so that neither the removed
-            // records nor their producer state snapshot can reappear.
-            force(segments.getLast(), endOffset, Segment::forceRecords);
-            disk.syncDirectory(directory);
-        }
+
+        boolean isDurable = (scanned && makeDurable(endOffset)) || trust == Trust.CLEAN_STOP;
         if (truncating) {
-            TruncationMark.clear(disk, directory);
+            marks.clear(Mark.TRUNCATING);
         }
         return new RecoveredLog(
                 List.copyOf(segments),
@@ -182,10 +131,30 @@ public final class LogRecovery {
                 finalEpochs,
                 startOffset,
                 endOffset,
-                recoveryPoint,
+                isDurable ? endOffset : Math.min(request.recoveryPoint(), endOffset),
                 scannedBytes,
                 truncatedBytes,
-                directoryDurable);
+                isDurable);
+    }
+
+    /// @return whether the end of the log had to be scanned
+    private boolean openSegments(Collection<Long> baseOffsets, CrashWindow window)
+            throws IOException {
+        var found = new ArrayList<Segment>();
+        baseOffsets.forEach(each -> found.add(newSegment(each)));
+        int firstUntrusted = untrustedFrom(found, window);
+        if (firstUntrusted == found.size() && epochs.current().isEmpty()) {
+            // The last records supply the latest epoch, without which a follower could not find
+            // where its log diverges from the leader's.
+            firstUntrusted = lastWithRecords(found);
+            trust = firstUntrusted == found.size() ? trust : Trust.PAGE_CACHE;
+        }
+        boolean scans = firstUntrusted < found.size();
+        openSegments(
+                found,
+                window.with(trust),
+                scans ? found.get(firstUntrusted).baseOffset() : Long.MAX_VALUE);
+        return scans;
     }
 
     /// @param untrustedOffset the segment that contains it, and the later ones, are scanned
@@ -219,23 +188,36 @@ public final class LogRecovery {
         truncatedBytes += indexer.skippedBytes();
     }
 
-    /// Returns the checkpointed log start offset, or 0 if it must be wrong. Only a log that has
-    /// lost its tail can end below its start.
-    private long plausibleStart(long endOffset) {
+    /// Returns the log end offset, after resolving a conflict with the recorded start offset.
+    private long settleEnd() throws IOException {
+        long endOffset = readEndOffset();
+        check.atEnd(endOffset);
+        long recorded = start.recorded();
         boolean hasItsTail =
                 trust != Trust.FLUSHED
                         && truncatedBytes == 0
                         && request.recoveryPoint() > 0
                         && endOffset >= request.recoveryPoint();
-        if (recordedStart <= endOffset || !hasItsTail) {
-            return recordedStart;
+        start = start.checkedAgainst(endOffset, hasItsTail);
+        if (start.recorded() != recorded) {
+            log.error(
+                    "Ignoring the checkpointed log start offset {} of {}, which is beyond its log end offset {}. Records that were deleted with DeleteRecords may have to be deleted again",
+                    recorded,
+                    directory,
+                    endOffset);
         }
-        log.error(
-                "Ignoring the checkpointed log start offset {} of {}, which is beyond its log end offset {}. Records that were deleted with DeleteRecords may have to be deleted again",
-                recordedStart,
-                directory,
-                endOffset);
-        return 0;
+        if (endOffset >= start.recorded()) {
+            return endOffset;
+        }
+        if (!segments.isEmpty()) {
+            request.beforeRepair().onRepair();
+            log.warn(
+                    "Deleting all segments of {} because its log end offset {} is below its log start offset {}",
+                    directory,
+                    endOffset,
+                    recorded);
+        }
+        return startOver(recorded);
     }
 
     private Segment newSegment(long baseOffset) {
@@ -393,7 +375,7 @@ public final class LogRecovery {
         // Ignore snapshots from before the first segment, because the records between such a
         // snapshot and that segment can no longer be replayed.
         long first = segments.isEmpty() ? offset : segments.getFirst().baseOffset();
-        producers.reload(Math.max(recordedStart, first - 1), offset, request.nowMs());
+        producers.reload(Math.max(start.recorded(), first - 1), offset, request.nowMs());
         var replay = new ProducerReplay(producers);
         replay.replayTo(segments, offset);
         scannedBytes += replay.readBytes();
@@ -460,6 +442,25 @@ public final class LogRecovery {
         }
         producers.snapshots().deleteStrays(segments);
         producers.logStartOffset(startOffset);
+    }
+
+    /// Syncs what a scan has found or changed.
+    ///
+    /// @return whether the whole directory is durable now
+    private boolean makeDurable(long endOffset) throws IOException {
+        if (request.recoveryPoint() >= endOffset) {
+            // A truncation may have been interrupted. Make it durable, so that neither the removed
+            // records nor their producer state snapshot can reappear.
+            force(segments.getLast(), endOffset, Segment::forceRecords);
+            disk.syncDirectory(directory);
+            return false;
+        }
+        if (trust == Trust.FLUSHED) {
+            // The recovered records are served from now on, and so must survive the next crash.
+            PartitionMetadata.force(disk, directory, request.mayHideFailedWrites());
+            forceFrom(request.recoveryPoint());
+        }
+        return trust == Trust.FLUSHED;
     }
 
     @FunctionalInterface

@@ -70,7 +70,7 @@ final class LostRecords {
 
             boolean mayBeElsewhere =
                     previous == null
-                            ? request.startRule() == StartRule.CHECKPOINT
+                            ? request.start().isFromCheckpoint()
                             : content(previous).endOffset() > baseOffset;
             if (window.isLost(
                     next, previous == null, orphans.contains(baseOffset), mayBeElsewhere)) {

@@ -13,6 +13,7 @@ import dev.odradek.log.verify.SegmentExtent;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,10 +56,9 @@ final class RecoveredEpochs {
         scanned = new ScannedEpochs(epochsOnDisk, request.recoveryPoint());
     }
 
-    StartRule startRule() {
-        return request.startRule() == StartRule.EPOCHS && !hasEpochFile
-                ? StartRule.UNKNOWN
-                : request.startRule();
+    /// Returns the [#current] epochs, or null if their checkpoint is lost.
+    @Nullable LeaderEpochs ifCheckpointed() {
+        return hasEpochFile ? current() : null;
     }
 
     /// Returns the visitor for a scan that continues to the end of the log. For an earlier segment,
@@ -84,14 +84,16 @@ final class RecoveredEpochs {
         LeaderEpochs epochs = current().truncateFromEnd(endOffset);
         if (request.trust() != Trust.CLEAN_STOP
                 || epochsOnDisk.isEmpty()
-                || startRule() == StartRule.CHECKPOINT) {
+                || request.start().isFromCheckpoint()) {
             epochs = EarlierEpochs.extend(epochs, startOffset, endOffset, segments);
         }
         epochs = epochs.truncateFromStart(startOffset);
         // Until the log start offset is checkpointed, the next recovery would take it from the
         // file.
         boolean wouldRaiseStart =
-                startRule() == StartRule.UNKNOWN && startOffset < segments.getFirst().baseOffset();
+                request.start().isFromEpochs()
+                        && !hasEpochFile
+                        && startOffset < segments.getFirst().baseOffset();
         if (!wouldRaiseStart && !epochs.entries().equals(epochsOnDisk.entries())) {
             EpochCheckpoint.write(disk, directory, epochs.entries());
         }

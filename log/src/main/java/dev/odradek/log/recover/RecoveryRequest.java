@@ -9,7 +9,6 @@ import java.util.function.LongSupplier;
 
 /// The parameters for opening a log.
 ///
-/// @param logStartOffset the checkpointed log start offset, or 0
 /// @param recoveryPoint the checkpointed offset below which everything was flushed, or 0
 /// @param trust how much of the files can be trusted without validation
 /// @param mayHideFailedWrites whether the page cache may hold data after the recovery point whose
@@ -23,8 +22,7 @@ public record RecoveryRequest(
         Path directory,
         SegmentConfig segments,
         ProducerSettings producers,
-        long logStartOffset,
-        StartRule startRule,
+        LogStart start,
         long recoveryPoint,
         Trust trust,
         boolean mayHideFailedWrites,

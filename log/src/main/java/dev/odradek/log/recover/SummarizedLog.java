@@ -22,11 +22,7 @@ public final class SummarizedLog {
         Disk disk = request.handles().disk();
         List<SegmentSummary> summaries = summary.segments();
         long startOffset =
-                request.startRule()
-                        .startOffset(
-                                request.logStartOffset(),
-                                summaries.getFirst().baseOffset(),
-                                summary.epochs());
+                request.start().offset(summaries.getFirst().baseOffset(), summary.epochs());
         if (startOffset != summary.logStartOffset() || startOffset > summary.logEndOffset()) {
             return null;
         }

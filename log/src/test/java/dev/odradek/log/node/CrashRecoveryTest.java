@@ -9,7 +9,8 @@ import dev.odradek.log.Batches;
 import dev.odradek.log.LogSlice;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.ReadBound;
-import dev.odradek.log.checkpoint.RollMark;
+import dev.odradek.log.checkpoint.Mark;
+import dev.odradek.log.checkpoint.Marks;
 import dev.odradek.log.compact.CompactionConfig;
 import dev.odradek.log.producer.AppendOrigin;
 import java.io.IOException;
@@ -153,7 +154,7 @@ final class CrashRecoveryTest {
     /// Takes back what the background flushes after the rolls have recorded.
     private static void killBeforeAnyFlush(TestNode node) throws IOException {
         node.kill();
-        RollMark.set(node.disk, node.partitionPath(), 0);
+        new Marks(node.disk, node.partitionPath()).replace(Mark.ROLLED, 0);
     }
 
     @Test

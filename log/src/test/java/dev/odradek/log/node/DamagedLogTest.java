@@ -10,7 +10,8 @@ import dev.odradek.log.LogSlice;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.ReadBound;
 import dev.odradek.log.TieringConfig;
-import dev.odradek.log.checkpoint.RollMark;
+import dev.odradek.log.checkpoint.Mark;
+import dev.odradek.log.checkpoint.Marks;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.log.segment.DamagedSegmentException;
 import dev.odradek.log.segment.SegmentFiles;
@@ -294,7 +295,7 @@ final class DamagedLogTest {
 
         log = node.start();
 
-        assertThat(node.directories.incompleteAtStartup()).containsExactly(log.topicPartition());
+        assertThat(node.directories.hasLostRecords(log.topicPartition())).isTrue();
         for (int starts = 1; starts <= 2; starts++) {
             assertThat(log.isDamaged()).isTrue();
             assertThat(countFrom(37)).isEqualTo(3);
@@ -381,7 +382,7 @@ final class DamagedLogTest {
     @ParameterizedTest
     @ValueSource(longs = {27, 1 << 24})
     void wrongBaseOffsetOutdatesNoLaterSegment(long baseOffset) throws IOException {
-        losePowerAndRecoveryPoint(RollMark.NONE);
+        losePowerAndRecoveryPoint(Mark.NONE);
         byte[] bytes = Files.readAllBytes(file(10, Kind.LOG));
         ByteBuffer.wrap(bytes).putLong(9 * BATCH_BYTES, baseOffset);
         Files.write(file(10, Kind.LOG), bytes);
@@ -397,12 +398,12 @@ final class DamagedLogTest {
         node.kill();
         node.trustsPageCache = false;
         Files.delete(path.resolve("recovery-point-offset-checkpoint"));
-        RollMark.set(node.disk, node.partitionPath(), rolledFrom);
+        new Marks(node.disk, node.partitionPath()).replace(Mark.ROLLED, rolledFrom);
     }
 
     @Test
     void keepsLaterSegmentsWithoutRecoveryPoint() throws IOException {
-        losePowerAndRecoveryPoint(RollMark.NONE);
+        losePowerAndRecoveryPoint(Mark.NONE);
         Damage.MAGIC_BIT.apply(file(10, Kind.LOG));
         assertThat(node.start().logEndOffset()).isEqualTo(14);
         assertThat(keptFiles()).hasSize(3);

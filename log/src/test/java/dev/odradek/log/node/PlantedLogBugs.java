@@ -52,7 +52,7 @@ final class PlantedLogBugs {
                     bug(17, "ROLL_NOT_MARKED")
                             .describedAs(
                                     "like KAFKA-3968: a power loss leaves a gap in a log that is not compacted")
-                            .plantedBy(dropCall("log.RollMarker", "beforeRoll", "set"))
+                            .plantedBy(dropCall("log.RollMarker", "beforeRoll", "replace"))
                             .foundBy(RECOVERED_RECORDS_MATCH, 23, BUILD),
                     bug(17, "PARTITION_NAME_NOT_SYNCED")
                             .describedAs(
@@ -75,7 +75,8 @@ final class PlantedLogBugs {
                     bug(17, "RECOVERED_RECORDS_NOT_FLUSHED")
                             .describedAs(
                                     "KAFKA-10101: recovered records are served before they are durable")
-                            .plantedBy(dropCall("log.recover.LogRecovery", "run", "forceFrom"))
+                            .plantedBy(
+                                    dropCall("log.recover.LogRecovery", "makeDurable", "forceFrom"))
                             .foundBy(FLUSHED_RECORDS_KEPT, 352, LONG)
                             .missedByUnitTests(),
                     bug(35, "OBSOLETE_RECORDS_KEPT")

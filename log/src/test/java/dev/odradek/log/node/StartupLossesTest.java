@@ -9,6 +9,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests when a node may report its previous broker epoch, which keeps its replicas electable.
 final class StartupLossesTest {
@@ -34,7 +35,7 @@ final class StartupLossesTest {
 
     private void assertLossOutlastsRestarts() {
         assertThat(killAndOpen()).isEqualTo(-1);
-        assertThat(node.directories.incompleteAtStartup()).containsExactly(MovingNode.ORDERS);
+        assertThat(node.directories.hasLostRecords(MovingNode.ORDERS)).isTrue();
         assertThat(killAndOpen()).isEqualTo(-1);
         node.directories.close(-1);
         assertThat(killAndOpen()).isEqualTo(-1);
@@ -114,5 +115,29 @@ final class StartupLossesTest {
         node.open();
 
         assertThat(killAndOpen()).isEqualTo(-1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void lossIsRememberedUntilTheReplicaIsInSync(boolean isDeleted) throws IOException {
+        node.directories.close(EPOCH);
+        if (isDeleted) {
+            node.mount.deleteTree(PARTITION);
+        } else {
+            node.mount.delete(SEGMENT);
+        }
+        node.disk.kill();
+        node.start();
+        node.directories.close(EPOCH + 1);
+
+        assertThat(killAndOpen()).isEqualTo(EPOCH + 1);
+        assertThat(node.directories.hasLostRecords(MovingNode.ORDERS)).isTrue();
+
+        node.directories.onInSync(MovingNode.ORDERS);
+        node.tasks.runDue();
+        node.disk.cutPower();
+        node.open();
+
+        assertThat(node.directories.hasLostRecords(MovingNode.ORDERS)).isFalse();
     }
 }

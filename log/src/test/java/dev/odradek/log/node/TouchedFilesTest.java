@@ -88,7 +88,7 @@ final class TouchedFilesTest {
             assertThat(node.directories.all())
                     .extracting(PartitionLog::topicId)
                     .containsExactly(TestNode.ORDERS_ID);
-            assertThat(node.directories.incompleteAtStartup()).isEmpty();
+            assertThat(node.directories.hasLostRecords(TestNode.ORDERS)).isFalse();
         }
     }
 
@@ -100,7 +100,7 @@ final class TouchedFilesTest {
 
             node.open();
 
-            assertThat(node.directories.incompleteAtStartup()).containsExactly(TestNode.ORDERS);
+            assertThat(node.directories.hasLostRecords(TestNode.ORDERS)).isTrue();
         }
     }
 

@@ -7,8 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.LogFailureException;
 import dev.odradek.log.PartitionLog;
+import dev.odradek.log.checkpoint.Mark;
+import dev.odradek.log.checkpoint.Marks;
 import dev.odradek.log.checkpoint.OffsetCheckpoint;
-import dev.odradek.log.checkpoint.RollMark;
 import dev.odradek.log.epoch.EpochEntry;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.log.segment.SegmentConfig;
@@ -48,7 +49,7 @@ final class UnforcedAppendTest {
     private void start(long seed, MetadataOrder order) {
         startWithoutMark(seed, order);
         try {
-            RollMark.set(node.mount, SimulatedNode.PARTITION, 0);
+            new Marks(node.mount, SimulatedNode.PARTITION).replace(Mark.ROLLED, 0);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -4,6 +4,8 @@ import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskFile;
 import dev.odradek.log.checkpoint.CorruptCheckpointException;
 import dev.odradek.log.checkpoint.EpochCheckpoint;
+import dev.odradek.log.checkpoint.Mark;
+import dev.odradek.log.checkpoint.Marks;
 import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.recover.Cut;
 import dev.odradek.log.recover.DamagedFiles;
@@ -164,7 +166,7 @@ final class MetadataLogCheck implements RecoveryCheck {
                         "{}: {}. Fetching the records again from the quorum. Check the disk, which may be failing",
                         file,
                         problem);
-                IncompleteMark.create(disk, directory);
+                new Marks(disk, directory).set(Mark.INCOMPLETE);
             }
             case FETCH -> {}
         }

@@ -3,6 +3,8 @@ package dev.odradek.raft.store;
 import dev.odradek.base.check.Invariant;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.disk.Disk;
+import dev.odradek.log.checkpoint.Mark;
+import dev.odradek.log.checkpoint.Marks;
 import dev.odradek.raft.core.LogView;
 import dev.odradek.raft.record.OffsetAndEpoch;
 import dev.odradek.raft.record.UnsupportedRecordException;
@@ -35,7 +37,7 @@ public final class MetadataStore implements LogView, AutoCloseable {
         this.records = records;
         this.files = new SnapshotFiles(disk, directory);
         this.quorumState = new QuorumStateFile(disk, directory);
-        this.isIncomplete = IncompleteMark.exists(disk, directory);
+        this.isIncomplete = new Marks(disk, directory).isSet(Mark.INCOMPLETE);
     }
 
     /// Recovers the directory. Partial and obsolete snapshots are deleted, and a log that ends
@@ -139,7 +141,7 @@ public final class MetadataStore implements LogView, AutoCloseable {
 
     /// Records that the log has caught up with a leader's.
     public void markComplete() throws IOException {
-        IncompleteMark.delete(disk, directory);
+        new Marks(disk, directory).clear(Mark.INCOMPLETE);
         isIncomplete = false;
         log.info(
                 "The metadata log in {} is complete again, up to offset {}",

@@ -2,6 +2,8 @@ package dev.odradek.raft.store;
 
 import dev.odradek.base.disk.Disk;
 import dev.odradek.log.checkpoint.EpochCheckpoint;
+import dev.odradek.log.checkpoint.Mark;
+import dev.odradek.log.checkpoint.Marks;
 import dev.odradek.log.recover.DamagedFiles;
 import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.raft.record.OffsetAndEpoch;
@@ -93,7 +95,7 @@ final class SnapshotRecovery {
     private boolean acceptLoss() throws IOException {
         isRefused = policy == DamagePolicy.REFUSE;
         if (policy == DamagePolicy.ABSTAIN_AND_FETCH) {
-            IncompleteMark.create(disk, directory);
+            new Marks(disk, directory).set(Mark.INCOMPLETE);
         }
         return !isRefused;
     }

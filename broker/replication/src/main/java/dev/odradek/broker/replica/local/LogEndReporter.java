@@ -21,11 +21,9 @@ import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -43,8 +41,6 @@ public final class LogEndReporter implements MetadataPublisher.Subscriber, Heart
     private final LogDirectories logs;
     private final LongSupplier brokerEpoch;
     private final Runnable heartbeatNow;
-    // The partitions that have lost records, and have not been in sync since.
-    private final Set<TopicPartition> incomplete;
 
     @GuardedBy("this")
     private final Map<PartitionId, Replica> leaderless = new LinkedHashMap<>();
@@ -69,7 +65,6 @@ public final class LogEndReporter implements MetadataPublisher.Subscriber, Heart
         this.logs = logs;
         this.brokerEpoch = brokerEpoch;
         this.heartbeatNow = heartbeatNow;
-        this.incomplete = new HashSet<>(logs.incompleteAtStartup());
     }
 
     @Override
@@ -104,7 +99,7 @@ public final class LogEndReporter implements MetadataPublisher.Subscriber, Heart
         var id = new PartitionId(topic.id(), index);
         var name = new TopicPartition(topic.name(), index);
         if (isCurrent && partition.hasLeader() && partition.isr().contains(brokerId)) {
-            incomplete.remove(name);
+            logs.onInSync(name);
         }
         // A member of the ELR is elected without a comparison.
         if (partition.hasLeader()
@@ -158,7 +153,7 @@ public final class LogEndReporter implements MetadataPublisher.Subscriber, Heart
                         .skip(Math.max(0, epochs.size() - EPOCHS_MAX))
                         .map(each -> new LogEnd.Epoch(each.epoch(), each.startOffset()))
                         .toList(),
-                incomplete.contains(name));
+                logs.hasLostRecords(name));
     }
 
     @Override
