@@ -38,8 +38,8 @@ final class PlantedLossBugs {
                                     "the last leader is elected after a power loss, although the others have only crashed")
                             .plantedBy(
                                     replaceCall(
-                                            "controller.decision.PartitionChange",
-                                            "electedByLogs",
+                                            "controller.decision.LeaderElection",
+                                            "choose",
                                             "choose",
                                             "broker.simulation.PlantedLosses#nominee"))
                             .foundBy(ReplicationLedger.LEADER_COMPLETENESS, 28, LONG),

@@ -3,7 +3,7 @@ package dev.odradek.controller.decision;
 import static dev.odradek.metadata.PartitionRegistration.NO_LEADER;
 import static dev.odradek.metadata.PartitionRegistration.NO_LEADER_CHANGE;
 
-import dev.odradek.controller.decision.ReplicaLogs.Awaited;
+import dev.odradek.base.check.Invariant;
 import dev.odradek.controller.decision.ReplicaLogs.Ballot;
 import dev.odradek.metadata.LeaderRecoveryState;
 import dev.odradek.metadata.MetadataVersion;
@@ -54,8 +54,6 @@ public final class PartitionChange {
             int minIsr,
             IntPredicate acceptableLeader,
             IntFunction<Uuid> defaultDirectory) {}
-
-    private record ElectionResult(int leader, boolean isUnclean) {}
 
     private final Uuid topicId;
     private final int partitionId;
@@ -140,12 +138,58 @@ public final class PartitionChange {
         return this;
     }
 
-    /// Returns the record, or empty if nothing changes.
+    /// Returns the record, or empty if nothing changes. An election that waits for logs is left
+    /// with the [ReplicaLogs].
     public Optional<VersionedRecord> record() {
-        var record = new PartitionChangeRecord().topicId(topicId).partitionId(partitionId);
+        boolean wasConsistent = hasConsistentInput();
         completeReassignment();
         populateElr();
-        elect(record);
+        LeaderElection leaderElection = leaderElection();
+        LeaderChoice choice = leaderElection.choose();
+        PartitionChangeRecord record = recordOf(choice);
+        Invariant.check(
+                !wasConsistent
+                        || PartitionMembers.of(current)
+                                .after(record)
+                                .areConsistentWith(choice.leader()),
+                "%s would leave the leader, the ISR and the ELR of %s inconsistent",
+                record,
+                current);
+        if (leaderElection.ballot() instanceof Ballot ballot) {
+            logs.onChosen(ballot, choice);
+        }
+        return isEmpty(record)
+                ? Optional.empty()
+                : Optional.of(
+                        new VersionedRecord(record, rules.version().partitionRecordVersion()));
+    }
+
+    /// Kafka's controller can leave a partition inconsistent, and it must still be possible to
+    /// change that partition.
+    private boolean hasConsistentInput() {
+        int leader = current.leader();
+        int liveLeader =
+                current.hasLeader() && rules.acceptableLeader().test(leader) ? leader : NO_LEADER;
+        return PartitionMembers.of(current).areConsistentWith(leader)
+                && new PartitionMembers(replicas, isr, List.of()).areConsistentWith(liveLeader);
+    }
+
+    private LeaderElection leaderElection() {
+        return new LeaderElection(
+                topicId,
+                partitionId,
+                current,
+                new PartitionMembers(replicas, isr, elr),
+                adding,
+                election,
+                rules,
+                ratings,
+                logs);
+    }
+
+    private PartitionChangeRecord recordOf(LeaderChoice choice) {
+        var record = new PartitionChangeRecord().topicId(topicId).partitionId(partitionId);
+        changeLeader(record, choice);
         completeWithOnlyTarget(record.leader());
         if (record.leader() == NO_LEADER_CHANGE && !replicas.containsAll(current.replicas())) {
             // Bump the leader epoch, so that a removed replica cannot consider itself a member of
@@ -158,9 +202,11 @@ public final class PartitionChange {
         if (!elr.equals(current.elr())) {
             record.eligibleLeaderReplicas(new ArrayList<>(elr));
         }
-        if (record.isr() == null
-                && (!isr.isEmpty() || rules.isElrEnabled())
-                && !isr.equals(current.isr())) {
+        // Without the ELR, the last member stays in the ISR, as long as it is a replica.
+        if (isr.isEmpty() && !rules.isElrEnabled()) {
+            isr = current.isr().stream().filter(replicas::contains).toList();
+        }
+        if (record.isr() == null && !isr.equals(current.isr())) {
             record.isr(new ArrayList<>(isr));
         }
         bumpForOldIsrShrink(record);
@@ -169,10 +215,7 @@ public final class PartitionChange {
         if (recoveryState != current.leaderRecoveryState()) {
             record.leaderRecoveryState(recoveryState.code());
         }
-        return isEmpty(record)
-                ? Optional.empty()
-                : Optional.of(
-                        new VersionedRecord(record, rules.version().partitionRecordVersion()));
+        return record;
     }
 
     private static boolean isEmpty(PartitionChangeRecord record) {
@@ -225,8 +268,7 @@ public final class PartitionChange {
     private boolean awaitsHandover() {
         int leader = current.leader();
         return removing.contains(leader)
-                && mayLead(leader)
-                && elected().leader() == leader
+                && leaderElection().completeReplica() == leader
                 && handovers.mustWait(new PartitionId(topicId, partitionId), leader);
     }
 
@@ -234,6 +276,8 @@ public final class PartitionChange {
     /// committed records, so it stays eligible to lead.
     private void populateElr() {
         if (!rules.isElrEnabled()) {
+            // It may date from before the feature was disabled.
+            elr = elr.stream().filter(replicas::contains).toList();
             return;
         }
         if (isr.size() >= rules.minIsr()) {
@@ -250,9 +294,8 @@ public final class PartitionChange {
         elr = List.copyOf(eligible);
     }
 
-    private void elect(PartitionChangeRecord record) {
-        var elected = elected();
-        int leader = elected.leader();
+    private void changeLeader(PartitionChangeRecord record, LeaderChoice choice) {
+        int leader = choice.leader();
         if (leader == current.leader()) {
             return;
         }
@@ -263,94 +306,12 @@ public final class PartitionChange {
             elr = rules.minIsr() > 1 ? without(elr, isr) : List.of();
         }
         record.leader(leader);
-        if (elected.isUnclean()) {
+        if (choice instanceof LeaderChoice.Elect elected && elected.isUnclean()) {
             record.isr(new ArrayList<>(List.of(leader)));
             if (current.leaderRecoveryState() != LeaderRecoveryState.RECOVERING) {
                 record.leaderRecoveryState(LeaderRecoveryState.RECOVERING.code());
             }
         }
-    }
-
-    private ElectionResult elected() {
-        boolean wantsPreferred = election == Election.PREFERRED && !replicas.isEmpty();
-        if (wantsPreferred && mayLead(replicas.getFirst())) {
-            return new ElectionResult(replicas.getFirst(), false);
-        }
-        int leader = mayLead(current.leader()) ? current.leader() : NO_LEADER;
-        if (leader == NO_LEADER || election == Election.FITTEST) {
-            for (int replica : replicas) {
-                if (mayLead(replica) && (leader == NO_LEADER || isFitter(replica, leader))) {
-                    leader = replica;
-                }
-            }
-        }
-        if (leader != NO_LEADER) {
-            return new ElectionResult(leader, false);
-        }
-        leader = electedByLogs();
-        return new ElectionResult(leader, leader != NO_LEADER && !isr.contains(leader));
-    }
-
-    /// Elects a leader although no live replica is known to have all committed records.
-    private int electedByLogs() {
-        int last = lastLeaderIfNoneIsComplete();
-        Awaited awaited =
-                switch (election) {
-                    case FORCED -> Awaited.NONE;
-                    case UNCLEAN -> Awaited.LIVE;
-                    case PREFERRED, ONLINE, FITTEST -> Awaited.ALL;
-                };
-        IntPredicate isLive = rules.acceptableLeader();
-        if (replicas.contains(last) && isLive.test(last)) {
-            return logs.choose(
-                    new Ballot(topicId, partitionId, current, replicas, last, isLive, awaited));
-        }
-        if (awaited == Awaited.ALL) {
-            return NO_LEADER;
-        }
-        var candidates = new ArrayList<>(without(replicas, adding));
-        if (election == Election.FORCED) {
-            candidates.addAll(without(replicas, candidates));
-        }
-        for (int first : candidates) {
-            if (isLive.test(first)) {
-                return logs.choose(
-                        new Ballot(
-                                topicId, partitionId, current, candidates, first, isLive, awaited));
-            }
-        }
-        return NO_LEADER;
-    }
-
-    /// Returns NO_LEADER while a replica with all committed records may still return.
-    private int lastLeaderIfNoneIsComplete() {
-        if (isInDoubt()) {
-            return isr.getFirst();
-        }
-        // The ISR stays empty if the feature is disabled while the partition has no leader.
-        boolean noneIsComplete =
-                (rules.isElrEnabled() || current.isr().isEmpty()) && elr.isEmpty() && isr.isEmpty();
-        return noneIsComplete && current.lastKnownElr().size() == 1
-                ? current.lastKnownElr().getFirst()
-                : NO_LEADER;
-    }
-
-    private boolean isInDoubt() {
-        return !current.hasLeader() && isr.size() == 1 && logs.isInDoubt(topicId, partitionId);
-    }
-
-    private boolean mayLead(int replica) {
-        return (isr.contains(replica) || (isr.isEmpty() && elr.contains(replica)))
-                && rules.acceptableLeader().test(replica)
-                && !isInDoubt();
-    }
-
-    private boolean isFitter(int replica, int other) {
-        return fitness(replica).compareTo(fitness(other)) < 0;
-    }
-
-    private LeaderFitness fitness(int replica) {
-        return ratings.of(replica, topicId, partitionId, current);
     }
 
     /// Bumps the leader epoch if the ISR shrinks and `metadata.version` is older than 3.6-IV0. In

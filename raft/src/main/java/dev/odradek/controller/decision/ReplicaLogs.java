@@ -17,8 +17,8 @@ public interface ReplicaLogs {
                 }
 
                 @Override
-                public int choose(Ballot ballot) {
-                    return ballot.nominee();
+                public LeaderChoice choose(Ballot ballot) {
+                    return new LeaderChoice.Elect(ballot.nominee(), true);
                 }
             };
 
@@ -52,6 +52,9 @@ public interface ReplicaLogs {
     /// feature, the metadata cannot express that.
     boolean isInDoubt(Uuid topicId, int partitionId);
 
-    /// Returns the winner, or [PartitionRegistration#NO_LEADER] if the election must wait.
-    int choose(Ballot ballot);
+    /// Returns the winner, or the brokers that the election must wait for. Has no side effect.
+    LeaderChoice choose(Ballot ballot);
+
+    /// Called when a change has adopted a choice. An election that waits must be repeated later.
+    default void onChosen(Ballot ballot, LeaderChoice choice) {}
 }

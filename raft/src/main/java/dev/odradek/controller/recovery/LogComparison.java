@@ -1,7 +1,6 @@
 package dev.odradek.controller.recovery;
 
-import static dev.odradek.metadata.PartitionRegistration.NO_LEADER;
-
+import dev.odradek.controller.decision.LeaderChoice;
 import dev.odradek.controller.decision.ReplicaLogs.Awaited;
 import dev.odradek.controller.decision.ReplicaLogs.Ballot;
 import java.util.LinkedHashMap;
@@ -34,10 +33,6 @@ final class LogComparison {
         UNSUPPORTED
     }
 
-    /// @param leader NO_LEADER if the election waits
-    /// @param awaited the brokers that it waits for
-    record Outcome(int leader, List<Integer> awaited) {}
-
     private final Ballot ballot;
     private final @Nullable Set<Integer> witnesses;
     private final Map<Integer, LogEnd> ends = new LinkedHashMap<>();
@@ -58,23 +53,23 @@ final class LogComparison {
     }
 
     /// @param waitedMs the time since the first attempt
-    Outcome decide(long waitedMs) {
+    LeaderChoice decide(long waitedMs) {
         if (ends.size() + unknown.size() == 1
                 || unknown.get(ballot.nominee()) == Unknown.UNSUPPORTED) {
-            return new Outcome(ballot.nominee(), List.of());
+            return new LeaderChoice.Elect(ballot.nominee(), true);
         }
         int best = best();
         List<Integer> awaited =
                 unknown.keySet().stream().filter(id -> isAwaited(id, best, waitedMs)).toList();
         if (!awaited.isEmpty()) {
-            return new Outcome(NO_LEADER, awaited);
+            return new LeaderChoice.Wait(awaited);
         }
         if (ballot.awaited() != Awaited.ALL && hasLostRecords(best) && !unknown.isEmpty()) {
-            return new Outcome(unknown.keySet().iterator().next(), List.of());
+            return new LeaderChoice.Elect(unknown.keySet().iterator().next(), true);
         }
         return ballot.isLive().test(best)
-                ? new Outcome(best, List.of())
-                : new Outcome(NO_LEADER, List.of(best));
+                ? new LeaderChoice.Elect(best, true)
+                : new LeaderChoice.Wait(List.of(best));
     }
 
     /// Among equal logs, prefers a live replica, then an undamaged one, and then the nominee.

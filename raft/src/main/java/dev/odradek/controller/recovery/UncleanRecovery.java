@@ -1,7 +1,5 @@
 package dev.odradek.controller.recovery;
 
-import static dev.odradek.metadata.PartitionRegistration.NO_LEADER;
-
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.task.TaskQueue;
@@ -9,6 +7,7 @@ import dev.odradek.base.time.Clock;
 import dev.odradek.controller.broker.HeartbeatHandler;
 import dev.odradek.controller.decision.ClusterView;
 import dev.odradek.controller.decision.Decision;
+import dev.odradek.controller.decision.LeaderChoice;
 import dev.odradek.controller.decision.ReplicaLogs;
 import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
@@ -181,32 +180,41 @@ public final class UncleanRecovery implements ReplicaLogs, HeartbeatHandler {
     }
 
     @Override
-    public int choose(Ballot ballot) {
+    public LeaderChoice choose(Ballot ballot) {
+        var id = new PartitionId(ballot.topicId(), ballot.partitionId());
+        return compare(newest.get().image(), id, ballot).decide(waitedMs(id));
+    }
+
+    private long waitedMs(PartitionId id) {
+        long nowMs = clock.monotonicMs();
+        return nowMs - waitingSinceMs.getOrDefault(id, nowMs);
+    }
+
+    @Override
+    public void onChosen(Ballot ballot, LeaderChoice choice) {
         ClusterImage image = newest.get().image();
         var id = new PartitionId(ballot.topicId(), ballot.partitionId());
-        LogComparison comparison = compare(image, id, ballot);
-        long nowMs = clock.monotonicMs();
-        long waitedMs = nowMs - waitingSinceMs.getOrDefault(id, nowMs);
-        LogComparison.Outcome outcome = comparison.decide(waitedMs);
-        if (outcome.leader() == NO_LEADER) {
-            waitingSinceMs.putIfAbsent(id, nowMs);
+        if (choice instanceof LeaderChoice.Wait(List<Integer> awaited)) {
+            waitingSinceMs.putIfAbsent(id, clock.monotonicMs());
             retryLater();
-            if (waitedMs >= WARN_AFTER_MS) {
+            if (waitedMs(id) >= WARN_AFTER_MS) {
                 warnings.warn(() ->
                         ("Partition %s has no replica that is known to have all committed records,"
                                         + " and waits for the logs of brokers %s. The other logs end as follows: %s."
                                         + " Bring those replicas back, or accept a possible loss with"
                                         + " kafka-leader-election.sh --election-type unclean")
-                                .formatted(name(image, id), outcome.awaited(), comparison));
+                                .formatted(name(image, id), awaited, compare(image, id, ballot)));
             }
-        } else if (comparison.logsDiffer()) {
+            return;
+        }
+        LogComparison comparison = compare(image, id, ballot);
+        if (comparison.logsDiffer()) {
             LOG.info(
                     "Electing broker {} as the leader of {} after comparing the ends of the logs: {}",
-                    outcome.leader(),
+                    choice.leader(),
                     name(image, id),
                     comparison);
         }
-        return outcome.leader();
     }
 
     private LogComparison compare(ClusterImage image, PartitionId id, Ballot ballot) {

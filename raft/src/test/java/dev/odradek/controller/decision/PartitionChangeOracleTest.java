@@ -206,12 +206,15 @@ class PartitionChangeOracleTest {
         }
     }
 
-    /// Whether Kafka's record elects a broker that is not a replica, or keeps a broker in the ELR
-    /// after a reassignment removed its replica. The latter leaves the partition leaderless
+    /// Whether Kafka's record elects a broker that is not a replica, or keeps a broker in the ISR
+    /// or ELR after a reassignment removed its replica. The latter leaves the partition leaderless
     /// permanently.
     private static boolean referencesNonReplica(PartitionRegistration before, ApiMessage message) {
         var change = (org.apache.kafka.common.metadata.PartitionChangeRecord) message;
         var kept = new HashSet<>(orElse(change.eligibleLeaderReplicas(), before.elr()));
+        if (change.isr() == null) {
+            kept.addAll(before.isr());
+        }
         if (change.leader() >= 0) {
             kept.add(change.leader());
         }
