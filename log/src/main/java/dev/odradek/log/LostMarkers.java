@@ -38,7 +38,6 @@ import org.slf4j.LoggerFactory;
 /// aborted, so that no aborted record becomes visible.
 final class LostMarkers {
     private static final Logger log = LoggerFactory.getLogger(LostMarkers.class);
-    private static final int MARKER_BYTES = 78;
 
     private final LogState state;
     private final Segment damaged;
@@ -151,7 +150,9 @@ final class LostMarkers {
                 mayBeShortened ? hasAllOffsets && hasAllBytes : hasAllOffsets || hasAllBytes;
         long producerId = header.getLong(BatchLayout.PRODUCER_ID_AT);
         if (freeOffsets == 0
-                || (isOneBatch && (range.sizeBytes() != MARKER_BYTES || isData(header)))) {
+                || (isOneBatch
+                        && (range.sizeBytes() != ControlRecords.MARKER_BATCH_BYTES
+                                || isData(header)))) {
             open.clear();
         } else if (isOneBatch && open.stream().anyMatch(each -> each.producerId() == producerId)) {
             open.removeIf(each -> each.producerId() != producerId);

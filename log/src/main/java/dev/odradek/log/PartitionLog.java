@@ -5,6 +5,7 @@ import dev.odradek.log.epoch.EpochEndOffset;
 import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.index.CorruptIndexException;
 import dev.odradek.log.producer.AppendOrigin;
+import dev.odradek.log.producer.ProducerEntry;
 import dev.odradek.log.producer.VerificationGuard;
 import dev.odradek.log.producer.VerificationStart;
 import dev.odradek.log.recover.RecoveredLog;
@@ -340,6 +341,15 @@ public final class PartitionLog {
     public List<ActiveProducer> activeProducers() {
         synchronized (state.producers) {
             return state.producers.entries().stream().map(ActiveProducer::of).toList();
+        }
+    }
+
+    /// Returns null if the log has no state of the producer.
+    public @Nullable ActiveProducer activeProducer(long producerId) {
+        synchronized (state.producers) {
+            return state.producers.entry(producerId) instanceof ProducerEntry entry
+                    ? ActiveProducer.of(entry)
+                    : null;
         }
     }
 

@@ -20,11 +20,19 @@ public final class SegmentOverlap {
 
     /// The fields of a batch that show whether another is the same one before a cleaning.
     private record Identity(
-            long baseOffset, long nextOffset, int records, int crc, boolean hasDeleteHorizon) {
+            long baseOffset,
+            long nextOffset,
+            long producerId,
+            int baseSequence,
+            int records,
+            int crc,
+            boolean hasDeleteHorizon) {
         static Identity of(RecordBatchView batch) {
             return new Identity(
                     batch.baseOffset(),
                     batch.nextOffset(),
+                    batch.producerId(),
+                    batch.baseSequence(),
                     batch.recordCount(),
                     batch.crc(),
                     (batch.attributes() & BatchLayout.DELETE_HORIZON_BIT) != 0);
@@ -33,6 +41,8 @@ public final class SegmentOverlap {
         boolean mayComeFrom(Identity original) {
             return baseOffset == original.baseOffset
                     && nextOffset == original.nextOffset
+                    && producerId == original.producerId
+                    && baseSequence == original.baseSequence
                     && (crc == original.crc || records < original.records || hasDeleteHorizon);
         }
     }

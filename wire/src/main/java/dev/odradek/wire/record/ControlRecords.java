@@ -17,7 +17,9 @@ public final class ControlRecords {
     private static final int KEY_BYTES = 2 * Short.BYTES;
     private static final short MARKER_VERSION = 0;
     private static final int MARKER_BYTES = Short.BYTES + Integer.BYTES;
-    private static final int MARKER_BATCH_BYTES = BatchLayout.HEADER_BYTES + 17;
+
+    /// The size of a batch with a transaction marker.
+    public static final int MARKER_BATCH_BYTES = BatchLayout.HEADER_BYTES + 17;
 
     private ControlRecords() {}
 

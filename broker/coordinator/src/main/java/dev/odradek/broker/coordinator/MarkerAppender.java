@@ -81,7 +81,6 @@ public final class MarkerAppender {
     }
 
     private final class MarkerWrite implements WriteLane.Write {
-        private static final int MARKER_BYTES = 78;
 
         private final TransactionEnd end;
         private final Partition partition;
@@ -107,7 +106,7 @@ public final class MarkerAppender {
 
         @Override
         public int sizeBytes() {
-            return MARKER_BYTES;
+            return ControlRecords.MARKER_BATCH_BYTES;
         }
 
         @Override

@@ -20,11 +20,15 @@ import dev.odradek.log.ActiveProducer;
 import dev.odradek.log.LogOffsets;
 import dev.odradek.wire.TopicPartition;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,9 +51,8 @@ public final class HangingTransactionMonitor {
         final long highWatermark;
         final long sinceMs;
         long dueMs;
-        // The results of the last two checks. One can be wrong while a coordinator moves.
-        boolean wasUnresolved;
-        boolean isUnresolved;
+        // The consecutive checks that have left it unresolved.
+        int unresolvedChecks;
 
         Stall(LogOffsets offsets, long sinceMs, long dueMs) {
             this.offset = offsets.lastStableOffset();
@@ -58,8 +61,9 @@ public final class HangingTransactionMonitor {
             this.dueMs = dueMs;
         }
 
+        /// One check can be wrong while a coordinator moves.
         boolean needsOperator() {
-            return wasUnresolved && isUnresolved;
+            return unresolvedChecks > 1;
         }
     }
 
@@ -109,7 +113,7 @@ public final class HangingTransactionMonitor {
         updateStalls(nowMs);
         List<OpenTransaction> due = takeDue(nowMs);
         if (due.isEmpty()) {
-            onChecked(Map.of());
+            onChecked(due, new Resolution.Result(Map.of(), true));
             return;
         }
         BrokerConfig config = node.live().current();
@@ -123,9 +127,9 @@ public final class HangingTransactionMonitor {
                         .run()
                         .exceptionally(bug -> {
                             bugs.report("checking open transactions", bug);
-                            return Map.of();
+                            return new Resolution.Result(Map.of(), false);
                         })
-                        .thenAccept(this::onChecked);
+                        .thenAccept(result -> onChecked(due, result));
     }
 
     private void updateStalls(long nowMs) {
@@ -169,8 +173,7 @@ public final class HangingTransactionMonitor {
                                 + (stall.needsOperator()
                                         ? openMs / 2
                                         : Math.min(openMs / 4, RECHECK_MS_MAX));
-                stall.wasUnresolved = stall.isUnresolved;
-                stall.isUnresolved = false;
+
                 for (ActiveProducer producer : partition.log().activeProducers()) {
                     long firstOffset = producer.transactionFirstOffset();
                     if (firstOffset >= 0 && firstOffset < stall.highWatermark) {
@@ -182,18 +185,32 @@ public final class HangingTransactionMonitor {
         return due;
     }
 
-    private void onChecked(Map<OpenTransaction, String> unresolved) {
+    private void onChecked(List<OpenTransaction> checked, Resolution.Result result) {
         scheduleCheck();
+        var unresolved = new LinkedHashMap<>(result.unresolved());
+        unresolved.keySet().removeIf(open -> !open.isStillOpen());
+        Set<Stall> stuck = stallsOf(unresolved.keySet());
+        for (Stall stall : stallsOf(checked)) {
+            if (stuck.contains(stall)) {
+                stall.unresolvedChecks++;
+            } else if (result.isComplete()) {
+                stall.unresolvedChecks = 0;
+            }
+        }
         unresolved.forEach((open, reason) -> {
-            if (open.isStillOpen()) {
-                Stall stall = Objects.requireNonNull(stalls.get(open.partition().topicPartition()));
-                stall.isUnresolved = true;
-                if (stall.needsOperator()) {
-                    reports.error(open.toString(), () -> describe(open, reason));
-                }
+            if (stallOf(open).needsOperator()) {
+                reports.error(open.toString(), () -> describe(open, reason));
             }
         });
         partitionCount = stalls.values().stream().filter(Stall::needsOperator).count();
+    }
+
+    private Set<Stall> stallsOf(Collection<OpenTransaction> transactions) {
+        return transactions.stream().map(this::stallOf).collect(Collectors.toSet());
+    }
+
+    private Stall stallOf(OpenTransaction open) {
+        return Objects.requireNonNull(stalls.get(open.partition().topicPartition()));
     }
 
     private String describe(OpenTransaction open, String reason) {

@@ -9,10 +9,10 @@ import dev.odradek.log.ActiveProducer;
 record OpenTransaction(Partition partition, ActiveProducer producer, long openMs) {
     boolean isStillOpen() {
         return partition.isLeader()
-                && partition.log().activeProducers().stream()
-                        .anyMatch(now ->
-                                now.transactionFirstOffset() == producer.transactionFirstOffset()
-                                        && now.epoch() == producer.epoch());
+                && partition.log().activeProducer(producer.producerId())
+                        instanceof ActiveProducer now
+                && now.transactionFirstOffset() == producer.transactionFirstOffset()
+                && now.epoch() == producer.epoch();
     }
 
     @Override

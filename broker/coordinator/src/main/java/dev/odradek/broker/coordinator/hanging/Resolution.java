@@ -33,6 +33,10 @@ final class Resolution {
     /// @param expiredMs partitions forget a producer that last wrote before this wall-clock time
     record Limits(long timeoutMsMax, boolean mayBeHidden, long expiredMs) {}
 
+    /// @param unresolved the transactions that need an operator, each with the reason
+    /// @param isComplete false if nothing is known about the others
+    record Result(Map<OpenTransaction, String> unresolved, boolean isComplete) {}
+
     private final ClusterInquiry inquiry;
     private final MarkerSender markers;
     private final Limits limits;
@@ -51,8 +55,8 @@ final class Resolution {
         this.transactions = transactions;
     }
 
-    /// @return the transactions that need an operator, each with the reason; fails only for a bug
-    CompletableFuture<Map<OpenTransaction, String>> run() {
+    /// @return fails only for a bug
+    CompletableFuture<Result> run() {
         return inquiry.coordinatorsOf(producersOf(transactions))
                 .thenAccept(views ->
                         transactions.stream()
@@ -72,7 +76,7 @@ final class Resolution {
                 .thenAccept(states ->
                         oneOfEachProducer()
                                 .forEach(each -> abort(each.getKey().producer(), states)))
-                .thenApply(_ -> unresolved)
+                .thenApply(_ -> new Result(unresolved, true))
                 .exceptionally(this::onFailure);
     }
 
@@ -165,7 +169,7 @@ final class Resolution {
                 });
     }
 
-    private Map<OpenTransaction, String> onFailure(Throwable failure) {
+    private Result onFailure(Throwable failure) {
         if (!(failure.getCause() instanceof RequestFailedException request)) {
             throw new CompletionException(failure);
         }
@@ -177,7 +181,7 @@ final class Resolution {
                                 each,
                                 "its coordinator has forgotten it, and a further check failed because "
                                         + request.reason()));
-        return unresolved;
+        return new Result(unresolved, false);
     }
 
     private static Set<Long> producersOf(Collection<OpenTransaction> transactions) {
