@@ -69,7 +69,8 @@ final class DirectoryVerifier {
     /// Returns the logs that are in use, and reports those that are missing.
     ///
     /// @param isSelected accepts the names of the partition directories to verify
-    List<LogVerifier> logs(Predicate<String> isSelected) {
+    /// @param siblings the log directories of the node, between which operators move partitions
+    List<LogVerifier> logs(Predicate<String> isSelected, List<Path> siblings) {
         List<String> names = findings.read(directory, Kind.DAMAGE, () -> disk.list(directory));
         if (names == null) {
             return List.of();
@@ -88,7 +89,9 @@ final class DirectoryVerifier {
         }
         missing.forEach((partition, offset) -> {
             String name = PartitionDirectoryName.name(partition);
-            if (offset > 0 && isSelected.test(name)) {
+            if (offset > 0
+                    && isSelected.test(name)
+                    && siblings.stream().noneMatch(each -> disk.isDirectory(each.resolve(name)))) {
                 findings.of(partition)
                         .add(
                                 isClean ? Kind.DAMAGE : Kind.NOTE,

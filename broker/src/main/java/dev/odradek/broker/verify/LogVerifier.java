@@ -37,7 +37,7 @@ final class LogVerifier {
     private final Findings findings;
     // The expected size of each `.log` file that exists, by base offset.
     private final NavigableMap<Long, Long> segments = new TreeMap<>();
-    // The base offsets of the segments for which there is an index or a summary.
+    // The base offsets of the missing segments for which there is an index or a summary.
     private final NavigableSet<Long> traces = new TreeSet<>();
     // The base offsets of the segments whose deletion has begun.
     private final NavigableSet<Long> deleted = new TreeSet<>();
@@ -84,6 +84,7 @@ final class LogVerifier {
                                     (_, bytes) -> Math.max(bytes, each.log().sizeBytes())));
             summary.segments().stream().skip(1).forEach(each -> traces.add(each.baseOffset()));
         }
+        traces.removeAll(segments.keySet());
         return names;
     }
 
@@ -241,7 +242,7 @@ final class LogVerifier {
                             baseOffset,
                             endOffset < 0,
                             hasIndex(lost),
-                            hasSwap || deleted.contains(lost));
+                            recorded.summary() == null && (hasSwap || deleted.contains(lost)));
             reportMissing(
                     isDamage ? Kind.DAMAGE : Kind.NOTE, lost, baseOffset, "the file is missing");
         } else if (endOffset >= 0 && !recorded.isCompacted()) {

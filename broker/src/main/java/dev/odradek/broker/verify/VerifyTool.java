@@ -82,7 +82,9 @@ public final class VerifyTool {
         for (Target target : targets) {
             List<LogVerifier> logs =
                     new DirectoryVerifier(disk, target.logDirectory(), findings)
-                            .logs(target::includes);
+                            .logs(
+                                    target::includes,
+                                    targets.stream().map(Target::logDirectory).toList());
             logs.forEach(log -> progress.expect(log.sizeBytes()));
             directories.add(logs);
         }

@@ -230,6 +230,8 @@ class VerifyToolTest {
     @CsvSource({"0, 25", "25, 25", "26, 30", "30, 30"})
     void printsTheDecisionOfTheNextStartup(long recoveryPoint, long expectedEnd)
             throws IOException {
+        Files.delete(data.resolve(".odradek-manifest"));
+        Files.delete(data.resolve(".odradek-page-cache"));
         Files.delete(data.resolve(".kafka_cleanshutdown"));
         Files.writeString(
                 data.resolve("recovery-point-offset-checkpoint"),
@@ -251,5 +253,24 @@ class VerifyToolTest {
         } finally {
             logs.close(1);
         }
+    }
+
+    @Test
+    void acceptsSegmentThatCompactionHasEmptied() throws IOException {
+        Files.delete(data.resolve(".odradek-manifest"));
+        for (Kind kind : List.of(Kind.LOG, Kind.OFFSET_INDEX, Kind.TIME_INDEX)) {
+            Files.write(file(10, kind), new byte[0]);
+        }
+
+        assertThat(verify(data).status()).isZero();
+    }
+
+    @Test
+    void acceptsPartitionThatWasMovedToAnotherDisk(@TempDir Path other) throws IOException {
+        MetaProperties.of("cluster", 1, new Uuid(31, 2)).write(new RealDisk(), other);
+        Files.move(data.resolve("orders-0"), other.resolve("orders-0"));
+
+        assertThat(verify(data).status()).isEqualTo(Report.DAMAGED);
+        assertThat(verify(data, other).status()).isZero();
     }
 }

@@ -29,9 +29,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import kafka.server.KafkaConfig;
+import kafka.server.KafkaRaftServer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.Utils;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -81,9 +85,11 @@ class RecoveryAgreesWithKafkaIT {
         Set<TopicPartition> damaged = verify();
         // Odradek gets the original files, because it tells them from a copy.
         Mishap.shell(root, "cp -a disks copy");
+        node.start(Node.Kind.ODRADEK);
         View odradek = view(Node.Kind.ODRADEK);
+        node.kill();
         Mishap.shell(root, "mv disks after-odradek; cp -a copy disks");
-        View kafka = view(Node.Kind.KAFKA);
+        View kafka = viewOfKafka();
 
         var softly = new SoftAssertions();
         mishaps.forEach((partition, mishap) -> {
@@ -183,8 +189,21 @@ class RecoveryAgreesWithKafkaIT {
         return damaged;
     }
 
+    /// Runs Kafka in this JVM, because a new one would take most of the time of a seed.
+    private View viewOfKafka() throws Exception {
+        var config =
+                KafkaConfig.fromProps(Utils.loadProps(node.propertiesFile().toString()), false);
+        var server = new KafkaRaftServer(config, Time.SYSTEM);
+        try {
+            server.startup();
+            return view(Node.Kind.KAFKA);
+        } finally {
+            server.shutdown();
+            server.awaitShutdown();
+        }
+    }
+
     private View view(Node.Kind kind) throws Exception {
-        node.start(kind);
         var results = new HashMap<TopicPartition, Result>();
         try (Admin admin = Clients.of(node.bootstrap()).withBackoffMs(10, 200).admin()) {
             for (TopicPartition partition : Content.partitions()) {
@@ -203,8 +222,6 @@ class RecoveryAgreesWithKafkaIT {
                             .get()
                             .get(Content.CONSUMED);
             return new View(results, offset == null ? -1 : offset.offset());
-        } finally {
-            node.kill();
         }
     }
 
