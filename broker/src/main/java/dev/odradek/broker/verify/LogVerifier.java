@@ -8,6 +8,7 @@ import dev.odradek.log.checkpoint.PartitionMetadata;
 import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.producer.ProducerSnapshot;
 import dev.odradek.log.recover.CrashWindow;
+import dev.odradek.log.recover.LeftoverFiles;
 import dev.odradek.log.recover.LogSummary;
 import dev.odradek.log.recover.SegmentOverlap;
 import dev.odradek.log.segment.DamagedRange;
@@ -18,6 +19,7 @@ import dev.odradek.log.verify.SegmentInspection;
 import dev.odradek.log.verify.SegmentInspection.Indexes;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -39,8 +41,7 @@ final class LogVerifier {
     private final NavigableMap<Long, Long> segments = new TreeMap<>();
     // The base offsets of the missing segments for which there is an index or a summary.
     private final NavigableSet<Long> traces = new TreeSet<>();
-    // The base offsets of the segments whose deletion has begun.
-    private final NavigableSet<Long> deleted = new TreeSet<>();
+    private final List<SegmentFiles.Name> files = new ArrayList<>();
     private final NavigableSet<Long> snapshots = new TreeSet<>();
 
     private CrashWindow window;
@@ -64,9 +65,8 @@ final class LogVerifier {
                 continue;
             }
             hasSwap |= name.suffix() == SegmentFiles.Suffix.SWAP;
-            if (name.suffix() == SegmentFiles.Suffix.DELETED) {
-                deleted.add(name.offset());
-            } else if (name.suffix() == SegmentFiles.Suffix.NONE) {
+            files.add(name);
+            if (name.suffix() == SegmentFiles.Suffix.NONE) {
                 switch (name.kind()) {
                     case LOG ->
                             segments.put(
@@ -237,12 +237,18 @@ final class LogVerifier {
         }
         Long lost = traces.ceiling(endOffset);
         if (lost != null && lost < baseOffset && (endOffset >= 0 || hasIndex(lost))) {
+            var index =
+                    new SegmentFiles.Name(
+                            lost, SegmentFiles.Kind.TIME_INDEX, SegmentFiles.Suffix.NONE);
             boolean isDamage =
                     window.isLost(
                             baseOffset,
                             endOffset < 0,
                             hasIndex(lost),
-                            recorded.summary() == null && (hasSwap || deleted.contains(lost)));
+                            recorded.summary() == null
+                                    && (hasSwap
+                                            || LeftoverFiles.isBeingDeleted(
+                                                    index, endOffset < 0, files)));
             reportMissing(
                     isDamage ? Kind.DAMAGE : Kind.NOTE, lost, baseOffset, "the file is missing");
         } else if (endOffset >= 0 && !recorded.isCompacted()) {

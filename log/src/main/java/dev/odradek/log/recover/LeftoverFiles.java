@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 /// so that they cannot reappear next to their replacement.
 ///
 /// Source: Kafka 4.3.1 LogLoader.
-final class LeftoverFiles {
+public final class LeftoverFiles {
     private static final Logger log = LoggerFactory.getLogger(LeftoverFiles.class);
 
     private final Disk disk;
@@ -121,14 +121,7 @@ final class LeftoverFiles {
     private void completeDeletions(List<Name> names, RemainingFiles files) throws IOException {
         boolean deletedAny = false;
         for (Name orphan : files.orphans()) {
-            // A repair or the cleaner leaves the deleted files of the segment's predecessor.
-            boolean wasReplaced =
-                    files.segments().lower(orphan.offset()) != null
-                            && names.contains(
-                                    new Name(orphan.offset(), orphan.kind(), Suffix.DELETED));
-            if (!wasReplaced
-                    && names.contains(new Name(orphan.offset(), Kind.LOG, Suffix.DELETED))
-                    && !names.contains(new Name(orphan.offset(), Kind.LOG, Suffix.SWAP))) {
+            if (isBeingDeleted(orphan, files.segments().lower(orphan.offset()) == null, names)) {
                 delete(orphan);
                 deletedAny = true;
             }
@@ -136,6 +129,18 @@ final class LeftoverFiles {
         if (deletedAny) {
             disk.syncDirectory(directory);
         }
+    }
+
+    /// Whether an interrupted deletion explains that an index has no segment.
+    ///
+    /// @param names all files of the directory
+    public static boolean isBeingDeleted(Name index, boolean isOldest, List<Name> names) {
+        // A repair or the cleaner leaves the deleted files of the segment's predecessor.
+        boolean wasReplaced =
+                !isOldest && names.contains(new Name(index.offset(), index.kind(), Suffix.DELETED));
+        return !wasReplaced
+                && names.contains(new Name(index.offset(), Kind.LOG, Suffix.DELETED))
+                && !names.contains(new Name(index.offset(), Kind.LOG, Suffix.SWAP));
     }
 
     /// Deletes the orphaned indexes that still have no segment.
