@@ -113,7 +113,7 @@ public final class LogRepair {
     /// Whether the log is compacted, or has the gaps of an earlier compaction, which may have run
     /// on another replica. May read all batch headers.
     public boolean hasCompactionHistory() throws IOException {
-        if (state.mayBeCompacted()) {
+        if (state.mayBeCompacted() || state.wasCleanedElsewhere) {
             return true;
         }
         for (Segment segment : state.segments.all()) {

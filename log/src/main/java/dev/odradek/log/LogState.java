@@ -48,6 +48,10 @@ final class LogState {
     final Path directory;
     final LogHealth health;
     private final BooleanSupplier wasCleaned;
+
+    /// Whether a repair has seen a batch that the cleaner of another replica has rewritten.
+    volatile boolean wasCleanedElsewhere;
+
     // Held while removing or replacing segments, from selecting them until the change is durable.
     // Taken before `lock`.
     final DiskLock segmentsLock;

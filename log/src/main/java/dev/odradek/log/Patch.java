@@ -2,8 +2,6 @@ package dev.odradek.log;
 
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskFile;
-import dev.odradek.log.epoch.EpochEntry;
-import dev.odradek.log.epoch.LeaderEpochs;
 import dev.odradek.log.segment.BatchFileScan;
 import dev.odradek.log.segment.DamagedRange;
 import dev.odradek.log.segment.Segment;
@@ -17,7 +15,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,8 +59,7 @@ public final class Patch implements AutoCloseable {
     private final long fromOffset;
     private final boolean isPartOfCopy;
     private final List<Piece> pieces = new ArrayList<>();
-    // The leader epochs that begin in the range, and that recovery could not read.
-    private final List<EpochEntry> hiddenEpochs = new ArrayList<>();
+    private final PatchEpochs epochs;
     private final boolean mayBeCompacted;
     private long nextOffset;
     private int sizeBytes;
@@ -86,6 +82,7 @@ public final class Patch implements AutoCloseable {
         this.segment = segment;
         this.mayBeCompacted = state.mayBeCompacted();
         this.range = range;
+        this.epochs = new PatchEpochs(state, range);
         this.file = SegmentFiles.patch(state.directory, range.fromOffset());
         this.fromOffset = Math.max(range.fromOffset(), startOffset);
         this.nextOffset = fromOffset;
@@ -130,9 +127,25 @@ public final class Patch implements AutoCloseable {
             }
         }
         write(records.slice(records.readerIndex(), until - records.readerIndex()));
+        if (hasGaps && !mayBeCompacted && showsCompaction(records)) {
+            state.wasCleanedElsewhere = true;
+        }
         boolean isStuck =
                 until == records.readerIndex() || scanner.end() == BatchScanner.End.MALFORMED;
         return problem == null && nextOffset < untilOffset && isStuck ? invalidBatch() : problem;
+    }
+
+    /// A gap between batches proves nothing, because Kafka skips lost records too.
+    private static boolean showsCompaction(ByteBuf records) {
+        for (var scanner = new BatchScanner().over(records); scanner.next(); ) {
+            RecordBatchView batch = scanner.batch();
+            if (batch.magic() == BatchLayout.MAGIC
+                    && batch.recordCount() <= batch.lastOffsetDelta()
+                    && batch.isCrcValid()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean hasGap(RecordBatchView batch) {
@@ -165,7 +178,7 @@ public final class Patch implements AutoCloseable {
         sizeBytes = 0;
         hasGaps = false;
         hasTransactions = false;
-        hiddenEpochs.clear();
+        epochs.clear();
     }
 
     private @Nullable Misfit problem(RecordBatchView batch, boolean isFirst) {
@@ -176,45 +189,11 @@ public final class Patch implements AutoCloseable {
                 || batch.lastOffset() >= range.untilOffset()) {
             return invalidBatch();
         }
-        int own = state.epochs.epochForOffset(batch.lastOffset());
-        int expected = hiddenEpochs.isEmpty() ? own : Math.max(own, hiddenEpochs.getLast().epoch());
-        int epoch = batch.partitionLeaderEpoch();
-        if (batch.magic() != BatchLayout.MAGIC || expected < 0 || epoch == expected) {
-            return null;
-        }
-        if (epoch > expected && mayHide(epoch, own)) {
-            hiddenEpochs.add(new EpochEntry(epoch, batch.baseOffset()));
-            return null;
-        }
-        return new Misfit(
-                "has leader epoch %d instead of %d at offset %d"
-                        .formatted(epoch, expected, nextOffset),
-                true);
+        return epochs.add(batch) instanceof String conflict ? new Misfit(conflict, true) : null;
     }
 
-    /// Whether the damage may have hidden the start of an epoch from recovery, which then lets the
-    /// next one start just after the range. The records there are committed, so this log has not
-    /// diverged before them.
-    private boolean mayHide(int epoch, int ownEpoch) {
-        return state.highWatermark > range.untilOffset()
-                && ownEpoch == state.epochs.epochForOffset(range.untilOffset() - 1)
-                && epoch <= state.epochs.epochForOffset(range.untilOffset());
-    }
-
-    /// Returns the epochs with those that the accepted batches have revealed.
-    LeaderEpochs complete(LeaderEpochs known) {
-        if (hiddenEpochs.isEmpty()) {
-            return known;
-        }
-        LeaderEpochs all = known.truncateFromEnd(hiddenEpochs.getFirst().startOffset());
-        for (EpochEntry entry :
-                Stream.concat(hiddenEpochs.stream(), known.entries().stream()).toList()) {
-            all =
-                    entry.epoch() > all.latestEpoch()
-                            ? all.assign(entry.epoch(), entry.startOffset())
-                            : all;
-        }
-        return all;
+    PatchEpochs epochs() {
+        return epochs;
     }
 
     private void write(ByteBuf batches) throws IOException {

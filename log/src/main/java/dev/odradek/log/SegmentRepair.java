@@ -109,8 +109,8 @@ public final class SegmentRepair {
             checkpoints.uncompacted(state.topicPartition);
         }
         for (Patch patch : patches) {
-            state.changeEpochs(
-                    epochs -> state.truncations == truncations ? patch.complete(epochs) : epochs);
+            state.changeEpochs(epochs ->
+                    state.truncations == truncations ? patch.epochs().complete(epochs) : epochs);
         }
         try (var replacement = new SegmentReplacement(log, state, truncations)) {
             return replacement.add(segment, patches, null, isCanceled) && replacement.install();

@@ -130,6 +130,10 @@ final class PatchDownload {
                 failed.entrySet().stream()
                         .map(each -> each.getKey() + " " + each.getValue().reason())
                         .collect(Collectors.joining("; "));
+        if (failed.values().stream().anyMatch(each -> each.fault() == Fault.DISAGREES)) {
+            reasons +=
+                    ". If this persists, copy this replica again; see \"Replace a damaged replica\" in the disk runbook";
+        }
         return new Outcome.Unavailable(
                 sources.isEmpty() ? "the partition has no other replica" : reasons,
                 failed.values().stream().allMatch(each -> each.fault() == Fault.NO_COPY));
