@@ -35,6 +35,11 @@ public enum Exemption {
             "In a compacted log, a wrong base offset, or batches that a Kafka replica skips; such damage is not inflicted",
             "The result is a gap, which compaction could have left"),
 
+    DAMAGE_LIKE_TORN_WRITE(
+            "REPAIR_LOSES_NOTHING",
+            "Damage in a segment that a restart scans, with no checkpointed batch after it; such damage is not inflicted",
+            "Recovery ends the log there, and the replica fetches the rest again"),
+
     // Consumer lag
 
     RECENTLY_COMPACTED_RECORD(
@@ -75,7 +80,7 @@ public enum Exemption {
             "One image can contain several elections, and a broker applies an image before it publishes it"),
     IMPAIRED_REPLICA(
             "CommittedOnAllInSync, CommittedIsFlushed",
-            "a replica that has lost unflushed records or files, until it is in sync again",
+            "a replica that has lost committed records with a power failure or its files, until it is in sync again",
             "The controller learns of the loss only when the broker registers"),
 
     OLD_COPY_BEFORE_REGISTRATION(
@@ -138,6 +143,11 @@ public enum Exemption {
             "TransactionsWhole, AbortedRecordsUnread, CommittedRecordsRead, OffsetsMatchOutput, FencedProducersWriteNothing, ProducerEpochsMonotone",
             "applications after a permitted loss in their partitions or in a coordinator's log",
             "A lost marker or state lets a transaction hang or join the next one. The operator aborts those that hang"),
+
+    TRANSACTION_OUTCOME_UNKNOWN(
+            "ForgottenTransactionsEnd",
+            "A transaction without epoch bumps, or one that its coordinator has ended only in the partitions that it remembered",
+            "A marker elsewhere may be its commit, so the broker alerts instead of aborting it"),
 
     // Groups and share groups
 

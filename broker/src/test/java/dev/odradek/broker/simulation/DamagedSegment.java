@@ -15,41 +15,54 @@ import java.util.Arrays;
 
 /// A segment with damage that a broker keeps until it or an operator repairs it, and its backup.
 final class DamagedSegment {
+    private static final int SECTOR_BYTES = 512;
+
     final ClusterNode node;
     final TopicPartition partition;
     private final StoredBatch batch;
     private final Kind kind;
     private final byte[] backup;
-    private final byte[] header;
+    private final byte[] damaged;
 
     enum Kind {
         WRONG_CHECKSUM,
+        WRONG_BASE_OFFSET,
+        WRONG_LENGTH,
         ZEROED_HEADER,
+        /// The zeros may reach into the following batches.
+        ZEROED_SECTOR,
         /// A closed segment ends before the batch, or is missing if that is its first one.
         SHORTENED
     }
 
-    DamagedSegment(ClusterNode node, TopicPartition partition, StoredBatch batch, Kind kind) {
+    /// @param limit the position before which the damage ends
+    DamagedSegment(
+            ClusterNode node, TopicPartition partition, StoredBatch batch, int limit, Kind kind) {
         this.node = node;
         this.partition = partition;
         this.batch = batch;
         this.kind = kind;
         this.backup = requireNonNull(node.machine.disk().peek(batch.file()));
-        this.header =
-                kind == Kind.ZEROED_HEADER ? new byte[BatchLayout.HEADER_BYTES] : headerIn(backup);
-        if (kind == Kind.WRONG_CHECKSUM) {
-            header[BatchLayout.CRC_AT] ^= 1;
+        int bytes = kind == Kind.ZEROED_SECTOR ? SECTOR_BYTES : BatchLayout.HEADER_BYTES;
+        this.damaged =
+                Arrays.copyOfRange(
+                        backup, batch.position(), Math.min(limit, batch.position() + bytes));
+        switch (kind) {
+            case WRONG_CHECKSUM -> damaged[BatchLayout.CRC_AT] ^= 1;
+            case WRONG_BASE_OFFSET -> damaged[BatchLayout.BASE_OFFSET_AT] ^= 1;
+            case WRONG_LENGTH -> damaged[BatchLayout.LENGTH_AT] ^= 1;
+            case ZEROED_HEADER, ZEROED_SECTOR -> Arrays.fill(damaged, (byte) 0);
+            case SHORTENED -> {}
         }
     }
 
-    private byte[] headerIn(byte[] content) {
-        return Arrays.copyOfRange(
-                content, batch.position(), batch.position() + BatchLayout.HEADER_BYTES);
+    private byte[] affectedIn(byte[] content) {
+        return Arrays.copyOfRange(content, batch.position(), batch.position() + damaged.length);
     }
 
     void inflict(Disk disk) throws IOException {
         if (kind != Kind.SHORTENED) {
-            write(disk, header);
+            write(disk, damaged);
         } else if (batch.position() > 0) {
             truncate(disk, batch.file(), batch.position());
         } else {
@@ -66,8 +79,10 @@ final class DamagedSegment {
         }
     }
 
-    long baseOffset() {
-        return batch.baseOffset();
+    boolean hits(StoredBatch other) {
+        return other.file().equals(batch.file())
+                && other.position() >= batch.position()
+                && other.position() < batch.position() + damaged.length;
     }
 
     /// Whether the damage has outlasted recovery, truncations and deletions. The broker must have
@@ -81,7 +96,7 @@ final class DamagedSegment {
         return kind == Kind.SHORTENED
                 ? content.length == batch.position() + 1
                         || (content.length == batch.position() && isFollowedByGap())
-                : content.length >= batch.end() && Arrays.equals(header, headerIn(content));
+                : content.length >= batch.end() && Arrays.equals(damaged, affectedIn(content));
     }
 
     private boolean isFollowedByGap() {
@@ -109,7 +124,7 @@ final class DamagedSegment {
                 disk,
                 kind == Kind.SHORTENED
                         ? Arrays.copyOfRange(backup, batch.position(), backup.length)
-                        : headerIn(backup));
+                        : affectedIn(backup));
     }
 
     private void write(Disk disk, byte[] bytes) throws IOException {

@@ -14,6 +14,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 
 /// Checks that the balancer's moves fit into the log directories. The balancer decides on reported
 /// figures, so a move passes if it fitted at some recent time.
@@ -80,13 +82,20 @@ final class DiskChecks {
     }
 
     /// Brokers measure at different times, so any recent size may go with any recent usage.
-    private long sizeBytesMin(TopicPartition partition, List<Sample> recent) {
-        if (Exemption.LEADER_MEASURED_WHILE_COPYING.appliesIf(
-                leaderJoinedMs.getOrDefault(partition, Long.MIN_VALUE)
-                        >= recent.getLast().timeMs())) {
-            return 0;
-        }
+    private static long sizeBytesMin(TopicPartition partition, List<Sample> recent) {
         return recent.stream().mapToLong(each -> each.sizeBytesMin(partition)).min().orElseThrow();
+    }
+
+    /// Whether a condition holds for the sizes that the brokers may have reported.
+    private boolean holdsForSizes(
+            List<Sample> recent, Predicate<ToLongFunction<TopicPartition>> condition) {
+        long sinceMs = recent.getLast().timeMs();
+        return condition.test(partition -> sizeBytesMin(partition, recent))
+                || Exemption.LEADER_MEASURED_WHILE_COPYING.appliesIf(
+                        condition.test(partition ->
+                                leaderJoinedMs.getOrDefault(partition, Long.MIN_VALUE) >= sinceMs
+                                        ? 0
+                                        : sizeBytesMin(partition, recent)));
     }
 
     private static long sizeBytesMax(TopicPartition partition, List<Sample> recent) {
@@ -106,10 +115,16 @@ final class DiskChecks {
         });
         List<Sample> recent = recent(change.earliestMs());
         ViolationException.check(
-                Exemption.RECENT_FIGURES.appliesIf(
-                        recent.stream()
-                                .anyMatch(sample ->
-                                        fits(partition, brokerId, sample, recent, settings))),
+                holdsForSizes(
+                        recent,
+                        sizes ->
+                                fits(partition, brokerId, recent.getFirst(), sizes, settings)
+                                        || Exemption.RECENT_FIGURES.appliesIf(
+                                                recent.stream()
+                                                        .anyMatch(sample ->
+                                                                fits(
+                                                                        partition, brokerId, sample,
+                                                                        sizes, settings)))),
                 MOVES_FIT_DISKS,
                 "%s with %d bytes is added to broker %d, whose directories have %s bytes left below %d%%, after %s",
                 partition,
@@ -127,18 +142,18 @@ final class DiskChecks {
             TopicPartition partition,
             int brokerId,
             Sample sample,
-            List<Sample> recent,
+            ToLongFunction<TopicPartition> sizes,
             RequestedBalance settings) {
         LongSummaryStatistics room =
                 fleet.directories(brokerId).stream()
                         .mapToLong(each -> Math.max(0, sample.roomBytesMax(each, settings)))
                         .summaryStatistics();
-        long sizeBytes = sizeBytesMin(partition, recent);
+        long sizeBytes = sizes.applyAsLong(partition);
         long arrivingBytes =
                 arrivals.stream()
                         .filter(each ->
                                 each.brokerId() == brokerId && each.timeMs() > sample.timeMs())
-                        .mapToLong(each -> sizeBytesMin(each.partition(), recent))
+                        .mapToLong(each -> sizes.applyAsLong(each.partition()))
                         .sum();
         return room.getMax() > 0
                 && room.getMax() >= sizeBytes
@@ -149,9 +164,13 @@ final class DiskChecks {
     boolean hadRoom(
             Directory directory, TopicPartition partition, RequestedBalance settings, long timeMs) {
         List<Sample> recent = recent(timeMs);
-        long sizeBytes = sizeBytesMin(partition, recent);
-        return recent.stream()
-                .anyMatch(sample -> sample.roomBytesMax(directory, settings) >= sizeBytes);
+        return holdsForSizes(
+                recent,
+                sizes ->
+                        recent.stream()
+                                .anyMatch(sample ->
+                                        sample.roomBytesMax(directory, settings)
+                                                >= sizes.applyAsLong(partition)));
     }
 
     /// Whether a directory of a broker was above the bound at some recent time, or would have been

@@ -61,6 +61,14 @@ final class Exposure {
         return intactUntil.containsKey(brokerId) || damagedFrom.containsKey(brokerId);
     }
 
+    /// Whether a replica may lack a record before `offset`.
+    boolean isImpairedBefore(int brokerId, long offset) {
+        return Math.min(
+                        intactUntil.getOrDefault(brokerId, NOTHING),
+                        damagedFrom.getOrDefault(brokerId, NOTHING))
+                < offset;
+    }
+
     /// Returns the lowest offset that enough replicas have lost, or [#NOTHING].
     ///
     /// @param unreachable the replicas in failed directories and on unregistered brokers. No

@@ -93,6 +93,9 @@ final class FenceChecks {
     }
 
     private void onNewController(long nowMs) {
+        if (last == null && fencedEarly.isEmpty() && falseAlarms.isEmpty()) {
+            return;
+        }
         boolean seemOld =
                 Exemption.FENCES_SEEM_OLD.appliesIf(clockSpreadMs.getAsLong() + nowMs > HISTORY_MS);
         if (seemOld) {

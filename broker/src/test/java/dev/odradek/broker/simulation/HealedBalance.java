@@ -166,8 +166,7 @@ final class HealedBalance {
     /// Returns the brokers that could take a replica now, with room to spare in each directory.
     private Stream<Integer> candidates(
             TopicPartition name, PartitionRegistration partition, long sizeBytes) {
-        if (partition.isReassigning()
-                || Exemption.MOVE_WAS_CANCELED.appliesIf(operator.hasCanceled(name))) {
+        if (partition.isReassigning()) {
             return Stream.empty();
         }
         return states.ids().stream()
@@ -183,7 +182,8 @@ final class HealedBalance {
                                         roomBytes(each)
                                                 > sizeBytes
                                                         + ledger.reservedBytes(id)
-                                                        + marginBytes(each)));
+                                                        + marginBytes(each)))
+                .filter(_ -> !Exemption.MOVE_WAS_CANCELED.appliesIf(operator.hasCanceled(name)));
     }
 
     /// Whether the broker has reached its limit with moves that wait for a fenced target.

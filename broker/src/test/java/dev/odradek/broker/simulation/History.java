@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
@@ -287,20 +288,25 @@ final class History implements PartitionReader.Sink {
     }
 
     private void checkOrder(TopicPartition partition, Partition known) {
-        Map<Long, Long> last = new HashMap<>();
+        Map<Long, NavigableMap<Long, Long>> offsetsByProducer = new HashMap<>();
         known.valueAt.forEach((offset, value) -> {
             long producer = value >>> NUMBER_BITS;
-            if (!unorderedProducers.contains(producer) && !mayBeMissing(partition, value, offset)) {
-                Long before = last.put(producer, value);
-                ViolationException.check(
-                        before == null || before < value,
-                        ORDER_KEPT,
-                        "%s has value %x at offset %d after %x",
-                        partition,
-                        value,
-                        offset,
-                        before);
+            if (unorderedProducers.contains(producer)) {
+                return;
             }
+            var earlier = offsetsByProducer.computeIfAbsent(producer, _ -> new TreeMap<>());
+            earlier.tailMap(value)
+                    .forEach((overtaking, itsOffset) ->
+                            ViolationException.check(
+                                    mayBeMissing(partition, overtaking, itsOffset)
+                                            || mayBeMissing(partition, value, offset),
+                                    ORDER_KEPT,
+                                    "%s has value %x at offset %d after %x",
+                                    partition,
+                                    value,
+                                    offset,
+                                    overtaking));
+            earlier.put(value, offset);
         });
     }
 }

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import dev.odradek.base.disk.Disk;
 import dev.odradek.broker.partition.Partition;
-import dev.odradek.log.LogConfig;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.checkpoint.EpochCheckpoint;
 import dev.odradek.log.checkpoint.LogStartCopy;
@@ -109,7 +108,7 @@ final class LogDamage {
                     && log.directory().equals(ReplicaFiles.directory(node, log.topicPartition()))) {
                 var target =
                         new Target(node, cluster.durability.of(replica), log.directory(), batches);
-                damage(disk, target, log.config());
+                damage(disk, target);
                 boolean _ = disk.fileSystemFlush(target.logDir()).flush();
             }
             return true;
@@ -161,6 +160,7 @@ final class LogDamage {
                             node,
                             log.topicPartition(),
                             any(batches),
+                            Integer.MAX_VALUE,
                             DamagedSegment.Kind.WRONG_CHECKSUM);
             segment.flipChecksum();
             onDamaged(target, segment);
@@ -196,19 +196,19 @@ final class LogDamage {
         return cluster.setup.topicConfigs.containsKey("remote.storage.enable");
     }
 
-    private void damage(Disk disk, Target target, LogConfig config) throws IOException {
+    private void damage(Disk disk, Target target) throws IOException {
         boolean isClean = disk.exists(target.logDir().resolve(CLEAN_SHUTDOWN));
         if (LogStartCopy.read(disk, target.logDir()) != null && random.nextInt(4) == 0) {
             changeLogStartDigit(disk, target);
             return;
         }
-        boolean isLocal = !isTiered() && Topics.NAMES.contains(target.partition.name.topic());
+        boolean isLocal = !isTiered();
         int choice = random.nextInt(8);
         if (choice < 2) {
             damageAuxiliaryFile(disk, target, isLocal, isClean);
         } else if (choice < 4 || !isLocal) {
             shortenLog(disk, target, isClean);
-        } else if (choice < 7 || config.compaction().enabled()) {
+        } else if (choice < 7 || !Topics.NAMES.contains(target.partition.name.topic())) {
             damageSegment(disk, target, isClean);
         } else {
             deleteOldestSegment(disk, target);
@@ -292,14 +292,25 @@ final class LogDamage {
         if (!isClean || batch.file().equals(target.segments().getLast())) {
             kinds.remove(DamagedSegment.Kind.SHORTENED);
         }
-        var segment = new DamagedSegment(target.node, target.partition.name, batch, any(kinds));
+        int committedBytes =
+                target.batches.stream()
+                        .filter(each -> each.file().equals(batch.file()))
+                        .toList()
+                        .getLast()
+                        .end();
+        var segment =
+                new DamagedSegment(
+                        target.node, target.partition.name, batch, committedBytes, any(kinds));
         segment.inflict(disk);
         onDamaged(target, segment);
     }
 
     private void onDamaged(Target target, DamagedSegment segment) {
         segments.add(segment);
-        target.partition.exposure.onDamaged(target.node.id, segment.baseOffset());
+        target.batches.stream()
+                .filter(segment::hits)
+                .forEach(each ->
+                        target.partition.exposure.onDamaged(target.node.id, each.baseOffset()));
         note(RecoveryEvent.SEGMENT_DAMAGED, target, segment);
     }
 

@@ -50,6 +50,7 @@ final class PartitionDurability {
     private final IntFunction<@Nullable ClusterNode> nodes;
     private final TreeSet<Integer> uncleanEpochs = new TreeSet<>();
     private final TreeSet<Integer> failoverEpochs = new TreeSet<>();
+    private final TreeSet<Integer> unobservedEpochs = new TreeSet<>();
     private final TreeSet<Long> electionRequestsMs = new TreeSet<>();
     private final Map<Integer, Integer> leadersByEpoch = new TreeMap<>();
     private final TreeSet<Integer> everDamaged = new TreeSet<>();
@@ -95,11 +96,9 @@ final class PartitionDurability {
         if (!isHandover(before, now)) {
             failoverEpochs.add(now.leaderEpoch());
         }
-        for (int skipped = before.leaderEpoch() + 1;
-                Exemption.ELECTION_NOT_OBSERVED.appliesIf(skipped < now.leaderEpoch());
-                skipped++) {
-            failoverEpochs.add(skipped);
-            if (allowsUncleanElections) {
+        for (int skipped = before.leaderEpoch() + 1; skipped < now.leaderEpoch(); skipped++) {
+            unobservedEpochs.add(skipped);
+            if (Exemption.ELECTION_NOT_OBSERVED.appliesIf(allowsUncleanElections)) {
                 uncleanEpochs.add(skipped);
             }
         }
@@ -230,9 +229,9 @@ final class PartitionDurability {
     private Lineage.Term begin(ClusterNode node, PartitionLog log, Leading leading) {
         int epoch = leading.epoch();
         if (allowsUncleanElections
+                && !isEligible(node.id)
                 && Exemption.ELECTION_NOT_OBSERVED.appliesIf(
-                        registration != null && registration.leaderEpoch() < epoch)
-                && !isEligible(node.id)) {
+                        registration != null && registration.leaderEpoch() < epoch)) {
             uncleanEpochs.add(epoch);
         }
         int replacedEpoch = lineage.newest() instanceof Lineage.Term newest ? newest.epoch : -1;
@@ -341,7 +340,11 @@ final class PartitionDurability {
     boolean isLostInFailover(long offset) {
         return lineage.wasDropped(
                 offset,
-                (leader, successor) -> hasBetween(failoverEpochs, leader.epoch, successor.epoch));
+                (leader, successor) ->
+                        hasBetween(failoverEpochs, leader.epoch, successor.epoch)
+                                || Exemption.ELECTION_NOT_OBSERVED.appliesIf(
+                                        hasBetween(
+                                                unobservedEpochs, leader.epoch, successor.epoch)));
     }
 
     private static boolean hasBetween(TreeSet<Integer> epochs, int after, int last) {

@@ -37,8 +37,43 @@ class PlantedRestartBugsTest extends PlantedBugSuite {
                                             "putAll"))
                             .foundBy(RestartWorld.PARTITION_RECOVERS, 13, BUILD));
 
+    private static final List<PlantedBug> IN_MOVES =
+            List.of(
+                    bug(17, "OLD_REPLICA_DELETED_BEFORE_THE_FLUSH")
+                            .describedAs(
+                                    "a power cut after a move loses records that were flushed long before")
+                            .plantedBy(
+                                    dropCall(
+                                            "broker.replica.FollowedPartition",
+                                            "mustFlushCopy",
+                                            "isAwaitedByReassignment"))
+                            .foundBy(RestartWorld.ACKNOWLEDGED_RECORDS_SURVIVE, 3, BUILD));
+
+    private static final List<PlantedBug> IN_TRANSACTIONS =
+            List.of(
+                    bug(33, "FORGOTTEN_TRANSACTION_STAYS_OPEN")
+                            .describedAs("KIP-664: a power cut leaves a transaction open for good")
+                            .plantedBy(
+                                    dropCall(
+                                            "broker.coordinator.hanging.Resolution",
+                                            "judge",
+                                            "put"))
+                            .foundBy(HangingScheduleTest.FORGOTTEN_END, 1, BUILD),
+                    bug(33, "FORGOTTEN_COMMIT_ABORTED")
+                            .describedAs(
+                                    "a transaction is aborted although another partition has its commit")
+                            .plantedBy(
+                                    dropCall(
+                                            "broker.coordinator.hanging.Resolution",
+                                            "searchMarkers",
+                                            "mayHaveEnded"))
+                            .foundBy(HangingScheduleTest.NO_COMMIT_ABORTED, 10, BUILD));
+
     @Override
     protected List<Simulation> simulations() {
-        return List.of(new Simulation(RestartScheduleTest::run, SEEDS_MAX, BUGS));
+        return List.of(
+                new Simulation(RestartScheduleTest::run, SEEDS_MAX, BUGS),
+                new Simulation(MoveScheduleTest::run, SEEDS_MAX, IN_MOVES),
+                new Simulation(HangingScheduleTest::run, SEEDS_MAX, IN_TRANSACTIONS));
     }
 }

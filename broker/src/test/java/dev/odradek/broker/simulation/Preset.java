@@ -71,6 +71,9 @@ enum Preset {
             15_000,
             Map.ofEntries(
                     entry(Trait.SCRUB, 100),
+                    entry(Trait.COMPACTION, 30),
+                    entry(Trait.GROUPS, 20),
+                    entry(Trait.ONE_REPLICA, 12),
                     entry(Trait.TRANSACTIONS, 50),
                     entry(Trait.SMALL_SEGMENTS, 80),
                     entry(Trait.SHORT_TIMEOUTS, 70),

@@ -315,9 +315,7 @@ final class ReplicationLedger {
             registration.elr().stream().filter(seen.known::isEligible).forEach(eligible::add);
         }
         for (ClusterNode node : nodes) {
-            if (eligible.contains(node.id)
-                    && !Exemption.IMPAIRED_REPLICA.appliesIf(
-                            seen.known.exposure.isImpaired(node.id))) {
+            if (eligible.contains(node.id)) {
                 for (Partition copy : node.partitions()) {
                     if (isReplicaOf(copy, partition)
                             && !isLater(copy, leading)
@@ -333,6 +331,7 @@ final class ReplicationLedger {
                                 node,
                                 copy,
                                 !seen.logsOpened && !wasCommittedEarlier,
+                                seen.known.exposure,
                                 leading,
                                 committed);
                     }
@@ -386,10 +385,14 @@ final class ReplicationLedger {
             ClusterNode node,
             Partition copy,
             boolean knowsItsFlushes,
+            Exposure exposure,
             Leading leading,
             long committed) {
         boolean complete = copy.log().logEndOffset() >= committed;
-        if (!complete || (knowsItsFlushes && copy.log().awaitsFlush(committed))) {
+        boolean holds = complete && !(knowsItsFlushes && copy.log().awaitsFlush(committed));
+        if (!holds
+                && !Exemption.IMPAIRED_REPLICA.appliesIf(
+                        exposure.isImpairedBefore(node.id, committed))) {
             check(
                     false,
                     complete ? COMMITTED_IS_FLUSHED : COMMITTED_ON_ALL_IN_SYNC,

@@ -59,7 +59,8 @@ final class ScrubWorkload implements Workload {
                     List<ClusterNode> brokers = cluster.fleet.presentBrokers();
                     ClusterNode node = brokers.get(random.nextInt(brokers.size()));
                     if (node.isServing()
-                            && cluster.durability.isRedundant(node.id)
+                            && (cluster.setup.layout.replicas() == 1
+                                    || cluster.durability.isRedundant(node.id))
                             && !cluster.fleet.hasBrokenDirectory(node)
                             && cluster.state.nodes().stream()
                                     .noneMatch(ClusterNode::awaitsMaintenance)) {

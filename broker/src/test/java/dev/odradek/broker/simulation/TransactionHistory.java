@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -92,6 +93,10 @@ final class TransactionHistory implements PartitionReader.Sink {
     void writes(Transaction transaction, long value) {
         transaction.values.add(value);
         transactionOf.put(value, transaction);
+    }
+
+    Transaction transactionOf(long value) {
+        return Objects.requireNonNull(transactionOf.get(value));
     }
 
     /// Records that a producer took over a transactional ID, or reinitialized after an error.

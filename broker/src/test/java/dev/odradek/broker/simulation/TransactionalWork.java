@@ -15,7 +15,7 @@ import java.util.SplittableRandom;
 /// Transactional applications. The producers crash, are replaced while still running, and leave
 /// transactions open.
 final class TransactionalWork {
-    private static final VersionCap OLDER_CLIENT = TransactionalWork::highestOfOlderClient;
+    static final VersionCap OLDER_CLIENT = TransactionalWork::highestOfOlderClient;
 
     private static final int TIMEOUT_MS_MAX = 10_000;
     private static final long LIFE_MS_MAX = 20_000;

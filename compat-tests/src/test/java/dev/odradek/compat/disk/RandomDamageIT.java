@@ -20,6 +20,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -35,6 +37,7 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class RandomDamageIT {
     private static final String TOPIC = "damaged";
+    private static final String OFFSETS = "__consumer_offsets";
     private static final int DAMAGES = Integer.getInteger("odradek.damages", 30);
     private static final int PARTITIONS = 3;
     private static final int STOP_EVERY = 10;
@@ -57,6 +60,52 @@ class RandomDamageIT {
     @Test
     void nodeRepairsItselfFromKafka() throws Exception {
         run("damage-mixed", Node.Kind.KAFKA, Math.max(10, DAMAGES / 10));
+    }
+
+    /// The node is stopped for each damage, so that the cleaner does not replace the file
+    /// meanwhile.
+    @Test
+    void compactedOffsetsTopicIsRepaired() throws Exception {
+        var settings = new HashMap<>(SETTINGS);
+        settings.putAll(
+                Map.of("offsets.topic.num.partitions", "1", "log.cleaner.backoff.ms", "500"));
+        try (var cluster =
+                Cluster.create("damage-compacted", Shape.combined(3), settings)
+                        .of(Node.Kind.ODRADEK, Node.Kind.ODRADEK, Node.Kind.ODRADEK)) {
+            cluster.format().start();
+            Member victim = cluster.member(1);
+            Path directory = victim.node().dataDirectory().resolve(OFFSETS + "-0");
+            try (var transactor =
+                    Transactor.start(cluster.bootstrap(), TOPIC, Clients.of(cluster.bootstrap()))) {
+                transactor.awaitCommit();
+                new Topics(cluster.bootstrap()).awaitInSync(OFFSETS, TIMEOUT);
+                Await.until(
+                        "a closed segment", () -> ReplicaContent.segments(directory).size() > 1);
+                for (FileDamage.Kind kind :
+                        EnumSet.of(
+                                FileDamage.Kind.PAYLOAD_BIT,
+                                FileDamage.Kind.ZEROED_PAGE,
+                                FileDamage.Kind.SHORTENED,
+                                FileDamage.Kind.DELETED)) {
+                    victim.stop();
+                    FileDamage damage =
+                            FileDamage.plan(
+                                    kind,
+                                    ReplicaContent.segments(directory).reversed().get(1),
+                                    random);
+                    damage.inflict();
+                    victim.start();
+                    Await.within(TIMEOUT)
+                            .showing(cluster::printed)
+                            .until(
+                                    "the repair of " + damage,
+                                    () -> victim.node().process().out().contains("Repaired "));
+                    transactor.awaitCommit();
+                }
+                assertThat(transactor.finish()).isPositive();
+            }
+            var _ = verify(victim.stop());
+        }
     }
 
     private void run(String name, Node.Kind others, int damages) throws Exception {

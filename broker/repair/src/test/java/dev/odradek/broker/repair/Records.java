@@ -111,4 +111,19 @@ final class Records {
     Set<Long> committed() {
         return committed;
     }
+
+    /// Returns the base offsets of the batches before `offset` whose marker is not before it.
+    Set<Long> openAt(long offset) {
+        var producers = new HashMap<Long, Long>();
+        batches.headMap(offset)
+                .forEach((baseOffset, bytes) -> {
+                    var batch = new RecordBatchView().wrap(bytes, 0);
+                    if (batch.isControl()) {
+                        producers.values().removeIf(id -> id == batch.producerId());
+                    } else if (batch.isTransactional()) {
+                        producers.put(baseOffset, batch.producerId());
+                    }
+                });
+        return producers.keySet();
+    }
 }

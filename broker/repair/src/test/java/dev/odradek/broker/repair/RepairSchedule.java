@@ -126,6 +126,11 @@ final class RepairSchedule {
                         new ReplicaChecks(replica, records).checkNoGap();
                     }
                 }
+                case 6 -> {
+                    if (isCompacted) {
+                        replicas.all.forEach(Replica::toggleCompaction);
+                    }
+                }
                 default -> {}
             }
             if (hasCrashes && replica.isRunning() && random.nextInt(3) == 0) {
@@ -168,9 +173,10 @@ final class RepairSchedule {
         long flushedOffset = replica.checkpointedOffset();
         boolean isTrusted = next != null && next < flushedOffset;
         if (!isTrusted
-                && (victims.isEmpty()
-                        || victims.contains(batches.getLast())
-                        || victims.getLast().nextOffset() > flushedOffset)) {
+                && Exemption.DAMAGE_LIKE_TORN_WRITE.appliesIf(
+                        victims.isEmpty()
+                                || victims.contains(batches.getLast())
+                                || victims.getLast().nextOffset() > flushedOffset)) {
             return;
         }
         // A compacted log may need a replica that is intact as a whole.
@@ -190,8 +196,9 @@ final class RepairSchedule {
     private boolean looksCompacted(Replica replica, Damage damage) {
         return switch (damage) {
             case BASE_OFFSET_BIT -> true;
-            case PAYLOAD_BIT -> false;
-            default -> replicas.unchecked.contains(replica.id);
+            case LENGTH_BIT, MAGIC_BIT, ZEROS, SHORTENED, DELETED ->
+                    replicas.unchecked.contains(replica.id);
+            default -> false;
         };
     }
 

@@ -8,9 +8,16 @@ import dev.odradek.base.disk.DiskFile;
 import dev.odradek.broker.config.setting.PartitionRange;
 import dev.odradek.broker.fixture.CapturedLog;
 import dev.odradek.broker.repair.Damage.Batch;
+import dev.odradek.log.LogConfig;
+import dev.odradek.log.PartitionLog;
 import dev.odradek.log.ReadBound;
+import dev.odradek.log.checkpoint.EpochCheckpoint;
+import dev.odradek.log.epoch.EpochEntry;
 import dev.odradek.log.segment.SegmentFiles.Kind;
 import dev.odradek.sim.Seeds;
+import dev.odradek.wire.InternalTopics;
+import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.record.RecordBatchView;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -241,5 +248,43 @@ class RepairTest {
 
         assertThat(isOriginal(replicas, replica)).isTrue();
         assertThat(replica.log().isDamaged()).isFalse();
+    }
+
+    @Test
+    void neverAdvisesGivingUpABatchThatOnlyContradictsTheOwnEpochs() throws IOException {
+        Replicas replicas = replicas(1, 2);
+        Replica replica = replicas.get(1);
+        replica.stop();
+        EpochCheckpoint.write(replica.disk(), Replica.DIRECTORY, List.of(new EpochEntry(99, 0)));
+        damage(replica, offsetOfBatch(replicas, 10));
+
+        replicas.start(replica);
+        replicas.tasks.runForMs(30_000);
+
+        assertThat(replicas.resignations).containsExactly(1);
+        assertThat(errors.lines())
+                .singleElement()
+                .asString()
+                .contains("instead of 99", "copy this replica again")
+                .doesNotContain("give-up");
+    }
+
+    @Test
+    void saysThatDamageStopsACoordinator() {
+        Replica replica = replicas(1, 1).get(1);
+        PartitionLog offsets =
+                replica.logs()
+                        .create(
+                                new TopicPartition(InternalTopics.GROUP_OFFSETS, 0),
+                                new Uuid(8, 8),
+                                LogConfig.defaults());
+        var lost = new RepairResult.Lost(offsets.directory(), "no copy", 0, 1);
+
+        assertThat(new GiveUpAdvice(replica.context().replicas, offsets).forLosses(List.of(lost)))
+                .singleElement()
+                .extracting(RepairResult.Failed::line)
+                .asString()
+                .contains("No coordinator can load")
+                .doesNotContain("All other offsets are served");
     }
 }

@@ -9,6 +9,7 @@ import dev.odradek.log.DirectoryIo;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.checkpoint.OffsetCheckpoint;
+import dev.odradek.log.compact.CompactionConfig;
 import dev.odradek.log.node.FlushWindow;
 import dev.odradek.log.node.LogDirectories;
 import dev.odradek.log.node.LogDirectorySettings;
@@ -36,7 +37,7 @@ final class Replica {
     final int id;
     final SimMachine machine;
 
-    private final LogConfig config;
+    private LogConfig config;
     private final long checkpointMs;
     private @Nullable Running running;
 
@@ -90,6 +91,22 @@ final class Replica {
         guard.configure(scrub);
         guard.start(0);
         running = new Running(disk, logs, log, context, guard);
+    }
+
+    /// Switches `cleanup.policy` between `compact` and `delete`.
+    void toggleCompaction() {
+        CompactionConfig before = config.compaction();
+        config =
+                config.with(
+                        new CompactionConfig(
+                                !before.enabled(),
+                                before.deleteRetentionMs(),
+                                0,
+                                Long.MAX_VALUE,
+                                0));
+        if (isRunning()) {
+            log().reconfigure(config);
+        }
     }
 
     void stop() {

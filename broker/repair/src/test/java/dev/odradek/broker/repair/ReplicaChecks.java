@@ -87,7 +87,7 @@ record ReplicaChecks(Replica replica, Records records) {
                     if (AbortIndexAudit.isAbort(batch)) {
                         aborting.remove(batch.producerId());
                     }
-                } else if (!aborting.contains(batch.producerId())) {
+                } else if (batch.recordCount() > 0 && !aborting.contains(batch.producerId())) {
                     read.add(batch.baseOffset());
                 }
                 offset = batch.nextOffset();

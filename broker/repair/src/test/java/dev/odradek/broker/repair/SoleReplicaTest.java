@@ -10,12 +10,14 @@ import dev.odradek.sim.Seeds;
 import java.io.IOException;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.logging.Level;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Lost segments that no other replica has.
@@ -130,5 +132,82 @@ class SoleReplicaTest {
         replicas.givenUp.add(PartitionRange.parse(range).orElseThrow());
         replicas.tasks.runForMs(60_000);
         assertThat(replicas.get(1).log().isDamaged()).as("%s", errors.lines()).isFalse();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = "BASE_OFFSET_BIT", mode = EnumSource.Mode.EXCLUDE)
+    void compactedLogLosesOnlyItsDamagedBatches(Damage damage) {
+        Seeds.forEach(
+                4,
+                seed -> {
+                    var random = new SplittableRandom(seed);
+                    var replicas = new Replicas(random, 1, true, SCRUB, 60_000);
+                    Replica replica = replicas.get(1);
+                    var checks = new ReplicaChecks(replica, replicas.records);
+                    replicas.append(120);
+                    replica.logs().cleaner().cleanOne();
+                    replicas.append(60);
+                    var expected = new TreeSet<>(checks.readCommitted().batches());
+                    replica.stop();
+                    var closed =
+                            replica
+                                    .segments()
+                                    .headMap(replica.segments().lastKey())
+                                    .entrySet()
+                                    .stream()
+                                    .filter(each ->
+                                            each.getKey() > 0
+                                                    && Damage.batchesIn(each.getValue()).size() > 1)
+                                    .toList();
+                    var segment = closed.get(random.nextInt(closed.size()));
+                    List<Damage.Batch> batches = Damage.batchesIn(segment.getValue());
+                    Damage.Batch first = batches.get(random.nextInt(batches.size()));
+                    damage.inflict(replica, segment.getKey(), first, random);
+                    damage.victims(batches, first)
+                            .forEach(each -> expected.remove(each.baseOffset()));
+
+                    replicas.start(replica);
+                    replicas.tasks.runForMs(5_000);
+                    assertThat(checks.readCommitted().batches())
+                            .isSubsetOf(replicas.records.committed());
+                    if (replica.log().isDamaged()) {
+                        runLoggedCommand(replicas);
+                        // The command may abort a transaction that was open at the damage.
+                        expected.removeAll(
+                                replicas.records.openAt(
+                                        damage.victims(batches, first).getFirst().baseOffset()));
+                    }
+
+                    assertThat(checks.readCommitted().batches())
+                            .containsAll(expected)
+                            .isSubsetOf(replicas.records.committed());
+                    assertThat(checks.readCommitted().endOffset())
+                            .isEqualTo(replicas.records.endOffset());
+                });
+    }
+
+    /// The aborts before the damage are missing from the index too.
+    @Test
+    void damageBesideALostTransactionIndexShowsNoAbortedRecord() {
+        Seeds.forEach(
+                10,
+                seed -> {
+                    Replicas replicas = Replicas.withClosedSegments(seed, 1, SCRUB);
+                    Replica replica = replicas.get(1);
+                    Damage.Batch last =
+                            Damage.batchesIn(replica.segments().firstEntry().getValue()).getLast();
+                    for (Damage damage :
+                            List.of(Damage.TRANSACTION_INDEX_DELETED, Damage.PAYLOAD_BIT)) {
+                        damage.inflict(replica, 0, last, new SplittableRandom(seed));
+                    }
+
+                    replicas.tasks.runForMs(5_000);
+
+                    assertThat(
+                                    new ReplicaChecks(replica, replicas.records)
+                                            .readCommitted()
+                                            .batches())
+                            .isSubsetOf(replicas.records.committed());
+                });
     }
 }
