@@ -69,14 +69,14 @@ final class RangeReport {
                         survey.survey(
                                 new TolerantFile(file, opened),
                                 segment.baseOffset(),
-                                List.copyOf(later),
+                                later,
                                 _ -> {});
             }
             if (cut != null && cut.invalidBytes() == 0) {
                 findings.add(
-                        Kind.NOTE,
+                        cut.offset() < window.recoveryPoint() ? Kind.DAMAGE : Kind.NOTE,
                         file,
-                        "ends at offset %d, but %s, as after a crash; %s"
+                        "ends at offset %d, but %s; %s"
                                 .formatted(cut.offset(), cut.reason(), describe(cut)));
             }
         }

@@ -19,7 +19,7 @@ import dev.odradek.log.verify.SegmentVisitor;
 import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.RecordBatchView;
 import java.io.IOException;
-import java.util.List;
+import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
 /// Finds where a log ends: collects the evidence in the segments of its [CrashWindow], in order,
@@ -30,6 +30,8 @@ public final class CutSurvey {
     private final RecoveryCheck check;
     private final ScannedEpochs epochs;
     private boolean mayBeCompacted;
+    // The offset after the latest batch.
+    private long endOffset;
 
     /// @param isCompacted whether the config or the cleaner's checkpoint says so
     public CutSurvey(
@@ -59,14 +61,45 @@ public final class CutSurvey {
         this.mayBeCompacted = isCompacted;
     }
 
+    /// Returns a visitor that takes the evidence from a segment before the window.
+    ///
+    /// @param readsEpochs whether the scan continues from there to the end of the log
+    SegmentVisitor observerOf(long baseOffset, boolean readsEpochs) {
+        endOffset = baseOffset;
+        return new SegmentVisitor() {
+            @Override
+            public void onBatch(BatchFileScan scan) throws IOException {
+                observe(scan, readsEpochs);
+            }
+
+            @Override
+            public void onDamage(DamagedRange range, @Nullable Header next) {
+                endOffset = range.untilOffset();
+            }
+        };
+    }
+
+    private void observe(BatchFileScan scan, boolean readsEpochs) throws IOException {
+        RecordBatchView batch = scan.batch();
+        mayBeCompacted |=
+                batch.magic() != BatchLayout.MAGIC
+                        || batch.baseOffset() != endOffset
+                        || batch.recordCount() != batch.lastOffsetDelta() + 1;
+        endOffset = batch.nextOffset();
+        if (readsEpochs) {
+            epochs.onBatch(scan);
+        }
+    }
+
     /// Surveys the next segment.
     ///
     /// @param later the base offsets of the following segments
     /// @param kept receives the batches and the damage that stay in the log
     /// @return null if the log continues after the segment, or ends with its last byte
     public @Nullable Cut survey(
-            DiskFile file, long baseOffset, List<Long> later, SegmentVisitor kept)
+            DiskFile file, long baseOffset, Iterable<Long> later, SegmentVisitor kept)
             throws IOException {
+        endOffset = baseOffset;
         var pass = new Pass(file, baseOffset, later, kept);
         new BatchInspection(pass.extent, pass)
                 .finish(
@@ -74,8 +107,10 @@ public final class CutSurvey {
                         window.trust() == Trust.PAGE_CACHE
                                 ? BatchFileScan.LOOKUP_CHUNK_BYTES
                                 : BatchFileScan.SCAN_CHUNK_BYTES);
-        if (pass.cut == null && !later.isEmpty() && pass.endOffset < later.getFirst()) {
-            pass.onGap(later.getFirst());
+        if (pass.cut == null
+                && pass.nextBaseOffset != SegmentExtent.UNKNOWN_END
+                && endOffset < pass.nextBaseOffset) {
+            pass.onGap();
         }
         return pass.cut;
     }
@@ -83,19 +118,20 @@ public final class CutSurvey {
     private final class Pass implements SegmentVisitor {
         private final long fileBytes;
         private final SegmentExtent extent;
-        private final List<Long> later;
+        private final Iterable<Long> later;
+        private final long nextBaseOffset;
         private final SegmentVisitor kept;
-        private long endOffset;
         private @Nullable Cut cut;
 
-        Pass(DiskFile file, long baseOffset, List<Long> later, SegmentVisitor kept)
+        Pass(DiskFile file, long baseOffset, Iterable<Long> later, SegmentVisitor kept)
                 throws IOException {
             this.fileBytes = file.sizeBytes();
             this.extent =
                     SegmentExtent.of(file.path(), baseOffset, SegmentExtent.UNKNOWN_END, fileBytes);
             this.later = later;
             this.kept = kept;
-            this.endOffset = baseOffset;
+            Iterator<Long> first = later.iterator();
+            this.nextBaseOffset = first.hasNext() ? first.next() : SegmentExtent.UNKNOWN_END;
         }
 
         @Override
@@ -115,13 +151,8 @@ public final class CutSurvey {
 
         @Override
         public void onBatch(BatchFileScan scan) throws IOException {
-            RecordBatchView batch = scan.batch();
-            mayBeCompacted |=
-                    batch.magic() != BatchLayout.MAGIC
-                            || batch.baseOffset() != endOffset
-                            || batch.recordCount() != batch.lastOffsetDelta() + 1;
-            endOffset = batch.nextOffset();
-            epochs.onBatch(scan);
+            // After a clean shutdown, the checkpoint of the epochs outweighs a header.
+            observe(scan, window.trust() != Trust.CLEAN_STOP);
             kept.onBatch(scan);
         }
 
@@ -146,7 +177,7 @@ public final class CutSurvey {
 
         /// A power failure can lose whole batches at the end of one file yet keep a later file,
         /// whose records then do not continue the log.
-        void onGap(long nextBaseOffset) throws IOException {
+        void onGap() throws IOException {
             // A follower leaves a gap between segments if it does not fit into one.
             boolean isOversized = nextBaseOffset - extent.baseOffset() > Integer.MAX_VALUE;
             Decision decision =
@@ -168,7 +199,7 @@ public final class CutSurvey {
                             fileBytes - position,
                             endOffset,
                             reason,
-                            later.isEmpty() ? SegmentExtent.UNKNOWN_END : later.getFirst(),
+                            nextBaseOffset,
                             decision == Decision.CUT_AND_SAVE,
                             following != Following.NOTHING);
         }

@@ -176,9 +176,13 @@ public final class LogRecovery {
                 }
                 long nextBaseOffset = later.getFirst().baseOffset();
                 if (nextBaseOffset <= untrustedOffset) {
-                    openTrusted(indexer, segment, nextBaseOffset, indexProblem);
+                    openTrusted(indexer, survey, segment, nextBaseOffset, indexProblem);
                 } else if (check.keepsDamage() && !window.contains(nextBaseOffset)) {
-                    rebuild(indexer, segment, nextBaseOffset, epochs.scanned());
+                    rebuild(
+                            indexer,
+                            segment,
+                            nextBaseOffset,
+                            survey.observerOf(segment.baseOffset(), true));
                 } else {
                     isCut = recover(indexer, survey, segment, later);
                 }
@@ -268,13 +272,18 @@ public final class LogRecovery {
 
     private void openTrusted(
             SegmentIndexer indexer,
+            CutSurvey survey,
             Segment segment,
             long nextBaseOffset,
             @Nullable String indexProblem)
             throws IOException {
         if (indexProblem != null) {
             logRebuild(segment, indexProblem);
-            rebuild(indexer, segment, nextBaseOffset, _ -> {});
+            rebuild(
+                    indexer,
+                    segment,
+                    nextBaseOffset,
+                    survey.observerOf(segment.baseOffset(), false));
             segment.indexes().write();
         }
         if (request.trust() == Trust.PAGE_CACHE && nextBaseOffset > request.recoveryPoint()) {
@@ -331,10 +340,7 @@ public final class LogRecovery {
 
     /// Rebuilds the indexes of a flushed, closed segment around any damage.
     private void rebuild(
-            SegmentIndexer indexer,
-            Segment segment,
-            long nextBaseOffset,
-            SegmentVisitor epochReader)
+            SegmentIndexer indexer, Segment segment, long nextBaseOffset, SegmentVisitor observer)
             throws IOException {
         lost.markIfShortened(segment, nextBaseOffset);
         boolean hasAbortIndex = lost.hasAbortIndex(segment);
@@ -345,7 +351,7 @@ public final class LogRecovery {
         indexer.indexAroundDamage(
                 segment,
                 nextBaseOffset,
-                epochReader,
+                observer,
                 () ->
                         !laterSnapshots.isEmpty()
                                 && (hasAbortIndex || !producers.hasOpenTransactions()));

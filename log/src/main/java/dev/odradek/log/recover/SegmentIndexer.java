@@ -59,7 +59,7 @@ final class SegmentIndexer {
                     survey.survey(
                             lease.file(),
                             segment.baseOffset(),
-                            later.stream().map(Segment::baseOffset).toList(),
+                            () -> later.stream().map(Segment::baseOffset).iterator(),
                             indexing);
             indexing.keepHiddenAborts(producers.endOffset());
             return cut;
@@ -70,15 +70,18 @@ final class SegmentIndexer {
 
     /// Indexes a flushed, closed segment around any damage.
     ///
-    /// @param epochs also receives the batches
+    /// @param observer also receives the batches and the damage
     /// @param isCovered whether other files have the producer state and the aborts that damage at
     ///   the current position hides
     void indexAroundDamage(
-            Segment segment, long nextBaseOffset, SegmentVisitor epochs, BooleanSupplier isCovered)
+            Segment segment,
+            long nextBaseOffset,
+            SegmentVisitor observer,
+            BooleanSupplier isCovered)
             throws IOException {
         // The indexes store relative offsets.
         long endOffset = Math.min(nextBaseOffset, segment.baseOffset() + Integer.MAX_VALUE + 1);
-        var indexing = new Indexing(segment, nextBaseOffset, epochs, isCovered);
+        var indexing = new Indexing(segment, nextBaseOffset, observer, isCovered);
         new BatchInspection(
                         SegmentExtent.of(
                                 segment.logFile(),
@@ -98,7 +101,7 @@ final class SegmentIndexer {
         private final Segment segment;
         private final long fileBytes;
         private final long nextBaseOffset;
-        private final SegmentVisitor epochs;
+        private final SegmentVisitor observer;
         private final BooleanSupplier isCovered;
         // Null until damage is found.
         private @Nullable List<AbortedTransaction> oldAborted;
@@ -106,13 +109,13 @@ final class SegmentIndexer {
         Indexing(
                 Segment segment,
                 long nextBaseOffset,
-                SegmentVisitor epochs,
+                SegmentVisitor observer,
                 BooleanSupplier isCovered)
                 throws IOException {
             this.segment = segment;
             this.fileBytes = request.handles().disk().sizeBytes(segment.logFile());
             this.nextBaseOffset = nextBaseOffset;
-            this.epochs = epochs;
+            this.observer = observer;
             this.isCovered = isCovered;
         }
 
@@ -129,7 +132,7 @@ final class SegmentIndexer {
         public void onBatch(BatchFileScan scan) throws IOException {
             segment.indexed(scan.batch(), request.segments().indexIntervalBytes());
             writeIndexBlocks(segment);
-            epochs.onBatch(scan);
+            observer.onBatch(scan);
             if (ProducerReplay.apply(scan.batch(), producers)
                     instanceof AbortedTransaction aborted) {
                 segment.transactionIndex().append(aborted);
@@ -147,6 +150,7 @@ final class SegmentIndexer {
             } else {
                 ProducerReplay.skip(damage, producers);
             }
+            observer.onDamage(range, next);
             skippedBytes += range.sizeBytes();
             SegmentRecovery.skipDamage(segment, range.untilPosition());
         }

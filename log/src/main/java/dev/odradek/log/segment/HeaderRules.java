@@ -28,8 +28,9 @@ public final class HeaderRules {
             return GapCause.WRONG_OFFSET;
         }
         // A torn write of the following batch must not discredit this one.
-        boolean isPlausible = following > withoutGap && !isZeroed(following, nextOffset);
-        return isPlausible && following < nextOffset ? GapCause.DISPUTED : GapCause.REMOVED_BATCHES;
+        return following > withoutGap && following < nextOffset
+                ? GapCause.DISPUTED
+                : GapCause.REMOVED_BATCHES;
     }
 
     /// Whether `found` consists of the low bytes of `implied`, as after zeros that end within the

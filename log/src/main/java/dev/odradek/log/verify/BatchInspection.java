@@ -211,9 +211,9 @@ public final class BatchInspection {
                                 < nextOffset
                         || Math.max(baseOffset, batch.lastOffset()) >= segment.offsetBound();
         isDisputed = false;
-        if (!isWrong
-                && baseOffset != nextOffset
-                && scan.headerAt(scan.nextPosition()) instanceof Header next) {
+        // A replay may start at any offset within its first batch.
+        boolean isUnexpected = baseOffset > nextOffset || baseOffset < segment.baseOffset();
+        if (!isWrong && isUnexpected && scan.headerAt(scan.nextPosition()) instanceof Header next) {
             GapCause cause =
                     HeaderRules.explainGap(
                             nextOffset, baseOffset, batch.nextOffset(), next.baseOffset());

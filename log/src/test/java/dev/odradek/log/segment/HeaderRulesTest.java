@@ -17,11 +17,12 @@ class HeaderRulesTest {
         "400, REMOVED_BATCHES",
         "30, WRONG_OFFSET",
         "31, DISPUTED",
+        "54, DISPUTED",
         "309, DISPUTED",
-        // The following batch is wrong in any case, or has lost its high bytes.
+        // The following batch is wrong in any case.
         "0, REMOVED_BATCHES",
         "29, REMOVED_BATCHES",
-        "54, REMOVED_BATCHES"
+        "-1, REMOVED_BATCHES"
     })
     void followingBatchExplainsAGap(long following, GapCause expected) {
         assertThat(HeaderRules.explainGap(20, 300, 310, following)).isEqualTo(expected);
