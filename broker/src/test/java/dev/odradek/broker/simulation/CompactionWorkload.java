@@ -25,6 +25,7 @@ final class CompactionWorkload implements Workload, PartitionReader.RecordSink {
     private static final long WRITE_GAP_MS_MAX = 300;
 
     private final SimCluster cluster;
+    private final MatchingReplicas hosted = MatchingReplicas.of(PARTITION);
     private final ClusterAdmin admin;
     private final SplittableRandom random;
     private final ClusterClient client;
@@ -74,10 +75,7 @@ final class CompactionWorkload implements Workload, PartitionReader.RecordSink {
 
     private void recordCommits() {
         for (ClusterNode node : cluster.state.nodes()) {
-            for (Partition each : node.partitions()) {
-                if (!each.topicPartition().equals(PARTITION)) {
-                    continue;
-                }
+            for (Partition each : hosted.on(node)) {
                 lag.inspect(
                         node,
                         each.log().highWatermark(),

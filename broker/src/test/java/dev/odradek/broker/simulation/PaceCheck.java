@@ -24,6 +24,8 @@ final class PaceCheck {
     private static final long INTERRUPTION_MS_MAX = 15_000;
 
     private final Fleet fleet;
+    private final MatchingReplicas joining =
+            new MatchingReplicas((node, replica) -> isJoining(node, replica, node.id));
     private final EventCounts events;
     private final Map<Partition, Copy> copies = new LinkedHashMap<>();
     private final Map<Partition, Copy> lastInspected = new HashMap<>();
@@ -60,8 +62,8 @@ final class PaceCheck {
         copies.values().removeIf(Copy::hasEnded);
         copies.values().forEach(copy -> copy.inspect(nowMs));
         for (ClusterNode node : fleet.all()) {
-            for (Partition replica : node.partitions()) {
-                if (isJoining(node, replica, node.id) && !copies.containsKey(replica)) {
+            for (Partition replica : joining.on(node)) {
+                if (!copies.containsKey(replica)) {
                     follow(node, replica, nowMs);
                 }
             }

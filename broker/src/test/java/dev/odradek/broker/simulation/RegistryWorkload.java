@@ -23,6 +23,7 @@ final class RegistryWorkload implements Workload {
     private static final long CHECK_MS = 250;
 
     private final SimCluster cluster;
+    private final MatchingReplicas hosted = MatchingReplicas.of(PARTITION);
     private final ClusterAdmin admin;
     private final SplittableRandom random;
     private final RegistryHistory history = new RegistryHistory();
@@ -62,19 +63,16 @@ final class RegistryWorkload implements Workload {
 
     private void recordCommits() {
         for (ClusterNode node : cluster.state.nodes()) {
-            for (Partition each : node.partitions()) {
-                if (each.topicPartition().equals(PARTITION)) {
-                    long committed = each.log().highWatermark();
-                    lag.inspect(
-                            node, committed, cluster.state.nodes(), cluster.clock.monotonicMs());
-                    if (committed > history.endOffset() && !hasLostRecords()) {
-                        ReplicaFiles.scan(
-                                node.machine.disk(),
-                                each.log(),
-                                history.endOffset(),
-                                committed,
-                                this::onCommitted);
-                    }
+            for (Partition each : hosted.on(node)) {
+                long committed = each.log().highWatermark();
+                lag.inspect(node, committed, cluster.state.nodes(), cluster.clock.monotonicMs());
+                if (committed > history.endOffset() && !hasLostRecords()) {
+                    ReplicaFiles.scan(
+                            node.machine.disk(),
+                            each.log(),
+                            history.endOffset(),
+                            committed,
+                            this::onCommitted);
                 }
             }
         }

@@ -73,14 +73,15 @@ final class ScrubWorkload implements Workload {
     private void checkNoFalseDamage() {
         for (ClusterNode node : cluster.state.nodes()) {
             for (Partition replica : node.partitions()) {
-                ViolationException.check(
-                        !replica.log().isDamaged()
-                                || cluster.damage().hasEverHit(node, replica.topicPartition()),
-                        NO_FALSE_DAMAGE,
-                        "%s on %s counts as damaged, with the unavailable ranges %s",
-                        replica.log(),
-                        node,
-                        replica.log().repair().unavailable());
+                if (replica.log().isDamaged()
+                        && !cluster.damage().hasEverHit(node, replica.topicPartition())) {
+                    throw new ViolationException(
+                            NO_FALSE_DAMAGE,
+                            "%s on %s counts as damaged, with the unavailable ranges %s",
+                            replica.log(),
+                            node,
+                            replica.log().repair().unavailable());
+                }
             }
         }
         cluster.operator.schedule(CHECK_MS, this::checkNoFalseDamage);
