@@ -93,7 +93,7 @@ final class PlantedClusterBugs {
                                             "append",
                                             "hasProducers",
                                             "log.PlantedLog#hasProducersOfLeader"))
-                            .foundBy(History.WRITTEN_ONCE, 7, LONG)
+                            .foundBy(History.WRITTEN_ONCE, 31, LONG)
                             .missedByUnitTests(),
                     bug(36, "DUPLICATE_TAKEN_FOR_NEW")
                             .describedAs(
@@ -125,20 +125,20 @@ final class PlantedClusterBugs {
                                             "read",
                                             "endOffsetForEpoch",
                                             "log.PlantedLog#endOfLog"))
-                            .foundBy(ReplicationLedger.COMMITTED_EPOCHS_AGREE, 10, LONG),
+                            .foundBy(ReplicationLedger.COMMITTED_EPOCHS_AGREE, 26, LONG),
                     bug(18, "CRASH_TAKEN_FOR_A_CLEAN_STOP")
                             .describedAs(
                                     "KAFKA-10471: the clean shutdown marker outlives the next start")
                             .plantedBy(
                                     dropCall(
                                             "log.node.LogDirectory", "deleteCleanMarker", "delete"))
-                            .foundBy(ReplicationLedger.COMMITTED_EPOCHS_AGREE, 6, LONG)
+                            .foundBy(ReplicationLedger.COMMITTED_EPOCHS_AGREE, 57, LONG)
                             .missedByUnitTests(),
                     bug(30, "PRODUCERS_NOT_TRUNCATED")
                             .describedAs(
                                     "KAFKA-7298: a truncation does not reload the producer state")
                             .plantedBy(dropCall("log.LogTrimmer", "truncateTo", "reload"))
-                            .foundBy(IdempotentProducer.SEQUENCES_GAPLESS, 8, SEARCH)
+                            .foundBy(IdempotentProducer.SEQUENCES_GAPLESS, 108, SEARCH)
                             .missedByUnitTests(),
                     bug(18, "TRUNCATION_KEEPS_THE_RECOVERY_POINT")
                             .describedAs(
@@ -146,7 +146,7 @@ final class PlantedClusterBugs {
                             .plantedBy(
                                     dropCall("log.LogTrimmer", "truncateTo", "truncateTo"),
                                     dropCall("log.node.LogDirectory", "truncated", "lower"))
-                            .foundBy(ReplicationLedger.COMMITTED_EPOCHS_AGREE, 172, SEARCH)
+                            .foundBy(ReplicationLedger.COMMITTED_EPOCHS_AGREE, 173, SEARCH)
                             .missedByUnitTests());
 
     static final List<PlantedBug> AFTER_UNCLEAN_ELECTIONS =

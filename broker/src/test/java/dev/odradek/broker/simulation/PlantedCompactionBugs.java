@@ -21,7 +21,7 @@ final class PlantedCompactionBugs {
                                             "log.LogCompaction",
                                             "retainsTombstones",
                                             "retainsTombstones"))
-                            .foundBy(KeyValueLog.COMPACTION_KEEPS_LATEST, 12, LONG));
+                            .foundBy(KeyValueLog.COMPACTION_KEEPS_LATEST, 19, LONG));
 
     private PlantedCompactionBugs() {}
 }

@@ -42,7 +42,7 @@ final class PlantedLossBugs {
                                             "choose",
                                             "choose",
                                             "broker.simulation.PlantedLosses#nominee"))
-                            .foundBy(ReplicationLedger.LEADER_COMPLETENESS, 28, LONG),
+                            .foundBy(ReplicationLedger.LEADER_COMPLETENESS, 116, LONG),
                     bug(26, "DAMAGE_TAKEN_FOR_A_SEGMENT_END")
                             .describedAs("a read skips the rest of a damaged segment")
                             .plantedBy(
@@ -51,7 +51,7 @@ final class PlantedLossBugs {
                                             "checkIntact",
                                             "hasEndedEarly"),
                                     dropCall("log.LogReader", "tryRead", "hasIndexed"))
-                            .foundBy(PartitionReader.NO_OFFSET_SKIPPED, 176, SEARCH),
+                            .foundBy(PartitionReader.NO_OFFSET_SKIPPED, 367, SEARCH),
                     bug(26, "METADATA_DAMAGE_TAKEN_FOR_A_TORN_WRITE")
                             .describedAs("one flipped bit erases all later metadata of a voter")
                             .plantedBy(
@@ -71,7 +71,7 @@ final class PlantedLossBugs {
                                     "a planned leader change loses records that were acknowledged with acks=1")
                             .plantedBy(
                                     dropLoad("broker.partition.Handover", "isHolding", "isHolding"))
-                            .foundBy(History.ACKNOWLEDGED_KEPT, 83, LONG));
+                            .foundBy(History.ACKNOWLEDGED_KEPT, 86, LONG));
 
     private PlantedLossBugs() {}
 }

@@ -41,7 +41,7 @@ final class PlantedTransactionBugs {
                                             "entryAt",
                                             "min",
                                             "log.PlantedLog#storedOffset"))
-                            .foundBy(AbortIndexCheck.INDEX_MATCHES_MARKERS, 17, LONG),
+                            .foundBy(AbortIndexCheck.INDEX_MATCHES_MARKERS, 27, LONG),
                     bug(27, "REPLACED_PRODUCER_ADDS_PARTITIONS")
                             .describedAs(
                                     "KIP-890: a partition is added for a producer that was replaced")

@@ -111,7 +111,7 @@ final class PlantedLogBugs {
                                             "complete",
                                             "heldBack",
                                             "log.node.PlantedCode#notHeldBack"))
-                            .foundBy(LOOKUPS_MATCH, 361, LONG)
+                            .foundBy(LOOKUPS_MATCH, 918, LONG)
                             .missedByUnitTests(),
                     bug(16, "EPOCHS_OF_ROLLED_SEGMENTS_LOST")
                             .describedAs(
@@ -169,7 +169,7 @@ final class PlantedLogBugs {
                                             "onBatch",
                                             "confirm",
                                             "log.node.PlantedCode#onlyLaterEpochs"))
-                            .foundBy(EPOCHS_MATCH, 6, BUILD),
+                            .foundBy(EPOCHS_MATCH, 374, BUILD),
                     bug(17, "PRODUCERS_ONLY_FROM_THE_MANIFEST")
                             .describedAs(
                                     "like KAFKA-9892: a clean startup without a manifest forgets the producers")
@@ -234,7 +234,7 @@ final class PlantedLogBugs {
                             .describedAs(
                                     "KAFKA-5490: the cleaner drops a batch before its successor is durable")
                             .plantedBy(dropCall("log.compact.Cleaning", "endScan", "makeDurable"))
-                            .foundBy(PRODUCERS_MATCH, 11004, SEARCH)
+                            .foundBy(PRODUCERS_MATCH, 24475, SEARCH)
                             .missedByUnitTests(),
                     bug(17, "SWAP_NOT_SYNCED")
                             .describedAs(

@@ -25,7 +25,7 @@ class PlantedRepairBugsTest extends PlantedBugSuite {
                     bug(26, "DAMAGED_RANGE_SKIPPED")
                             .describedAs("a read of a damaged range returns the batch after it")
                             .plantedBy(dropCall("log.segment.Segment", "intactUntil", "contains"))
-                            .foundBy(RepairInvariant.NO_SILENT_GAP, 22, LONG),
+                            .foundBy(RepairInvariant.NO_SILENT_GAP, 77, LONG),
                     bug(26, "INTACT_INDEX_REBUILT")
                             .describedAs("the scrub takes an intact index for a shortened one")
                             .plantedBy(dropCall("log.SegmentCheck", "result", "sizeBytes"))
