@@ -62,6 +62,7 @@ final class LogSchedule implements DiskSchedule {
     private final SimulatedNode node;
     private final SimDisk disk;
     private final LogModel model;
+    private final boolean crashesInCleaner;
     private PartitionLog log;
     // Whether a fault was injected since the node last started, and whether it targets a sync.
     private boolean faulty;
@@ -75,10 +76,24 @@ final class LogSchedule implements DiskSchedule {
     private int batchesCreated;
 
     LogSchedule(long seed) {
+        this(seed, false);
+    }
+
+    /// Returns a schedule whose log is compacted, and whose node often crashes while it is cleaned,
+    /// on a file system that reorders metadata.
+    static LogSchedule crashingInCleaner(long seed) {
+        return new LogSchedule(seed, true);
+    }
+
+    private LogSchedule(long seed, boolean crashesInCleaner) {
+        this.crashesInCleaner = crashesInCleaner;
         random = new SplittableRandom(seed);
         // Only one run in four reorders metadata, because most bugs show up with an ordered
         // journal, as on ext4.
-        MetadataOrder order = random.nextInt(4) == 0 ? MetadataOrder.ANY : MetadataOrder.JOURNALLED;
+        MetadataOrder order =
+                crashesInCleaner || random.nextInt(4) == 0
+                        ? MetadataOrder.ANY
+                        : MetadataOrder.JOURNALLED;
         int segmentBytes = 700 + random.nextInt(3000);
         int indexIntervalBytes = random.nextInt(600);
         int indexBytes = 36 + random.nextInt(200);
@@ -87,7 +102,7 @@ final class LogSchedule implements DiskSchedule {
         long retentionBytes = random.nextInt(3) == 0 ? segmentBytes * random.nextInt(1, 4) : -1;
         long retentionMs = random.nextInt(4) == 0 ? 20_000 : -1;
         // Cleanup policy: 0 is compact, 1 is compact and delete, and all others are delete.
-        int policy = random.nextInt(5);
+        int policy = random.nextInt(crashesInCleaner ? 2 : 5);
         long lagMinMs = random.nextInt(3) == 0 ? 3_000 : 0;
         long deleteRetentionMs = random.nextInt(3) * 4_000L;
         var segments =
@@ -143,6 +158,11 @@ final class LogSchedule implements DiskSchedule {
 
     private void step() {
         if (config.compaction().enabled() && random.nextInt(8) == 0) {
+            if (crashesInCleaner) {
+                attempt("commit", this::raiseHighWatermark);
+                attempt("roll", () -> log.roll());
+                disk.crashIn(1 + random.nextInt(120));
+            }
             attempt("clean", this::clean);
         }
         switch (random.nextInt(64)) {

@@ -19,6 +19,11 @@ final class LogScheduleTest {
     }
 
     @Test
+    void crashInTheCleanerLosesNothing() {
+        runSeeds(50, LogSchedule::crashingInCleaner);
+    }
+
+    @Test
     void tieredLogMatchesItsLeader() {
         runSeeds(200, TieredLogSchedule::new);
     }

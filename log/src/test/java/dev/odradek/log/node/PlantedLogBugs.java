@@ -16,7 +16,6 @@ import static dev.odradek.sim.planted.CodeEdit.dropStore;
 import static dev.odradek.sim.planted.CodeEdit.replaceCall;
 import static dev.odradek.sim.planted.PlantedBug.Tier.BUILD;
 import static dev.odradek.sim.planted.PlantedBug.Tier.LONG;
-import static dev.odradek.sim.planted.PlantedBug.Tier.SEARCH;
 import static dev.odradek.sim.planted.PlantedBug.bug;
 
 import dev.odradek.sim.planted.PlantedBug;
@@ -229,24 +228,28 @@ final class PlantedLogBugs {
                                             "removeStaleEntries",
                                             "writeHighWatermarks"))
                             .foundBy(HIGH_WATERMARK_KEPT, 27, BUILD)
-                            .missedByUnitTests(),
+                            .missedByUnitTests());
+
+    /// For [LogSchedule#crashingInCleaner].
+    static final List<PlantedBug> IN_CLEANER =
+            List.of(
                     bug(35, "CLEANED_FOR_WHAT_IS_NOT_DURABLE")
                             .describedAs(
                                     "KAFKA-5490: the cleaner drops a batch before its successor is durable")
                             .plantedBy(dropCall("log.compact.Cleaning", "endScan", "makeDurable"))
-                            .foundBy(PRODUCERS_MATCH, 24475, SEARCH)
+                            .foundBy(PRODUCERS_MATCH, 1, LONG)
                             .missedByUnitTests(),
                     bug(17, "SWAP_NOT_SYNCED")
                             .describedAs(
                                     "KAFKA-3968 in the cleaner: the renames of a swap are not synced")
                             .plantedBy(dropCall("log.SegmentSwap", "swap", "syncDirectory"))
-                            .foundBy(LOOKUPS_MATCH, 15847, SEARCH)
+                            .foundBy(LOOKUPS_MATCH, 1, LONG)
                             .missedByUnitTests(),
                     bug(17, "CLEANED_SEGMENT_NOT_FLUSHED")
                             .describedAs(
                                     "KAFKA-10101 in the cleaner: a segment is swapped in before it is durable")
                             .plantedBy(dropCall("log.compact.GroupRewrite", "finish", "force"))
-                            .foundBy(LOOKUPS_MATCH, 246, LONG)
+                            .foundBy(LOOKUPS_MATCH, 1, LONG)
                             .missedByUnitTests());
 
     /// For [WriteBackSchedule].

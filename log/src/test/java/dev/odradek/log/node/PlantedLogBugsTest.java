@@ -21,6 +21,10 @@ class PlantedLogBugsTest extends PlantedBugSuite {
                 new Simulation(
                         seed -> new LogSchedule(seed).run(), SEEDS_MAX, PlantedLogBugs.IN_CRASHES),
                 new Simulation(
+                        seed -> LogSchedule.crashingInCleaner(seed).run(),
+                        SEEDS_MAX,
+                        PlantedLogBugs.IN_CLEANER),
+                new Simulation(
                         seed -> new TieredLogSchedule(seed).run(),
                         SEEDS_MAX,
                         PlantedTieredLogBugs.ALL),

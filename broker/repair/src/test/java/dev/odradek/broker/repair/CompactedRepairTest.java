@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.broker.config.setting.PartitionRange;
 import dev.odradek.broker.fixture.CapturedLog;
 import dev.odradek.log.LogConfig;
+import dev.odradek.log.Patch;
+import dev.odradek.log.SegmentRepair;
 import java.io.IOException;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -101,5 +103,22 @@ class CompactedRepairTest {
                 PartitionRange.parse(advice.replaceFirst(".*give-up ", "")).orElseThrow());
 
         assertRepaired();
+    }
+
+    /// The other replica may have removed the marker that ends the transaction here.
+    @Test
+    void neverMixesRecordsIntoAnOpenTransaction() throws IOException {
+        while (replicas.records.openAt(replicas.records.endOffset()).isEmpty()) {
+            replicas.records.append(replicas.clock.wallMs(), true);
+        }
+        appendSegments(0);
+        appendSegments(4);
+        damage(first, Damage.DELETED, 1);
+        SegmentRepair segment = first.log().repair().damaged().getFirst();
+        assertThat(segment.inspect(() -> false)).isTrue();
+
+        try (Patch patch = segment.newPatch(segment.ranges().getFirst())) {
+            assertThat(patch.acceptMix()).isFalse();
+        }
     }
 }
