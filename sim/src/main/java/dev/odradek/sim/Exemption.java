@@ -117,7 +117,7 @@ public enum Exemption {
 
     LAST_BATCH_DAMAGED(
             "SequencesGapless",
-            "A sequence error or a gap in the log after a producer's batch that was damaged on the leader that responded",
+            "A sequence error or a gap in the log after a producer's batch that was damaged on the leader that responded, or for the retry of that batch",
             "A leader whose recovery has skipped that batch lacks its sequence until the repair, as damage.md states"),
 
     RETRIED_BATCH_CLEANED(

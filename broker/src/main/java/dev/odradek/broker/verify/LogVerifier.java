@@ -248,7 +248,7 @@ final class LogVerifier {
                             recorded.summary() == null
                                     && (hasSwap
                                             || LeftoverFiles.isBeingDeleted(
-                                                    index, endOffset < 0, files)));
+                                                    index, endOffset < 0, window.trust(), files)));
             reportMissing(
                     isDamage ? Kind.DAMAGE : Kind.NOTE, lost, baseOffset, "the file is missing");
         } else if (endOffset >= 0 && !recorded.isCompacted()) {

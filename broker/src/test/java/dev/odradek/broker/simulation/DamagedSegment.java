@@ -107,6 +107,18 @@ final class DamagedSegment {
                 .anyMatch(next -> ReplicaFiles.baseOffset(next) > batch.baseOffset());
     }
 
+    /// A replaced leader may have served a DeleteRecords request that its successor never got.
+    boolean isDeletedOnlyOn(ClusterNode other) {
+        return isDeletedOn(other) && !isDeletedOn(node);
+    }
+
+    private boolean isDeletedOn(ClusterNode host) {
+        return host.partitions().stream()
+                .anyMatch(each ->
+                        each.topicPartition().equals(partition)
+                                && each.log().logStartOffset() > batch.baseOffset());
+    }
+
     boolean isAccessible() {
         return !node.machine.disk().volumeOf(batch.file()).isBroken();
     }

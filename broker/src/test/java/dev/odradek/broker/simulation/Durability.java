@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -75,7 +76,7 @@ final class Durability implements MissingRecords {
     }
 
     @Override
-    public boolean wasDamagedOnLeader(TopicPartition partition, long baseOffset) {
+    public boolean wasDamagedOnLeader(TopicPartition partition, LongPredicate baseOffset) {
         return of(partition)
                 .map(each ->
                         each.lineage.newest() instanceof Lineage.Term term

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 
 /// The last row of the table in `docs/operating/durability.md` for one partition: the committed
 /// records that an election may lose, given the faults and settings so far.
@@ -30,8 +31,8 @@ final class Exposure {
         everDamaged.computeIfAbsent(brokerId, _ -> new HashSet<>()).add(offset);
     }
 
-    boolean wasDamaged(int brokerId, long baseOffset) {
-        return everDamaged.getOrDefault(brokerId, Set.of()).contains(baseOffset);
+    boolean wasDamaged(int brokerId, LongPredicate baseOffset) {
+        return everDamaged.getOrDefault(brokerId, Set.of()).stream().anyMatch(baseOffset::test);
     }
 
     /// Notes that the damaged bytes are gone, and the replica only has to catch up.

@@ -204,10 +204,16 @@ final class IdempotentProducer {
 
         private boolean followsDamage(Batch batch) {
             Map.Entry<Long, Long> previous = baseOffsets.lowerEntry(batch.firstNumber);
+            long previousOffset = previous == null ? -1 : previous.getValue();
+            // The offset of a batch without a response is unknown.
             return Exemption.LAST_BATCH_DAMAGED.appliesIf(
-                    previous != null
-                            && history.missing()
-                                    .wasDamagedOnLeader(partition, previous.getValue()));
+                    history.missing()
+                            .wasDamagedOnLeader(
+                                    partition,
+                                    offset ->
+                                            offset == previousOffset
+                                                    || (batch.mayBeAppended
+                                                            && offset > previousOffset)));
         }
 
         private boolean mayBeCleanedAway(Batch batch) {

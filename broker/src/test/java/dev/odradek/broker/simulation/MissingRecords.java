@@ -1,6 +1,7 @@
 package dev.odradek.broker.simulation;
 
 import dev.odradek.wire.TopicPartition;
+import java.util.function.LongPredicate;
 
 /// The records that a client must not expect to find. By default there are none.
 interface MissingRecords {
@@ -41,8 +42,8 @@ interface MissingRecords {
         return false;
     }
 
-    /// Whether the batch at `baseOffset` was damaged on the newest leader.
-    default boolean wasDamagedOnLeader(TopicPartition partition, long baseOffset) {
+    /// Whether a batch with a matching base offset was damaged on the newest leader.
+    default boolean wasDamagedOnLeader(TopicPartition partition, LongPredicate baseOffset) {
         return false;
     }
 }

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// The part of [Durability] that follows one partition through its elections.
@@ -185,8 +186,8 @@ final class PartitionDurability {
         everDamaged.add(brokerId);
     }
 
-    /// Whether the batch at `baseOffset` was damaged on the leader of an epoch.
-    boolean wasDamagedOnLeader(int leaderEpoch, long baseOffset) {
+    /// Whether a batch with a matching base offset was damaged on the leader of an epoch.
+    boolean wasDamagedOnLeader(int leaderEpoch, LongPredicate baseOffset) {
         return leadersByEpoch.get(leaderEpoch) instanceof Integer leader
                 && exposure.wasDamaged(leader, baseOffset);
     }

@@ -188,7 +188,7 @@ final class ReplicaContents {
                                                         .of(partition)
                                                         .wasDamagedOnLeader(
                                                                 batch.partitionLeaderEpoch(),
-                                                                previous)),
+                                                                previous::equals)),
                         IdempotentProducer.SEQUENCES_GAPLESS,
                         "%s has sequence %d in epoch %d of producer %d at offset %d, but %d was"
                                 + " expected",

@@ -145,7 +145,10 @@ final class Runbooks {
         if (ScrubWorkload.findsAllDamage(cluster.setup)
                 && segment.hasSpaceForCopy()
                 && !cluster.durability.of(segment.partition).orElseThrow().isCompacted()
-                && partition.isr().stream().anyMatch(id -> !exposure.isImpaired(id))) {
+                && partition.isr().stream()
+                        .anyMatch(id ->
+                                !exposure.isImpaired(id)
+                                        && !segment.isDeletedOnlyOn(cluster.node(id)))) {
             // The broker repairs it.
             return;
         }

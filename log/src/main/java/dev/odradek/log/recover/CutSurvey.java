@@ -141,7 +141,9 @@ public final class CutSurvey {
 
         @Override
         public @Nullable String problem(RecordBatchView batch, long expectedOffset) {
-            return check.problem(batch, expectedOffset);
+            return check.problem(batch, expectedOffset) instanceof String found
+                    ? found
+                    : kept.problem(batch, expectedOffset);
         }
 
         @Override

@@ -2,6 +2,7 @@ package dev.odradek.log.recover;
 
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskFile;
+import dev.odradek.log.recover.RecoveryRequest.Trust;
 import dev.odradek.log.segment.BatchFileScan;
 import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.log.segment.SegmentFiles.Kind;
@@ -38,8 +39,10 @@ public final class LeftoverFiles {
 
     private final Disk disk;
     private final Path directory;
+    private final Trust trust;
 
-    LeftoverFiles(Disk disk, Path directory) {
+    LeftoverFiles(Disk disk, Path directory, Trust trust) {
+        this.trust = trust;
         this.disk = disk;
         this.directory = directory;
     }
@@ -121,7 +124,8 @@ public final class LeftoverFiles {
     private void completeDeletions(List<Name> names, RemainingFiles files) throws IOException {
         boolean deletedAny = false;
         for (Name orphan : files.orphans()) {
-            if (isBeingDeleted(orphan, files.segments().lower(orphan.offset()) == null, names)) {
+            if (isBeingDeleted(
+                    orphan, files.segments().lower(orphan.offset()) == null, trust, names)) {
                 delete(orphan);
                 deletedAny = true;
             }
@@ -134,10 +138,13 @@ public final class LeftoverFiles {
     /// Whether an interrupted deletion explains that an index has no segment.
     ///
     /// @param names all files of the directory
-    public static boolean isBeingDeleted(Name index, boolean isOldest, List<Name> names) {
-        // A repair or the cleaner leaves the deleted files of the segment's predecessor.
+    public static boolean isBeingDeleted(
+            Name index, boolean isOldest, Trust trust, List<Name> names) {
+        // A repair or the cleaner leaves the deleted files of the segment's predecessor. Retention
+        // may still have been deleting the oldest segment at a crash.
         boolean wasReplaced =
-                !isOldest && names.contains(new Name(index.offset(), index.kind(), Suffix.DELETED));
+                (!isOldest || trust == Trust.CLEAN_STOP)
+                        && names.contains(new Name(index.offset(), index.kind(), Suffix.DELETED));
         return !wasReplaced
                 && names.contains(new Name(index.offset(), Kind.LOG, Suffix.DELETED))
                 && !names.contains(new Name(index.offset(), Kind.LOG, Suffix.SWAP));

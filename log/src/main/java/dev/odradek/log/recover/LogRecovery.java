@@ -97,7 +97,7 @@ public final class LogRecovery {
         if (truncating && trust == Trust.PAGE_CACHE) {
             trust = Trust.FLUSHED;
         }
-        var leftovers = new LeftoverFiles(disk, directory);
+        var leftovers = new LeftoverFiles(disk, directory, trust);
         LeftoverFiles.RemainingFiles files = leftovers.cleanUp();
         start = start.withMark(Mark.LOG_START.offsetIn(files.fileNames()));
         var window =
@@ -262,7 +262,11 @@ public final class LogRecovery {
             lost.checkIndexes(segment);
             if (isLast) {
                 segment.offsetIndex().loadTail();
-                trustedEndOffset = segment.readNextOffset();
+                long endOffset = segment.readNextOffset();
+                if (endOffset > lost.offsetBound(segment)) {
+                    return "the segment cannot end at offset " + endOffset;
+                }
+                trustedEndOffset = endOffset;
             }
             return null;
         } catch (CorruptIndexException | NoSuchFileException e) {
@@ -321,7 +325,7 @@ public final class LogRecovery {
         startScan(segment);
         producers.snapshot(trust == Trust.FLUSHED);
         SegmentRecovery.startRebuild(segment, !later.isEmpty());
-        Cut cut = indexer.indexUntilCut(segment, survey, later);
+        Cut cut = indexer.indexUntilCut(segment, lost.offsetBound(segment), survey, later);
         scannedBytes += segment.sizeBytes();
         if (cut != null) {
             check.beforeCut(cut);

@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -35,13 +36,13 @@ final class LostRecords {
     private final RecoveryRequest request;
     private final Disk disk;
     private final Map<Long, SegmentSummary> summaries = new HashMap<>();
-    private final boolean hadSnapshots;
+    private final @Nullable LogSummary atShutdown;
 
     /// @param summary the log at the last clean shutdown, or null
     LostRecords(RecoveryRequest request, @Nullable LogSummary summary) {
         this.request = request;
         this.disk = request.handles().disk();
-        this.hadSnapshots = summary != null && !summary.snapshots().isEmpty();
+        this.atShutdown = summary;
         if (summary != null) {
             summary.segments().forEach(each -> summaries.put(each.baseOffset(), each));
         }
@@ -49,7 +50,7 @@ final class LostRecords {
 
     /// Whether the last shutdown is known to have left producer snapshots.
     boolean hadSnapshots() {
-        return hadSnapshots;
+        return atShutdown != null && !atShutdown.snapshots().isEmpty();
     }
 
     /// Creates a placeholder for each lost segment.
@@ -111,6 +112,18 @@ final class LostRecords {
                     segment.logFile(),
                     "or an index of it has changed its size since the last shutdown");
         }
+    }
+
+    /// Returns an offset that no batch of a segment can reach. No neighbor reveals a wrong base
+    /// offset in the last batch of a log.
+    long offsetBound(Segment segment) throws IOException {
+        boolean isUnchangedEnd =
+                atShutdown != null
+                        && atShutdown.segments().getLast().baseOffset() == segment.baseOffset()
+                        && disk.sizeBytes(segment.logFile()) == expectedBytes(segment.baseOffset());
+        return isUnchangedEnd
+                ? Objects.requireNonNull(atShutdown).logEndOffset()
+                : segment.baseOffset() + Integer.MAX_VALUE + 1;
     }
 
     /// Whether a segment's transaction index can be taken for complete. A segment without aborted

@@ -49,10 +49,12 @@ final class SegmentIndexer {
 
     /// Indexes a segment at which the log may end.
     ///
+    /// @param offsetBound an offset that no batch of the segment can reach
     /// @return see [CutSurvey#survey]
-    @Nullable Cut indexUntilCut(Segment segment, CutSurvey survey, List<Segment> later)
+    @Nullable Cut indexUntilCut(
+            Segment segment, long offsetBound, CutSurvey survey, List<Segment> later)
             throws IOException {
-        var indexing = new Indexing(segment, SegmentExtent.UNKNOWN_END, _ -> {}, () -> false);
+        var indexing = new Indexing(segment, offsetBound, _ -> {}, () -> false);
         FileLease lease = segment.file().lease();
         try {
             Cut cut =
@@ -100,7 +102,7 @@ final class SegmentIndexer {
     private final class Indexing implements SegmentVisitor {
         private final Segment segment;
         private final long fileBytes;
-        private final long nextBaseOffset;
+        private final long offsetBound;
         private final SegmentVisitor observer;
         private final BooleanSupplier isCovered;
         // Null until damage is found.
@@ -108,13 +110,13 @@ final class SegmentIndexer {
 
         Indexing(
                 Segment segment,
-                long nextBaseOffset,
+                long offsetBound,
                 SegmentVisitor observer,
                 BooleanSupplier isCovered)
                 throws IOException {
             this.segment = segment;
             this.fileBytes = request.handles().disk().sizeBytes(segment.logFile());
-            this.nextBaseOffset = nextBaseOffset;
+            this.offsetBound = offsetBound;
             this.observer = observer;
             this.isCovered = isCovered;
         }
@@ -126,6 +128,13 @@ final class SegmentIndexer {
             return trust == Trust.PAGE_CACHE
                     && position < fileBytes - TAIL_BYTES
                     && producers.isContinuedBy(header);
+        }
+
+        @Override
+        public @Nullable String problem(RecordBatchView batch, long expectedOffset) {
+            return batch.baseOffset() > expectedOffset && batch.lastOffset() >= offsetBound
+                    ? "wrong base offset " + batch.baseOffset()
+                    : null;
         }
 
         @Override
@@ -158,7 +167,7 @@ final class SegmentIndexer {
         /// Invalid bytes after the last offset, such as preallocated space, hide nothing.
         @Override
         public boolean isDone() {
-            return producers.endOffset() >= nextBaseOffset;
+            return producers.endOffset() >= offsetBound;
         }
 
         void keepHiddenAborts(long untilOffset) throws IOException {

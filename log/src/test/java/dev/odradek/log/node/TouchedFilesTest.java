@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -116,6 +117,40 @@ final class TouchedFilesTest {
             copyFirstSegment(written("backup", true, List.of(3)), node);
 
             assertThat(TestNode.values(node.start())).isEqualTo(VALUES);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0,false", "0,true", "6,true"})
+    void wrongOffsetOfTheLastBatchDoesNotBecomeTheLogEnd(int position, boolean hasManifest)
+            throws IOException {
+        try (TestNode node = written("data", true, List.of(11))) {
+            Path last = SegmentFiles.path(node.partitionPath(), 11, Kind.LOG);
+            byte[] content = Files.readAllBytes(last);
+            content[position] ^= 1;
+            Files.setLastModifiedTime(Files.write(last, content), FileTime.fromMillis(1));
+            if (!hasManifest) {
+                Files.delete(node.path.resolve(".odradek-manifest"));
+            }
+
+            assertThat(node.start().logEndOffset()).isEqualTo(11);
+            assertThat(node.directories.hasLostRecords(TestNode.ORDERS)).isTrue();
+            assertThat(node.partitionPath()).isDirectoryContaining("glob:**11.log.*.damaged");
+        }
+    }
+
+    @Test
+    void filesThatTheCleanerHasReplacedDoNotExplainALostFirstSegment() throws IOException {
+        try (TestNode node = written("data", true, List.of(6))) {
+            for (Kind kind : List.of(Kind.LOG, Kind.OFFSET_INDEX, Kind.TIME_INDEX)) {
+                Files.createFile(Path.of(first(node, kind) + ".deleted"));
+            }
+            Files.delete(first(node, Kind.LOG));
+
+            PartitionLog log = node.start();
+
+            assertThat(log.logStartOffset()).isZero();
+            assertThat(log.isDamaged()).isTrue();
         }
     }
 }
