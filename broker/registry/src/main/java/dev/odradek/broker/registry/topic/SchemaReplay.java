@@ -160,6 +160,14 @@ public final class SchemaReplay implements Replay {
         restart(logStartOffset);
     }
 
+    /// Restarts an unfinished load. The next replica may have removed the tombstones of values that
+    /// the previous one still had.
+    void onOtherReplica() {
+        if (!isLoaded && position > 0) {
+            restart(0);
+        }
+    }
+
     /// Returns how often records that were applied have vanished. May be called on any thread.
     long losses() {
         return losses.sum();

@@ -81,6 +81,18 @@ class SchemaReplayTest {
     }
 
     @Test
+    void neverLoadsFromTwoReplicas() {
+        replay.apply(batch(0, 0, 1, 1));
+        replay.onOtherReplica();
+        assertThat(replay.position()).isZero();
+
+        replay.apply(batch(0, 0, 1, 1));
+        replay.onCaughtUp();
+        replay.onOtherReplica();
+        assertThat(replay.position()).isPositive();
+    }
+
+    @Test
     void stopsBeforeACorruptBatch() {
         ByteBuf batch = batch(0, 0, 1, 1);
         batch.setByte(100, ~batch.getByte(100));
