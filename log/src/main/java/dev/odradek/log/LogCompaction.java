@@ -53,6 +53,11 @@ final class LogCompaction implements CleanableLog {
     }
 
     @Override
+    public boolean isBeingRewritten() {
+        return state.isRewriting.get();
+    }
+
+    @Override
     public boolean retainsTombstones() {
         return maintenance.retainsTombstones();
     }

@@ -16,6 +16,9 @@ public interface CleanableLog {
     /// Whether the log directory is stalled. Does not block.
     boolean isStalled();
 
+    /// Whether a cleaning or a repair is replacing segments. Does not block.
+    boolean isBeingRewritten();
+
     /// Whether tombstones and transaction markers must be kept beyond their delete horizon.
     boolean retainsTombstones();
 

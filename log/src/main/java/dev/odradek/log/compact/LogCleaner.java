@@ -239,6 +239,7 @@ public final class LogCleaner implements AutoCloseable {
             known.add(each.topicPartition());
             if (!each.rules().compaction().enabled()
                     || each.isStalled()
+                    || each.isBeingRewritten()
                     || inProgress.contains(each.topicPartition())
                     || waitsForRetry(each.topicPartition())) {
                 continue;

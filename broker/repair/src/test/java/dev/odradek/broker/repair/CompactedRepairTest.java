@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.broker.config.setting.PartitionRange;
 import dev.odradek.broker.fixture.CapturedLog;
 import dev.odradek.log.LogConfig;
+import dev.odradek.log.LogCopy;
 import dev.odradek.log.Patch;
 import dev.odradek.log.SegmentRepair;
 import java.io.IOException;
@@ -120,5 +121,16 @@ class CompactedRepairTest {
         try (Patch patch = segment.newPatch(segment.ranges().getFirst())) {
             assertThat(patch.acceptMix()).isFalse();
         }
+    }
+
+    @Test
+    void cleanerWaitsWhileARepairReplacesSegments() throws IOException {
+        try (LogCopy copy = first.log().repair().copy();
+                Patch patch = requireNonNull(copy.next())) {
+            assertThat(copy.add(patch, () -> false)).isTrue();
+
+            assertThat(first.logs().cleaner().cleanOne()).isFalse();
+        }
+        assertThat(first.logs().cleaner().cleanOne()).isTrue();
     }
 }
