@@ -220,11 +220,12 @@ final class CatchUpRead {
         if (!partition.isPredictable()) {
             return;
         }
-        if (cursor.offset < partition.retainedFrom()) {
+        long retainedFrom = partition.retainedIn(cursor.replica.log());
+        if (cursor.offset < retainedFrom) {
             cursor.offset =
                     Math.max(
                             cursor.offset,
-                            error == ErrorCode.OFFSET_OUT_OF_RANGE ? partition.retainedFrom() : 0);
+                            error == ErrorCode.OFFSET_OUT_OF_RANGE ? retainedFrom : 0);
             return;
         }
 

@@ -26,8 +26,9 @@ final class Exposure {
         intactUntil.merge(brokerId, endOffset, Math::min);
     }
 
-    void onDamaged(int brokerId, long offset) {
-        damagedFrom.merge(brokerId, offset, Math::min);
+    /// @param gapOffset see [StoredBatch#gapOffset]
+    void onDamaged(int brokerId, long offset, long gapOffset) {
+        damagedFrom.merge(brokerId, gapOffset, Math::min);
         everDamaged.computeIfAbsent(brokerId, _ -> new HashSet<>()).add(offset);
     }
 

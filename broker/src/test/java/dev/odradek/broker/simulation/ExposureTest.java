@@ -41,7 +41,7 @@ class ExposureTest {
 
     @Test
     void damageCountsEvenInTheIsr() {
-        exposure.onDamaged(1, 50);
+        exposure.onDamaged(1, 50, 50);
         exposure.onIsr(ALL, ALL, 2);
         exposure.onShortened(2, 70);
 

@@ -281,7 +281,7 @@ final class LogDamage {
                     isClean && random.nextBoolean()
                             ? batch.position()
                             : random.nextInt(batch.position() + 1, batch.end()));
-            target.partition.exposure.onShortened(target.node.id, batch.baseOffset());
+            target.partition.exposure.onShortened(target.node.id, batch.gapOffset());
             note(RecoveryEvent.LOG_SHORTENED, target, batch);
         }
     }
@@ -310,7 +310,8 @@ final class LogDamage {
         target.batches.stream()
                 .filter(segment::hits)
                 .forEach(each ->
-                        target.partition.exposure.onDamaged(target.node.id, each.baseOffset()));
+                        target.partition.exposure.onDamaged(
+                                target.node.id, each.baseOffset(), each.gapOffset()));
         note(RecoveryEvent.SEGMENT_DAMAGED, target, segment);
     }
 

@@ -48,6 +48,11 @@ final class ObservedPartition {
         return hasLost() ? logStart : Math.max(logStart, discardedBefore);
     }
 
+    /// Like [#retainedFrom], with a request that this log has applied.
+    long retainedIn(PartitionLog log) {
+        return Math.max(retainedFrom(), Math.min(discardedBefore, log.logStartOffset()));
+    }
+
     /// Records a DeleteRecords request.
     void onDeleteRecords(long offset) {
         discardedBefore = Math.max(discardedBefore, offset);

@@ -10,6 +10,7 @@ import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.BatchScanner;
 import dev.odradek.wire.record.RecordBatchView;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,15 +48,29 @@ final class ReplicaFiles {
                 }
             }
         }
-        var scanner = new BatchScanner();
         for (String name : names.reversed()) {
-            scanner.over(
+            scan(
                     Unpooled.wrappedBuffer(
-                            requireNonNull(disk.peek(log.directory().resolve(name)))));
-            while (scanner.next() && scanner.batch().nextOffset() <= until) {
-                if (scanner.batch().baseOffset() >= from) {
-                    onBatch.accept(scanner.batch());
+                            requireNonNull(disk.peek(log.directory().resolve(name)))),
+                    from,
+                    until,
+                    onBatch);
+        }
+    }
+
+    /// Continues after damage, because a broker appends to a damaged segment.
+    private static void scan(
+            ByteBuf content, long from, long until, Consumer<RecordBatchView> onBatch) {
+        var scanner = new BatchScanner();
+        for (int at = 0; at < content.writerIndex(); at++) {
+            boolean followsDamage = at > 0;
+            scanner.over(content.readerIndex(at));
+            while (scanner.next() && (!followsDamage || scanner.batch().isCrcValid())) {
+                RecordBatchView batch = scanner.batch();
+                if (batch.baseOffset() >= from && batch.nextOffset() <= until) {
+                    onBatch.accept(batch);
                 }
+                at = batch.endAt();
             }
         }
     }

@@ -143,16 +143,15 @@ final class StreamsApplication {
     /// @param tasks the tasks that the thread does not yet own in that role
     void onAssigned(StreamsMembership thread, Map<Task, Role> tasks) {
         for (StreamsMembership other : threads) {
-            if (other.equals(thread)
-                    || !other.processId().equals(thread.processId())
-                    || Exemption.MEMBER_MAY_HAVE_EXPIRED.appliesIf(!other.isCertainlyMember())) {
+            if (other.equals(thread) || !other.processId().equals(thread.processId())) {
                 continue;
             }
             tasks.forEach((task, role) ->
                     ViolationException.check(
                             !other.tasks().containsKey(task)
                                     || Exemption.MEMBER_MAY_HAVE_EXPIRED.appliesIf(
-                                            !thread.isCertainlyMember()),
+                                            !other.isCertainlyMember()
+                                                    || !thread.isCertainlyMember()),
                             ONCE_IN_A_PROCESS,
                             "%s is assigned to %s as %s, but %s in the same process owns it as"
                                     + " %s",

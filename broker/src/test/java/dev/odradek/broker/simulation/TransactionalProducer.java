@@ -66,7 +66,7 @@ final class TransactionalProducer {
     private int committed;
     private boolean stopped;
 
-    private record Written(long value, long offset) {}
+    private record Written(long value, long offset, long baseOffset) {}
 
     /// The identity that successive producers share.
     ///
@@ -248,8 +248,14 @@ final class TransactionalProducer {
 
     private boolean mayHaveForgottenSequence(TopicPartition partition) {
         return Exemption.LAST_BATCH_MISSING.appliesIf(
-                lastWritten.get(partition) instanceof Written last
-                        && records.mayBeMissing(partition, last.value, last.offset));
+                        lastWritten.get(partition) instanceof Written last
+                                && records.mayBeMissing(partition, last.value, last.offset))
+                || Exemption.LAST_BATCH_DAMAGED.appliesIf(
+                        lastWritten.get(partition) instanceof Written previous
+                                && records.missing()
+                                        .wasDamagedOnLeader(
+                                                partition,
+                                                offset -> offset == previous.baseOffset));
     }
 
     private void fenced() {
@@ -429,7 +435,8 @@ final class TransactionalProducer {
                             partition,
                             new Written(
                                     batch.firstValue() + batch.count() - 1,
-                                    offset + batch.count() - 1));
+                                    offset + batch.count() - 1,
+                                    offset));
                     written(partition);
                 }
             } else if (error.retriable()) {
