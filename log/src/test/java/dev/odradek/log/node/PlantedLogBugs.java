@@ -237,19 +237,19 @@ final class PlantedLogBugs {
                             .describedAs(
                                     "KAFKA-5490: the cleaner drops a batch before its successor is durable")
                             .plantedBy(dropCall("log.compact.Cleaning", "endScan", "makeDurable"))
-                            .foundBy(PRODUCERS_MATCH, 1, LONG)
+                            .foundBy(PRODUCERS_MATCH, 644, LONG)
                             .missedByUnitTests(),
                     bug(17, "SWAP_NOT_SYNCED")
                             .describedAs(
                                     "KAFKA-3968 in the cleaner: the renames of a swap are not synced")
                             .plantedBy(dropCall("log.SegmentSwap", "swap", "syncDirectory"))
-                            .foundBy(LOOKUPS_MATCH, 1, LONG)
+                            .foundBy(RECOVERED_RECORDS_MATCH, 1059, LONG)
                             .missedByUnitTests(),
                     bug(17, "CLEANED_SEGMENT_NOT_FLUSHED")
                             .describedAs(
                                     "KAFKA-10101 in the cleaner: a segment is swapped in before it is durable")
                             .plantedBy(dropCall("log.compact.GroupRewrite", "finish", "force"))
-                            .foundBy(LOOKUPS_MATCH, 1, LONG)
+                            .foundBy(LOOKUPS_MATCH, 21, LONG)
                             .missedByUnitTests());
 
     /// For [WriteBackSchedule].

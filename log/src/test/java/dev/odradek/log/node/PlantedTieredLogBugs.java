@@ -68,12 +68,12 @@ final class PlantedTieredLogBugs {
                                             "log.RemovedSegments",
                                             "removeAfterRecords",
                                             "syncDirectory"))
-                            .foundBy(PRODUCERS_MATCH, 410, LONG),
+                            .foundBy(PRODUCERS_MATCH, 672, LONG),
                     bug(17, "UNFLUSHED_SEGMENT_COPIED")
                             .describedAs(
                                     "a power cut removes records from the log that are in remote storage")
                             .plantedBy(dropCall("log.CopyCandidates", "next", "flushUpTo"))
-                            .foundBy(FLUSHED_RECORDS_KEPT, 214, LONG),
+                            .foundBy(FLUSHED_RECORDS_KEPT, 221, LONG),
                     bug(16, "EPOCHS_NOT_FLUSHED")
                             .describedAs(
                                     "KAFKA-16541: leader-epoch-checkpoint is renamed into place before it is flushed")
@@ -98,7 +98,7 @@ final class PlantedTieredLogBugs {
                             .describedAs(
                                     "like Aiven issue 649: a rebuilt snapshot lacks the producers of remote records")
                             .plantedBy(dropCall("log.BoundarySnapshots", "stateAt", "resume"))
-                            .foundBy(PRODUCERS_MATCH, 2188, LONG));
+                            .foundBy(PRODUCERS_MATCH, 2232, LONG));
 
     private PlantedTieredLogBugs() {}
 }
