@@ -142,7 +142,6 @@ final class LogModel {
                 current.startAtMost);
         current.batches.removeIf(batch -> batch.nextOffset() > offset);
         current.history.removeIf(batch -> batch.nextOffset() > offset);
-        cleaning.truncatedTo(offset);
         producersForgotten |= cleanedTo > 0;
         end = offset;
         start = Math.min(start, offset);
@@ -161,7 +160,6 @@ final class LogModel {
         supersede(offset, 0, 0, Long.MAX_VALUE);
         current.batches.clear();
         current.history.clear();
-        cleaning.truncatedTo(0);
         cleanedTo = 0;
         producersForgotten = false;
         current.durableOffset = offset;
@@ -288,7 +286,6 @@ final class LogModel {
     void dropped() {
         earlier.clear();
         current = new Version(List.of(), List.of(), 0, 0, 0);
-        cleaning.truncatedTo(0);
         cleanedTo = 0;
         producersForgotten = false;
         startReached = 0;

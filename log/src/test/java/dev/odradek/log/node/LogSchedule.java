@@ -786,9 +786,13 @@ final class LogSchedule implements DiskSchedule {
             assertThat(found.lastSequence())
                     .as("sequence: %s", found)
                     .isIn(producer.lastSequence, now.lastSequence, forgottenSequence(producer));
-            assertThat(found.lastTimestampMs())
-                    .as("timestamp: %s", found)
-                    .isIn(producer.lastTimestampMs, now.lastTimestampMs);
+            var timestamps =
+                    new ArrayList<>(List.of(producer.lastTimestampMs, now.lastTimestampMs));
+            if (config.compaction().enabled() && producer.lastBatch instanceof ModelBatch last) {
+                // The state may date from a replay between two cleanings of that batch.
+                last.records().forEach(each -> timestamps.add(each.timestampMs()));
+            }
+            assertThat(found.lastTimestampMs()).as("timestamp: %s", found).isIn(timestamps);
             if (producer.lastMarkerOffset >= model.startReached()) {
                 assertThat(found.coordinatorEpoch())
                         .as("coordinator epoch: %s", found)

@@ -5,14 +5,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// A model of what a cleaning may remove from a log, including a cleaning that a crash interrupted.
 final class ModelCleaning {
     private final long deleteRetentionMs;
-    // The time of the first cleaning that retained each tombstone, by offset.
-    private final TreeMap<Long, Long> tombstones = new TreeMap<>();
+    // The time of the first cleaning that retained each tombstone. It outlasts a truncation, which
+    // a crash may undo.
+    private final Map<ModelBatch.Entry, Long> tombstones = new HashMap<>();
     // Nothing at or after this offset may be removed. 0 if no cleaning is in progress.
     private long bound;
     private long nowMs;
@@ -42,15 +42,11 @@ final class ModelCleaning {
         for (ModelBatch batch : found) {
             for (ModelBatch.Entry entry : batch.records()) {
                 if (batch.nextOffset() <= bound && isTombstone(entry)) {
-                    tombstones.putIfAbsent(entry.offset(), nowMs);
+                    tombstones.putIfAbsent(entry, nowMs);
                 }
             }
         }
         bound = 0;
-    }
-
-    void truncatedTo(long offset) {
-        tombstones.tailMap(offset, true).clear();
     }
 
     private static boolean isTombstone(ModelBatch.Entry entry) {
@@ -115,9 +111,7 @@ final class ModelCleaning {
             boolean superseded = newer != null && newer > entry.offset();
             boolean expired =
                     isTombstone(entry)
-                            && nowMs
-                                    >= tombstones.getOrDefault(entry.offset(), nowMs)
-                                            + deleteRetentionMs;
+                            && nowMs >= tombstones.getOrDefault(entry, nowMs) + deleteRetentionMs;
             if (!superseded && !expired) {
                 return "is missing " + entry + " of " + batch + ", the latest record of its key";
             }
