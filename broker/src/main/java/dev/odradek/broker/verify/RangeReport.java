@@ -84,30 +84,35 @@ final class RangeReport {
     }
 
     private void report(Path file, DamagedRange range) {
-        Kind kind = Kind.NOTE;
-        String explanation;
+        boolean isNeeded = range.untilOffset() > Math.max(range.fromOffset(), window.startOffset());
         boolean isUnflushedTail =
                 range.untilOffset() == SegmentExtent.UNKNOWN_END
                         && window.contains(range.untilOffset())
                         && range.fromOffset() >= window.recoveryPoint();
-        boolean hasCut =
+        Cut here = cutIn(file, range);
+        Kind kind = Kind.NOTE;
+        String explanation = "";
+        // For damage in the metadata log, the result depends on its snapshot and on the quorum.
+        if (here != null && here.savesBytes() && !isMetadataLog) {
+            kind = Kind.DAMAGE;
+            explanation = "; " + describe(here);
+        } else if (!isNeeded) {
+            explanation = ", but no record there is needed";
+        } else if (here == null ? isUnflushedTail : !here.savesBytes()) {
+            explanation = ", as after a crash" + (here == null ? "" : "; " + describe(here));
+        } else {
+            kind = Kind.DAMAGE;
+        }
+        findings.add(kind, file, range, range.problem() + explanation);
+    }
+
+    private @Nullable Cut cutIn(Path file, DamagedRange range) {
+        boolean isInRange =
                 cut != null
                         && cut.file().equals(file)
                         && cut.position() >= range.fromPosition()
                         && cut.position() < range.untilPosition();
-        if (range.untilOffset() <= Math.max(range.fromOffset(), window.startOffset())) {
-            explanation = ", but no record there is needed";
-        } else if (hasCut && !Objects.requireNonNull(cut).savesBytes()) {
-            explanation = ", as after a crash; " + describe(cut);
-        } else if (!hasCut && isUnflushedTail) {
-            explanation = ", as after a crash";
-        } else {
-            kind = Kind.DAMAGE;
-            // For the metadata log, the result depends on the node's role in the quorum.
-            explanation =
-                    hasCut && !isMetadataLog ? "; " + describe(Objects.requireNonNull(cut)) : "";
-        }
-        findings.add(kind, file, range, range.problem() + explanation);
+        return isInRange ? cut : null;
     }
 
     private static String describe(Cut cut) {

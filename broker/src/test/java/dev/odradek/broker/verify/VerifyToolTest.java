@@ -227,8 +227,8 @@ class VerifyToolTest {
 
     /// After a power failure, the batch at offset 25 is invalid.
     @ParameterizedTest
-    @CsvSource({"0, 25", "25, 25", "26, 30", "30, 30"})
-    void printsTheDecisionOfTheNextStartup(long recoveryPoint, long expectedEnd)
+    @CsvSource({"0, 0, 25", "25, 0, 25", "25, 26, 26", "26, 0, 30", "30, 0, 30"})
+    void printsTheDecisionOfTheNextStartup(long recoveryPoint, long startOffset, long expectedEnd)
             throws IOException {
         Files.delete(data.resolve(".odradek-manifest"));
         Files.delete(data.resolve(".odradek-page-cache"));
@@ -236,6 +236,9 @@ class VerifyToolTest {
         Files.writeString(
                 data.resolve("recovery-point-offset-checkpoint"),
                 "0\n1\norders 0 " + recoveryPoint + "\n");
+        Files.writeString(
+                data.resolve("log-start-offset-checkpoint"),
+                "0\n1\norders 0 " + startOffset + "\n");
         damage(25);
 
         String printed = verify(data).out();
@@ -243,7 +246,7 @@ class VerifyToolTest {
         assertThat(printed).startsWith("Damaged:");
         assertThat(printed.contains("startup truncates the log there, and sets the rest aside"))
                 .as(printed)
-                .isEqualTo(expectedEnd == 25);
+                .isEqualTo(expectedEnd < 30);
         LogDirectories logs = open();
         try {
             assertThat(
