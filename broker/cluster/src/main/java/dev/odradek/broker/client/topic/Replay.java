@@ -32,6 +32,10 @@ public interface Replay {
     /// committed record follows.
     void onCaughtUp();
 
+    /// Called before batches from another replica than the previous ones, whose compaction may have
+    /// come further. The replay may go back to an earlier [#position].
+    default void onOtherReplica() {}
+
     /// Skips records that a rewind cannot read, because retention has deleted them.
     default void skipTo(long offset) {
         throw new IllegalStateException("This replay never rewinds");

@@ -63,6 +63,9 @@ public final class TopicReader {
 
     private boolean hasCaughtUp;
 
+    /// The broker from which the last sync has read.
+    private int sourceId;
+
     private enum Status {
         /// No sync has been requested yet.
         IDLE,
@@ -76,6 +79,7 @@ public final class TopicReader {
             TopicContext context, TopicLeader leader, Replay state, Runnable onProgress) {
         this.context = context;
         this.leader = leader;
+        this.sourceId = leader.brokerId();
         this.state = state;
         this.onProgress = onProgress;
         this.retries = new Retries(context, "read");
@@ -238,6 +242,8 @@ public final class TopicReader {
                             && brokerId == leader.brokerId()
                             && brokerId != data.preferredReadReplica()) {
                         fetch(data.preferredReadReplica(), targetOffset);
+                    } else if (brokerId != sourceId && restartsAt(brokerId)) {
+                        fetch(brokerId, targetOffset);
                     } else if (apply(data)) {
                         if (checksDivergence && state.position() >= targetOffset) {
                             finish();
@@ -248,6 +254,16 @@ public final class TopicReader {
                         }
                     }
                 });
+    }
+
+    /// Switches to another replica.
+    ///
+    /// @return whether the replay has gone back
+    private boolean restartsAt(int brokerId) {
+        long before = state.position();
+        sourceId = brokerId;
+        state.onOtherReplica();
+        return state.position() != before;
     }
 
     private static boolean hasDiverged(PartitionData data) {

@@ -74,9 +74,7 @@ final class SchemaReader {
         if (reader != null
                 && leader != null
                 && reader.leader().topicId().equals(leader.topicId())) {
-            if (leader.brokerId() != reader.leader().brokerId()) {
-                replay.onOtherReplica();
-            }
+
             reader.onLeader(leader);
             return;
         }

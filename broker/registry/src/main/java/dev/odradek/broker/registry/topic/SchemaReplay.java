@@ -162,7 +162,8 @@ public final class SchemaReplay implements Replay {
 
     /// Restarts an unfinished load. The next replica may have removed the tombstones of values that
     /// the previous one still had.
-    void onOtherReplica() {
+    @Override
+    public void onOtherReplica() {
         if (!isLoaded && position > 0) {
             restart(0);
         }
