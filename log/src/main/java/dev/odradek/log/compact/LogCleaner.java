@@ -40,6 +40,9 @@ public final class LogCleaner implements AutoCloseable {
     private static final long RETRY_MS_MAX = 60 * 60_000;
     private static final long STALL_CHECK_MS = 1_000;
 
+    // Whatever has aborted a cleaning may abort the next one too.
+    private static final long ABORT_PAUSE_MS = 100;
+
     private final Clock clock;
     private final Tasks tasks;
     private final TaskQueue timer;
@@ -335,6 +338,7 @@ public final class LogCleaner implements AutoCloseable {
         volatile @Nullable CleanableLog currentLog;
         @Nullable Cleaning cleaning;
         private long startedMs;
+        private boolean wasAborted;
         private volatile boolean isRunning;
         private final AtomicBoolean isWatched = new AtomicBoolean();
 
@@ -404,7 +408,10 @@ public final class LogCleaner implements AutoCloseable {
                 long ioBytes = advance();
                 long nowNanos = clock.nanoTime();
                 io.mark(ioBytes, nowNanos);
-                long pauseMs = throttle.transferred(ioBytes, nowNanos);
+                long pauseMs =
+                        Math.max(
+                                throttle.transferred(ioBytes, nowNanos),
+                                wasAborted ? ABORT_PAUSE_MS : 0);
                 if (pauseMs > 0) {
                     return pauseMs;
                 }
@@ -414,6 +421,7 @@ public final class LogCleaner implements AutoCloseable {
 
         /// @return false if there is nothing to clean
         boolean begin() {
+            wasAborted = false;
             startedMs = clock.monotonicMs();
             cleaning = choose(this);
             if (cleaning == null) {
@@ -448,6 +456,7 @@ public final class LogCleaner implements AutoCloseable {
                 }
             } catch (CleaningAbortedException e) {
                 log.info("Aborted cleaning of {}: {}", partition, e.getMessage());
+                wasAborted = true;
                 more = false;
             } catch (IOException | RuntimeException | LinkageError | VirtualMachineError e) {
                 markUncleanable(current.plan().log(), e);
