@@ -2,6 +2,7 @@ package dev.odradek.log.checkpoint;
 
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskFailureKind;
+import dev.odradek.base.disk.DiskFile;
 import dev.odradek.log.checkpoint.Mark.Durability;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,7 +28,11 @@ public record Marks(Disk disk, Path directory) {
 
     public void set(Mark mark, long offset) throws IOException {
         try {
-            disk.open(file(mark, offset), Disk.Access.WRITE).close();
+            try (DiskFile created = disk.open(file(mark, offset), Disk.Access.WRITE)) {
+                if (mark.durability == Durability.REQUIRED) {
+                    created.force(true);
+                }
+            }
             sync(mark);
         } catch (IOException e) {
             if (mark.durability != Durability.UNLESS_FULL
