@@ -10,6 +10,8 @@ import java.util.function.LongFunction;
 /// Runs a simulation with consecutive seeds on all processors, for `bin/odradek-simulate.sh`. It
 /// stops at the first failure, unless `-Dall=true` is set.
 public final class SeedSweep {
+    private static final Duration HANG = Duration.ofMinutes(5);
+
     private final boolean continuesAfterFailure = Boolean.getBoolean("all");
     private final long startNanos = System.nanoTime();
     private final AtomicLong started = new AtomicLong();
@@ -41,7 +43,7 @@ public final class SeedSweep {
             workers.add(Thread.ofPlatform().start(() -> work(simulation, command)));
         }
         for (Thread worker : workers) {
-            worker.join();
+            await(worker);
         }
         exemptions.shares().forEach(share -> System.out.println("Exemption in " + share));
         System.out.printf(
@@ -52,6 +54,15 @@ public final class SeedSweep {
         return failures.get() == 0;
     }
 
+    /// Waits for a worker, and reports a seed that does not end.
+    private static void await(Thread worker) throws InterruptedException {
+        for (String seed = worker.getName(); !worker.join(HANG); seed = worker.getName()) {
+            if (seed.equals(worker.getName())) {
+                System.out.printf("%s has run for more than %d minutes%n", seed, HANG.toMinutes());
+            }
+        }
+    }
+
     private void work(LongConsumer simulation, LongFunction<String> command) {
         while (System.nanoTime() - startNanos < nanosMax
                 && (continuesAfterFailure || failures.get() == 0)) {
@@ -60,6 +71,7 @@ public final class SeedSweep {
                 return;
             }
             long seed = first + index;
+            Thread.currentThread().setName("Seed " + seed);
             try {
                 exemptions.run(() -> simulation.accept(seed));
             } catch (Throwable e) {
