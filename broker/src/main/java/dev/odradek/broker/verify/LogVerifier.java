@@ -45,8 +45,6 @@ final class LogVerifier {
     private final NavigableSet<Long> snapshots = new TreeSet<>();
 
     private CrashWindow window;
-    // Whether startup will complete a swap, which explains missing segments.
-    private boolean hasSwap;
 
     LogVerifier(Disk disk, Path directory, RecordedState recorded, Findings findings) {
         this.disk = disk;
@@ -64,7 +62,7 @@ final class LogVerifier {
             if (!(SegmentFiles.parse(fileName) instanceof SegmentFiles.Name name)) {
                 continue;
             }
-            hasSwap |= name.suffix() == SegmentFiles.Suffix.SWAP;
+
             files.add(name);
             if (name.suffix() == SegmentFiles.Suffix.NONE) {
                 switch (name.kind()) {
@@ -246,7 +244,7 @@ final class LogVerifier {
                             endOffset < 0,
                             hasIndex(lost),
                             recorded.summary() == null
-                                    && (hasSwap
+                                    && (hasSwap()
                                             || LeftoverFiles.isBeingDeleted(
                                                     index, endOffset < 0, window.trust(), files)));
             reportMissing(
@@ -279,5 +277,10 @@ final class LogVerifier {
     private void reportMissing(Kind kind, long fromOffset, long untilOffset, String problem) {
         Path file = SegmentFiles.path(directory, fromOffset, SegmentFiles.Kind.LOG);
         findings.add(kind, file, new DamagedRange(fromOffset, untilOffset, 0, 0, problem), problem);
+    }
+
+    /// Whether startup will complete a swap, which explains missing segments.
+    private boolean hasSwap() {
+        return files.stream().anyMatch(name -> name.suffix() == SegmentFiles.Suffix.SWAP);
     }
 }

@@ -101,18 +101,20 @@ public final class CutSurvey {
             throws IOException {
         endOffset = baseOffset;
         var pass = new Pass(file, baseOffset, later, kept);
-        new BatchInspection(pass.extent, pass)
-                .finish(
-                        file,
-                        window.trust() == Trust.PAGE_CACHE
-                                ? BatchFileScan.LOOKUP_CHUNK_BYTES
-                                : BatchFileScan.SCAN_CHUNK_BYTES);
+        new BatchInspection(pass.extent, pass).finish(file, chunkBytes(window.trust()));
         if (pass.cut == null
                 && pass.nextBaseOffset != SegmentExtent.UNKNOWN_END
                 && endOffset < pass.nextBaseOffset) {
             pass.onGap();
         }
         return pass.cut;
+    }
+
+    /// Where the page cache is trusted, a scan reads little more than the headers.
+    static int chunkBytes(Trust trust) {
+        return trust == Trust.PAGE_CACHE
+                ? BatchFileScan.LOOKUP_CHUNK_BYTES
+                : BatchFileScan.SCAN_CHUNK_BYTES;
     }
 
     private final class Pass implements SegmentVisitor {

@@ -9,6 +9,7 @@ import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.log.segment.SegmentFiles.Kind;
 import dev.odradek.log.segment.SegmentRecovery;
 import dev.odradek.log.segment.SegmentSummary;
+import dev.odradek.log.verify.SegmentExtent;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -123,7 +124,7 @@ final class LostRecords {
                         && disk.sizeBytes(segment.logFile()) == expectedBytes(segment.baseOffset());
         return isUnchangedEnd
                 ? Objects.requireNonNull(atShutdown).logEndOffset()
-                : segment.baseOffset() + Integer.MAX_VALUE + 1;
+                : SegmentExtent.offsetBound(segment.baseOffset());
     }
 
     /// Whether a segment's transaction index can be taken for complete. A segment without aborted

@@ -81,8 +81,7 @@ final class SegmentIndexer {
             SegmentVisitor observer,
             BooleanSupplier isCovered)
             throws IOException {
-        // The indexes store relative offsets.
-        long endOffset = Math.min(nextBaseOffset, segment.baseOffset() + Integer.MAX_VALUE + 1);
+        long endOffset = Math.min(nextBaseOffset, SegmentExtent.offsetBound(segment.baseOffset()));
         var indexing = new Indexing(segment, nextBaseOffset, observer, isCovered);
         new BatchInspection(
                         SegmentExtent.of(
@@ -91,11 +90,7 @@ final class SegmentIndexer {
                                 endOffset,
                                 indexing.fileBytes),
                         indexing)
-                .finish(
-                        segment,
-                        trust == Trust.PAGE_CACHE
-                                ? BatchFileScan.LOOKUP_CHUNK_BYTES
-                                : BatchFileScan.SCAN_CHUNK_BYTES);
+                .finish(segment, CutSurvey.chunkBytes(trust));
         indexing.keepHiddenAborts(nextBaseOffset);
     }
 

@@ -37,6 +37,11 @@ public record SegmentExtent(
 
     /// Returns an offset that no batch of the segment can reach.
     long offsetBound() {
-        return endOffset == UNKNOWN_END ? baseOffset + Integer.MAX_VALUE + 1 : endOffset;
+        return endOffset == UNKNOWN_END ? offsetBound(baseOffset) : endOffset;
+    }
+
+    /// Returns the first offset that the indexes of a segment cannot express.
+    public static long offsetBound(long baseOffset) {
+        return baseOffset + Integer.MAX_VALUE + 1;
     }
 }
