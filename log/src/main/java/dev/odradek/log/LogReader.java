@@ -96,6 +96,9 @@ final class LogReader {
             boolean isRemote = state.isTiered() && fromOffset >= state.startOffset;
             return isRemote ? new LogRead.Remote(offsets) : null;
         }
+        if (maxBytes == 0 && !atLeastOneBatch) {
+            return LogSlice.empty(offsets, true);
+        }
         OffsetLocation until = locate(untilOffset, end, segments, truncations);
         if (until == null) {
             return null;

@@ -2,6 +2,7 @@ package dev.odradek.broker.fetch;
 
 import dev.odradek.broker.dispatch.FetchKey;
 import dev.odradek.broker.fetch.FetchContext.PartitionRead;
+import dev.odradek.broker.partition.Partition;
 import dev.odradek.log.LogSlice;
 import dev.odradek.log.PartitionLog;
 import java.nio.file.Path;
@@ -13,6 +14,10 @@ import java.util.function.Predicate;
 /// block the thread that started the pass, another thread may finish it, but two threads never run
 /// it concurrently.
 final class PartitionReads implements Runnable {
+    /// A response counts as full once the next batch of this many partitions has exceeded its
+    /// remaining space. Looking for a batch that fits would search the files of all others.
+    private static final int MISSES_MAX = 4;
+
     private final List<SessionPartition> requested;
     private final FetchParams params;
     private final PartitionReader reader;
@@ -21,6 +26,7 @@ final class PartitionReads implements Runnable {
     private final boolean isDenied;
     private final List<PartitionRead> reads;
     private int bytes;
+    private int misses;
     private boolean isRemote;
 
     // Whether the partitions span several log directories. Computed lazily, once a directory is
@@ -76,7 +82,7 @@ final class PartitionReads implements Runnable {
     }
 
     private int remainingBytes() {
-        return isDenied ? 0 : params.bytesMax() - bytes;
+        return isDenied || misses >= MISSES_MAX ? 0 : params.bytesMax() - bytes;
     }
 
     private boolean needsBatch() {
@@ -119,9 +125,20 @@ final class PartitionReads implements Runnable {
         reads.add(read);
         int sizeBytes = read.sizeBytes();
         bytes += sizeBytes;
+        if (sizeBytes == 0 && bytes > 0 && bytes >= params.bytesMin() && lackedSpace(read)) {
+            misses++;
+        }
         isRemote |=
                 read.remote() != null
                         || (sizeBytes > 0 && !(read.data().records() instanceof LogSlice));
+    }
+
+    private boolean lackedSpace(PartitionRead empty) {
+        FetchPosition position = empty.partition().position();
+        return misses < MISSES_MAX
+                && remainingBytes() < position.bytesMax()
+                && empty.source() instanceof Partition source
+                && position.fetchOffset() < params.bound().offset(source.log().offsets());
     }
 
     /// Whether a partition has records from remote storage, or waits for them.
