@@ -61,9 +61,10 @@ public final class DirectoryIo implements LogScheduler, AutoCloseable {
     ///
     /// @param recovery `num.recovery.threads.per.data.dir`
     /// @param io `num.io.threads`
-    public record Threads(IntSupplier recovery, IntSupplier io, IntSupplier requests) {
+    public record Threads(
+            IntSupplier recovery, IntSupplier io, IntSupplier writes, IntSupplier requests) {
         public static Threads fixed(int recovery, int io) {
-            return new Threads(() -> recovery, () -> io, () -> io);
+            return new Threads(() -> recovery, () -> io, () -> io, () -> io);
         }
     }
 
@@ -88,7 +89,7 @@ public final class DirectoryIo implements LogScheduler, AutoCloseable {
         this.number = logDirs.indexOf(directory);
         this.health = new DirectoryHealth(clock, environment.disk(), path, path);
         this.timers = timers;
-        this.writers = tasks.pool(poolName("log-write"), io);
+        this.writers = tasks.pool(poolName("log-write"), threads.writes());
         this.flushers = tasks.pool(poolName("log-flush"), () -> flushThreads(io));
         this.background =
                 tasks.pool(

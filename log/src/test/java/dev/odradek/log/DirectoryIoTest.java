@@ -72,7 +72,7 @@ class DirectoryIoTest {
         var handles = new HandleCache(disk.mount(), 20);
         var environment =
                 new LogEnvironment(clock, handles, timers, random, ProducerSettings.defaults());
-        var threads = new DirectoryIo.Threads(() -> 1, () -> ioThreads, () -> 4);
+        var threads = new DirectoryIo.Threads(() -> 1, () -> ioThreads, () -> ioThreads, () -> 4);
         return new DirectoryIo(environment, tasks, timers, threads, PATHS, PATHS.getLast());
     }
 

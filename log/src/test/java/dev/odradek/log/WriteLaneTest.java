@@ -83,6 +83,7 @@ class WriteLaneTest {
         private final int sizeBytes;
         private final int durationMs;
         private final boolean isCostly;
+        long computedNanos;
 
         Write(int sizeBytes, int durationMs, boolean isCostly) {
             this.sizeBytes = sizeBytes;
@@ -93,6 +94,11 @@ class WriteLaneTest {
         @Override
         public int sizeBytes() {
             return sizeBytes;
+        }
+
+        @Override
+        public long computedNanos() {
+            return computedNanos;
         }
 
         @Override
@@ -186,6 +192,27 @@ class WriteLaneTest {
         call.complete();
         tasks.runForMs(1000);
         assertThat(blocked.events).containsExactly("run", "delayed", "complete");
+        assertThat(lane.isSlow()).isFalse();
+    }
+
+    @Test
+    void decompressionIsNotASlowDisk() {
+        for (int i = 0; i < 5; i++) {
+            submit(1, 50, false).computedNanos = 50_000_000;
+            BlockingCall call = calls.remove();
+            call.run();
+            call.overdue();
+            call.complete();
+        }
+        assertThat(lane.isSlow()).isFalse();
+    }
+
+    @Test
+    void pauseOfAllThreadsIsNotASlowDisk() {
+        for (int i = 0; i < 5; i++) {
+            spentNanos = 0;
+            write(50);
+        }
         assertThat(lane.isSlow()).isFalse();
     }
 

@@ -54,6 +54,12 @@ public final class WriteLane {
         /// the disk and on a log's write lock.
         void run();
 
+        /// Returns how long [#run] computed before it turned to the disk. That time says nothing
+        /// about the directory. Called right after it, on the same thread.
+        default long computedNanos() {
+            return 0;
+        }
+
         /// Reports how long [#run] took. Called right after it, on the same thread.
         default void recordDuration(long nanos) {}
 
@@ -163,6 +169,7 @@ public final class WriteLane {
         private long queuedAtMs;
         private volatile boolean isQueued;
         private boolean hasRun;
+        private boolean wasLate;
         private boolean isOverdue;
         private boolean isDelayed;
         private boolean hasEnded;
@@ -194,7 +201,7 @@ public final class WriteLane {
         @Override
         public void complete() {
             if (isOverdue) {
-                pace.unblocked();
+                pace.unblocked(wasLate);
             }
             if (hasRun) {
                 hasEnded = true;
@@ -266,7 +273,9 @@ public final class WriteLane {
             long nanos = clock.nanoTime() - startNanos;
             write.recordDuration(nanos);
             if (!isCostly) {
-                pace.recordWrite(sizeBytes, nanos);
+                wasLate =
+                        pace.recordWrite(
+                                sizeBytes, startNanos + write.computedNanos(), startNanos + nanos);
             }
         }
 

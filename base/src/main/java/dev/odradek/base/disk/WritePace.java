@@ -3,12 +3,13 @@ package dev.odradek.base.disk;
 import dev.odradek.base.time.Clock;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// Decides whether writes to a directory are too slow for an event loop's thread.
 ///
 /// A directory is slow while a write is blocked, and for a second after a blocked write or a series
 /// of late writes (see [#LATE_NANOS]). A single late write is ignored, because its thread may have
-/// been descheduled.
+/// been descheduled. Overlapping ones count as one, because a garbage collection delays them all.
 ///
 /// Thread-safe and lock-free. On a fast directory no shared state is written.
 final class WritePace {
@@ -24,37 +25,51 @@ final class WritePace {
     private final Clock clock;
     private final AtomicInteger blocked = new AtomicInteger();
     private final AtomicInteger lateInARow = new AtomicInteger();
+    private final AtomicLong lastLateEndNanos;
     private volatile boolean isSlow;
-    private volatile long slowUntilMs;
+    private volatile long slowUntilMs = Long.MIN_VALUE;
 
     WritePace(Clock clock) {
         this.clock = clock;
+        this.lastLateEndNanos = new AtomicLong(clock.nanoTime());
     }
 
     boolean isSlow() {
         return isSlow && isStillSlow();
     }
 
-    /// Records a write that returned after `nanos`.
-    void recordWrite(int sizeBytes, long nanos) {
-        if (nanos <= LATE_NANOS + sizeBytes * NANOS_PER_BYTE) {
+    /// Records the part of a write that may have waited for the disk.
+    ///
+    /// @return whether it was late
+    boolean recordWrite(int sizeBytes, long startNanos, long endNanos) {
+        if (endNanos - startNanos <= LATE_NANOS + sizeBytes * NANOS_PER_BYTE) {
             if (lateInARow.get() != 0) {
                 lateInARow.set(0);
             }
-        } else if (lateInARow.incrementAndGet() >= LATE_IN_A_ROW) {
+            return false;
+        }
+        long previousEnd = lastLateEndNanos.get();
+        if (startNanos - previousEnd >= 0
+                && lastLateEndNanos.compareAndSet(previousEnd, endNanos)
+                && lateInARow.incrementAndGet() >= LATE_IN_A_ROW) {
             markSlow();
         }
+        return true;
     }
 
     /// Records a write that has not returned in time.
     void blocked() {
         blocked.incrementAndGet();
-        markSlow();
+        isSlow = true;
     }
 
     /// Records that a blocked write has returned.
-    void unblocked() {
-        markSlow();
+    ///
+    /// @param wasLate false if it was busy computing instead
+    void unblocked(boolean wasLate) {
+        if (wasLate) {
+            markSlow();
+        }
         blocked.decrementAndGet();
     }
 

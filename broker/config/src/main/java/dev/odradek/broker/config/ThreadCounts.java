@@ -99,6 +99,12 @@ public record ThreadCounts(BrokerConfig config, int processors) {
         return Math.max(Math.max(ioThreads(), BLOCKING_THREADS_MIN), processors / 4);
     }
 
+    /// Threads for the appends to one log directory that the event loops hand off. These include
+    /// decompression, so they must be able to use as many processors as the loops.
+    public int writes() {
+        return Math.max(ioThreads(), clientLoops());
+    }
+
     /// Threads for computation that no Kafka setting governs: a quarter of the processors.
     public static int shareOfMachine(int processors) {
         return Math.max(THREADS_MIN, processors / 4);

@@ -22,6 +22,7 @@ class ThreadCountsTest {
             ThreadCounts counts = counts(processors, settings);
             assertThat(counts.clientLoops()).isEqualTo(clients);
             assertThat(counts.replicationLoops()).isEqualTo(replication);
+            assertThat(counts.writes()).isEqualTo(Math.max(8, processors));
         }
     }
 

@@ -18,6 +18,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,15 +75,18 @@ public final class BatchAppender {
     /// @param guard from [Partition#startVerification], for the first batch of a transaction
     /// @param receivedNanos [Clock#nanoTime()] when the request arrived; accurate enough for
     ///   meters, and shared by all partitions of the request
+    /// @param onValidated receives the nanoseconds that the validation took
     public Result append(
             Partition partition,
             @Nullable ByteBuf records,
             boolean acksAll,
             boolean zstdAllowed,
             VerificationGuard guard,
-            long receivedNanos) {
+            long receivedNanos,
+            LongConsumer onValidated) {
         int sizeBytes = records == null ? 0 : records.readableBytes();
-        Result result = validateAndAppend(partition, records, acksAll, zstdAllowed, guard);
+        Result result =
+                validateAndAppend(partition, records, acksAll, zstdAllowed, guard, onValidated);
         TopicMeters meters = partition.meters();
         switch (result) {
             case Appended appendedBatch ->
@@ -101,10 +105,12 @@ public final class BatchAppender {
             @Nullable ByteBuf records,
             boolean acksAll,
             boolean zstdAllowed,
-            VerificationGuard guard) {
+            VerificationGuard guard,
+            LongConsumer onValidated) {
         ValidationRules rules = rules(partition.log().config(), zstdAllowed);
         ValidationOutcome outcome;
         long startedMs = clock.wallMs();
+        long startedNanos = clock.nanoTime();
         try {
             outcome = validators.get().validate(records, rules, startedMs);
         } catch (CodecUnavailableException e) {
@@ -112,6 +118,7 @@ public final class BatchAppender {
             unavailableCodecs.error(line);
             return new Rejected(ErrorCode.UNSUPPORTED_COMPRESSION_TYPE, line, List.of());
         }
+        onValidated.accept(clock.nanoTime() - startedNanos);
         return switch (outcome) {
             case ValidationOutcome.Rejected rejected -> {
                 count(rejected, partition.meters().broker());

@@ -391,7 +391,13 @@ class TopicSettingsTest {
 
     private String append(Partition partition, ByteBuf batch) {
         return switch (appender.append(
-                partition, batch, true, true, VerificationGuard.NONE, logs.clock().nanoTime())) {
+                partition,
+                batch,
+                true,
+                true,
+                VerificationGuard.NONE,
+                logs.clock().nanoTime(),
+                _ -> {})) {
             case BatchAppender.Appended _ -> "taken";
             case BatchAppender.Rejected rejected -> rejected.error().name();
         };

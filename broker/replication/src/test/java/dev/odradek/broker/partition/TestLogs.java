@@ -89,7 +89,7 @@ public final class TestLogs implements AutoCloseable {
                         base.directories(),
                         null,
                         -1,
-                        new DirectoryIo.Threads(() -> 1, () -> 8, () -> 1),
+                        new DirectoryIo.Threads(() -> 1, () -> 8, () -> 8, () -> 1),
                         Long.MAX_VALUE,
                         Long.MAX_VALUE,
                         Long.MAX_VALUE,

@@ -45,6 +45,7 @@ final class LogSetup {
                 new DirectoryIo.Threads(
                         () -> live.current().get(LogSettings.NUM_RECOVERY_THREADS_PER_DATA_DIR),
                         counts.limit(each -> each.config().get(NodeSettings.NUM_IO_THREADS)),
+                        counts.limit(ThreadCounts::writes),
                         counts.limit(ThreadCounts::blockingHandlerWork));
         LogDirectories logs =
                 new LogStartup(

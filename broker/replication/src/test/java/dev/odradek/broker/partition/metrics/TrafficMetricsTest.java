@@ -52,7 +52,7 @@ final class TrafficMetricsTest {
 
     private Result produce(Partition to, ByteBuf records) {
         return appender.append(
-                to, records, true, true, VerificationGuard.NONE, logs.clock().nanoTime());
+                to, records, true, true, VerificationGuard.NONE, logs.clock().nanoTime(), _ -> {});
     }
 
     /// Returns the topic's count, after checking that it equals the all-topics count.

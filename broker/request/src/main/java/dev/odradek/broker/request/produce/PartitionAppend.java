@@ -43,6 +43,7 @@ abstract class PartitionAppend implements WriteLane.Write, PartitionListener {
     // Written by the thread that performs the append, and afterwards read on the event loop.
     private BatchAppender.Result result = UNKNOWN;
     private long workNanos;
+    private long validationNanos;
 
     // Null until the append is delayed.
     private @Nullable ScheduledTask timer;
@@ -63,6 +64,16 @@ abstract class PartitionAppend implements WriteLane.Write, PartitionListener {
 
     /// Called on the event loop when the append has ended.
     abstract void onEnded(Partition target, BatchAppender.Result outcome, long nanos);
+
+    /// Called by [#append].
+    final void onValidated(long nanos) {
+        validationNanos = nanos;
+    }
+
+    @Override
+    public final long computedNanos() {
+        return validationNanos;
+    }
 
     /// Submits the append. The records buffer is retained until the write to the log returns, which
     /// may be after the request has ended.

@@ -316,7 +316,8 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
                     pending.awaitsAll(),
                     context.apiVersion() >= FIRST_VERSION_WITH_ZSTD,
                     guard,
-                    context.receivedNanos());
+                    context.receivedNanos(),
+                    this::onValidated);
         }
 
         @Override

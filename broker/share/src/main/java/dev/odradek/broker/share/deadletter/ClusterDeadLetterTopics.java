@@ -128,7 +128,7 @@ public final class ClusterDeadLetterTopics implements DeadLetterTopics {
         int leaderEpoch = partition.leadership().epoch();
         long nowNanos = node.clock().nanoTime();
         switch (io.appender()
-                .append(partition, batch, true, true, VerificationGuard.NONE, nowNanos)) {
+                .append(partition, batch, true, true, VerificationGuard.NONE, nowNanos, _ -> {})) {
             case BatchAppender.Appended appended ->
                     partition.whenCommitted(
                             appended.lastOffset() + 1,
