@@ -211,8 +211,8 @@ public final class PartitionLog {
         return startCheckpoint.durableOffset();
     }
 
-    /// Makes the current log start offset durable, without blocking. One write of the directory's
-    /// checkpoint covers all of its logs that have changed by then.
+    /// Makes the current log start offset durable, without blocking. Concurrent calls for the logs
+    /// of a directory share a flush.
     ///
     /// @param done called on a worker with no lock held, with KAFKA_STORAGE_ERROR if the write
     ///   failed

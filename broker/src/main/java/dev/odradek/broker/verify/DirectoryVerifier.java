@@ -56,7 +56,7 @@ final class DirectoryVerifier {
                     findings.read(
                             directory.resolve(each.fileName()),
                             Kind.DAMAGE,
-                            () -> each.read(disk, directory));
+                            () -> each.readWithJournal(disk, directory));
             checkpoints.put(each, Objects.requireNonNullElse(offsets, Map.of()));
         }
         this.summaries =

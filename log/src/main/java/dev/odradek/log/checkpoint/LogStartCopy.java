@@ -62,7 +62,7 @@ public final class LogStartCopy {
         return directory.resolve(OffsetCheckpoint.LOG_START.fileName());
     }
 
-    private static int crc(FileStamp stamp, byte[] content) {
+    static int crc(FileStamp stamp, byte[] content) {
         var crc = new CRC32C();
         crc.update(
                 ByteBuffer.allocate(3 * Long.BYTES)

@@ -38,6 +38,14 @@ public enum OffsetCheckpoint {
         return parse(file, disk.exists(file) ? disk.read(file) : new byte[0]);
     }
 
+    /// Like [#read], with the entries of the [CheckpointJournal], which Kafka does not see.
+    public Map<TopicPartition, Long> readWithJournal(Disk disk, Path logDirectory)
+            throws IOException {
+        Map<TopicPartition, Long> offsets = read(disk, logDirectory);
+        new CheckpointJournal(disk, logDirectory, this, disk.list(logDirectory)).applyTo(offsets);
+        return offsets;
+    }
+
     /// Like [#read], for content that has already been read from `file`.
     public static Map<TopicPartition, Long> parse(Path file, byte[] content)
             throws CorruptCheckpointException {

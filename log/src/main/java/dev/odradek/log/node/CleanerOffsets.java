@@ -19,7 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The offset up to which each log has been compacted. It is kept in memory and in the
-/// `cleaner-offset-checkpoint` of the log's directory, which is written on every change.
+/// `cleaner-offset-checkpoint` of the log's directory, where a [CheckpointUpdater] makes each
+/// change durable.
 ///
 /// This object's monitor guards the offsets in memory. All directories share that monitor, so it is
 /// never held while a file is written; each directory's own monitor serializes the writes.
@@ -32,6 +33,8 @@ final class CleanerOffsets implements CleanerCheckpoints {
 
     @GuardedBy("this")
     private final Map<LogDirectory, Map<TopicPartition, Long>> offsets = new LinkedHashMap<>();
+
+    private final Map<LogDirectory, CheckpointUpdater> updaters = new HashMap<>();
 
     /// Reads the checkpoint files. An entry for an unknown log is dropped, and one beyond its log's
     /// end offset is reset, on disk too: it would look valid again once a log has grown.
@@ -58,6 +61,10 @@ final class CleanerOffsets implements CleanerCheckpoints {
             }
             Map<TopicPartition, Long> valid = validEntries(directory, found);
             offsets.put(directory, valid);
+            updaters.put(
+                    directory,
+                    new CheckpointUpdater(
+                            directory, OffsetCheckpoint.CLEANER, new Entries(directory)));
             if (!valid.equals(found)) {
                 writeIfPossible(directory);
             }
@@ -103,7 +110,7 @@ final class CleanerOffsets implements CleanerCheckpoints {
             throws IOException {
         LogDirectory directory = putIfCurrent(cleaned, snapshot, offset);
         if (directory != null) {
-            write(directory);
+            updater(directory).update(cleaned.topicPartition());
         }
     }
 
@@ -134,7 +141,7 @@ final class CleanerOffsets implements CleanerCheckpoints {
             }
         }
         // Also if nothing has changed now, because an earlier attempt may have failed.
-        write(directory);
+        updater(directory).update(partition);
     }
 
     /// Durably records the cleaner offset for a partial or complete copy of `original` in directory
@@ -143,7 +150,7 @@ final class CleanerOffsets implements CleanerCheckpoints {
         synchronized (this) {
             offsetsIn(to).put(original.topicPartition(), offset);
         }
-        write(to);
+        updater(to).update(original.topicPartition());
     }
 
     /// Removes the checkpoint of a deleted log, so that a new log of the same name is dirty from
@@ -166,7 +173,7 @@ final class CleanerOffsets implements CleanerCheckpoints {
 
     private void writeIfPossible(LogDirectory directory) {
         try {
-            write(directory);
+            updater(directory).rewriteSoon();
         } catch (IOException e) {
             log.warn(
                     "Failed to write {}; the cleaner may skip some records if the broker restarts before its next write: {}",
@@ -175,8 +182,8 @@ final class CleanerOffsets implements CleanerCheckpoints {
         }
     }
 
-    private void write(LogDirectory directory) throws IOException {
-        directory.write(OffsetCheckpoint.CLEANER, () -> copyOf(directory));
+    CheckpointUpdater updater(LogDirectory directory) {
+        return Objects.requireNonNull(updaters.get(directory));
     }
 
     synchronized Map<TopicPartition, Long> copyOf(LogDirectory directory) {
@@ -186,5 +193,30 @@ final class CleanerOffsets implements CleanerCheckpoints {
     @GuardedBy("this")
     private Map<TopicPartition, Long> offsetsIn(LogDirectory directory) {
         return Objects.requireNonNull(offsets.get(directory));
+    }
+
+    private final class Entries implements CheckpointUpdater.Entries {
+        private final LogDirectory directory;
+
+        Entries(LogDirectory directory) {
+            this.directory = directory;
+        }
+
+        @Override
+        public @Nullable Long of(TopicPartition partition) {
+            return cleanedUpTo(directory, partition);
+        }
+
+        @Override
+        public Map<TopicPartition, Long> all() {
+            return copyOf(directory);
+        }
+
+        @Override
+        public int cost() {
+            synchronized (CleanerOffsets.this) {
+                return offsetsIn(directory).size();
+            }
+        }
     }
 }

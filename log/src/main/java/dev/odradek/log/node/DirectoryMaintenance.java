@@ -53,7 +53,10 @@ final class DirectoryMaintenance {
         repeat(
                 settings.highWatermarkCheckpointMs(),
                 settings.highWatermarkCheckpointMs(),
-                () -> checkpoints.writeHighWatermarks(directory));
+                () -> {
+                    checkpoints.writeHighWatermarks(directory);
+                    checkpoints.mergeJournals(directory);
+                });
     }
 
     /// Runs `task` with `intervalMs` between the end of one run and the start of the next.

@@ -7,7 +7,6 @@ import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -125,8 +124,7 @@ final class DirectoryPlacement {
     ///
     /// @param assigned the replica's directory in the cluster metadata, or null for a new replica
     ///   that has no directory yet
-    /// @param logs the existing logs
-    /// @param pending the number of logs that are still being created in a directory
+    /// @param logCount the number of logs in a directory
     /// @param isResponsive whether a directory can take a new log without delay
     /// @return the preferred directory if it is online; otherwise the assigned one; otherwise the
     ///   one with the fewest logs, preferring responsive directories
@@ -135,8 +133,7 @@ final class DirectoryPlacement {
     LogDirectory choose(
             TopicPartition partition,
             @Nullable Uuid assigned,
-            Collection<PartitionLog> logs,
-            ToIntFunction<LogDirectory> pending,
+            ToIntFunction<LogDirectory> logCount,
             Predicate<LogDirectory> isResponsive) {
         Path preferredPath = preferredDirectories.remove(partition);
         LogDirectory preferred = preferredPath == null ? null : online(preferredPath);
@@ -164,13 +161,12 @@ final class DirectoryPlacement {
                     "cannot create the log, because all log directories are offline",
                     null);
         }
-        return leastLoaded(online, logs, pending, isResponsive);
+        return leastLoaded(online, logCount, isResponsive);
     }
 
     private LogDirectory leastLoaded(
             List<LogDirectory> online,
-            Collection<PartitionLog> logs,
-            ToIntFunction<LogDirectory> pending,
+            ToIntFunction<LogDirectory> logCount,
             Predicate<LogDirectory> isResponsive) {
         List<LogDirectory> open =
                 online.stream().filter(each -> !cordoned.contains(each.path())).toList();
@@ -181,10 +177,7 @@ final class DirectoryPlacement {
             return candidates.getFirst();
         }
         var counts = new HashMap<Path, Integer>();
-        candidates.forEach(each -> counts.put(each.path(), pending.applyAsInt(each)));
-        for (PartitionLog each : logs) {
-            counts.merge(each.io().path(), 1, Integer::sum);
-        }
+        candidates.forEach(each -> counts.put(each.path(), logCount.applyAsInt(each)));
         var byCount = new ArrayList<>(candidates);
         byCount.sort(Comparator.comparingInt(each -> counts.getOrDefault(each.path(), 0)));
         for (LogDirectory directory : byCount) {

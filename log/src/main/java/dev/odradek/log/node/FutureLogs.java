@@ -44,7 +44,7 @@ final class FutureLogs {
     private final LogEnvironment environment;
     private final LogLoading loading;
     private final PartitionRenames renames;
-    private final Map<TopicPartition, PartitionLog> logs;
+    private final CurrentLogs logs;
     private final Map<TopicPartition, PartitionLog> futures;
 
     /// @param logs the current logs, which a swap updates
@@ -52,7 +52,7 @@ final class FutureLogs {
             LogEnvironment environment,
             LogLoading loading,
             PartitionRenames renames,
-            Map<TopicPartition, PartitionLog> logs) {
+            CurrentLogs logs) {
         this.environment = environment;
         this.loading = loading;
         this.renames = renames;
@@ -166,7 +166,7 @@ final class FutureLogs {
                 renameAndReopen(future, inDirectory, config, future.maintenance().summary());
         promoted.maintenance().copyStateFrom(future);
         promoted.highWatermark(future.highWatermark());
-        logs.put(future.topicPartition(), promoted);
+        logs.put(promoted);
         // Remove the future log last: while it is registered, no empty log is created in its place.
         futures.remove(future.topicPartition(), future);
         log.info(
@@ -280,7 +280,7 @@ final class FutureLogs {
         opened.maintenance().copyStateFrom(original);
         opened.highWatermark(original.highWatermark());
         futures.remove(partition);
-        logs.put(partition, opened);
+        logs.put(opened);
     }
 
     private PartitionLog rollBack(

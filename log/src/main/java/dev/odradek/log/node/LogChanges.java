@@ -87,12 +87,7 @@ public final class LogChanges {
                     : null;
         }
         LogDirectory directory =
-                placement.choose(
-                        partition,
-                        directoryId,
-                        logs.all(),
-                        this::pendingCreations,
-                        this::isResponsive);
+                placement.choose(partition, directoryId, logs::countIn, this::isResponsive);
         pendingCreations.merge(directory, 1, Integer::sum);
         var creation =
                 new Change(

@@ -3,17 +3,19 @@ package dev.odradek.log.node;
 import dev.odradek.log.LogFailureException;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.checkpoint.OffsetCheckpoint;
+import dev.odradek.log.verify.StateFile;
 import dev.odradek.wire.TopicPartition;
 import java.io.IOException;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Writes the offsets of the logs to the checkpoint files of their directories, for the next
 /// startup.
@@ -25,15 +27,13 @@ import java.util.function.ToLongFunction;
 /// Thread-safe.
 final class LogCheckpoints {
     private final DirectoryPlacement placement;
-    private final Function<LogDirectory, Collection<PartitionLog>> logs;
+    private final LogDirectories logs;
+    private final Map<LogDirectory, CheckpointUpdater> logStarts = new ConcurrentHashMap<>();
     private final CleanerOffsets cleanerOffsets;
 
     /// @param placement supplies the online directories
-    /// @param logs returns the logs and future logs in a directory
     LogCheckpoints(
-            DirectoryPlacement placement,
-            Function<LogDirectory, Collection<PartitionLog>> logs,
-            CleanerOffsets cleanerOffsets) {
+            DirectoryPlacement placement, LogDirectories logs, CleanerOffsets cleanerOffsets) {
         this.cleanerOffsets = cleanerOffsets;
         this.placement = placement;
         this.logs = logs;
@@ -71,17 +71,26 @@ final class LogCheckpoints {
                 LogCheckpoints::isStartListed);
     }
 
-    /// Like [#writeLogStarts(LogDirectory)], but costs nothing if the entry of `changed` is up to
-    /// date, as when the write for another log has covered it.
+    /// Makes the log start offset of one log durable.
     void writeLogStart(LogDirectory directory, PartitionLog changed) {
-        // Under the monitor, so that the callers that wait for one write do not each repeat it.
-        synchronized (directory) {
-            Long entry = isStartListed(changed) ? changed.logStartOffset() : null;
-            if (!Objects.equals(
-                    entry, directory.entry(OffsetCheckpoint.LOG_START, changed.topicPartition()))) {
-                writeLogStarts(directory);
-            }
-        }
+        guard(
+                directory,
+                OffsetCheckpoint.LOG_START,
+                () -> logStarts(directory).update(changed.topicPartition()));
+    }
+
+    /// See [CheckpointUpdater#endPeriod].
+    void mergeJournals(LogDirectory directory) {
+        guard(directory, OffsetCheckpoint.LOG_START, logStarts(directory)::endPeriod);
+        guard(directory, OffsetCheckpoint.CLEANER, cleanerOffsets.updater(directory)::endPeriod);
+    }
+
+    private CheckpointUpdater logStarts(LogDirectory directory) {
+        return logStarts.computeIfAbsent(
+                directory,
+                _ ->
+                        new CheckpointUpdater(
+                                directory, OffsetCheckpoint.LOG_START, new LogStarts(directory)));
     }
 
     /// A tiered log is always listed, because Kafka would otherwise start it at offset 0.
@@ -100,7 +109,7 @@ final class LogCheckpoints {
             writeRecoveryPoints(directory);
             writeHighWatermarks(directory);
         }
-        if (directory.wasCleaned(partition)) {
+        if (directory.wasCleaned(partition) || directory.isInDoubt(OffsetCheckpoint.CLEANER)) {
             write(directory, OffsetCheckpoint.CLEANER, () -> cleanerOffsets.copyOf(directory));
         }
     }
@@ -133,11 +142,16 @@ final class LogCheckpoints {
             LogDirectory directory,
             OffsetCheckpoint kind,
             Supplier<Map<TopicPartition, Long>> offsets) {
+        guard(directory, kind, () -> directory.write(kind, offsets));
+    }
+
+    private static void guard(
+            LogDirectory directory, OffsetCheckpoint kind, StateFile.Rewrite write) {
         if (directory.health().failure() != null) {
             return;
         }
         try {
-            directory.write(kind, offsets);
+            write.run();
         } catch (IOException e) {
             String message = "failed to write " + kind.fileName();
             directory.handleIoError(message, e);
@@ -150,11 +164,39 @@ final class LogCheckpoints {
             ToLongFunction<PartitionLog> offset,
             Predicate<PartitionLog> included) {
         var offsets = new HashMap<TopicPartition, Long>();
-        for (PartitionLog each : logs.apply(directory)) {
+        for (PartitionLog each : logs.allIn(directory)) {
             if (included.test(each)) {
                 offsets.put(each.topicPartition(), offset.applyAsLong(each));
             }
         }
         return offsets;
+    }
+
+    private final class LogStarts implements CheckpointUpdater.Entries {
+        private final LogDirectory directory;
+
+        LogStarts(LogDirectory directory) {
+            this.directory = directory;
+        }
+
+        @Override
+        public @Nullable Long of(TopicPartition partition) {
+            return Stream.of(logs.future(partition), logs.get(partition))
+                    .filter(Objects::nonNull)
+                    .filter(each -> directory.contains(each) && isStartListed(each))
+                    .findFirst()
+                    .map(PartitionLog::logStartOffset)
+                    .orElse(null);
+        }
+
+        @Override
+        public Map<TopicPartition, Long> all() {
+            return offsets(directory, PartitionLog::logStartOffset, LogCheckpoints::isStartListed);
+        }
+
+        @Override
+        public int cost() {
+            return logs.all().size();
+        }
     }
 }

@@ -32,7 +32,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -55,7 +54,7 @@ public final class LogDirectories {
     private final List<LogDirectory> directories;
     private final LogLoading loading;
     private final Map<Path, WriteBack> writeBacks = new LinkedHashMap<>();
-    private final Map<TopicPartition, PartitionLog> logs;
+    private final CurrentLogs logs;
     private final PartitionRenames renames;
     private final StrayLogs strays;
     private final FutureLogs futures;
@@ -90,12 +89,12 @@ public final class LogDirectories {
         this.unusable = unusable;
         this.placement = new DirectoryPlacement(directories, settings.directories());
         this.loading = loading;
-        this.logs = new ConcurrentHashMap<>(loading.logs());
+        this.logs = new CurrentLogs(loading.logs());
         this.renames = new PartitionRenames(environment, directories);
         this.strays = new StrayLogs(environment.disk(), renames);
         this.futures = new FutureLogs(environment, loading, renames, logs);
         this.cleanerOffsets = new CleanerOffsets(directories, logs::get, futures::get);
-        this.checkpoints = new LogCheckpoints(placement, this::allIn, cleanerOffsets);
+        this.checkpoints = new LogCheckpoints(placement, this, cleanerOffsets);
         this.moves =
                 new LogMoves(
                         this,
@@ -218,7 +217,7 @@ public final class LogDirectories {
             var partitions = new HashSet<TopicPartition>();
             for (PartitionLog each : lost) {
                 partitions.add(each.topicPartition());
-                logs.remove(each.topicPartition(), each);
+                logs.remove(each);
                 moves.stop(each.topicPartition(), false);
             }
             for (FutureLog each : futures.inDirectory(directory)) {
@@ -339,7 +338,7 @@ public final class LogDirectories {
 
     private List<CleanableLog> compactedLogs() {
         var compacted = new ArrayList<CleanableLog>();
-        for (PartitionLog each : logs.values()) {
+        for (PartitionLog each : logs.all()) {
             if (each.config().compaction().enabled() && !each.maintenance().isCleaningPaused()) {
                 compacted.add(each.maintenance().cleanable());
             }
@@ -359,7 +358,7 @@ public final class LogDirectories {
 
     /// Returns a live, unordered view of all logs.
     public Collection<PartitionLog> all() {
-        return java.util.Collections.unmodifiableCollection(logs.values());
+        return logs.all();
     }
 
     /// Returns a live, unordered view of the future logs.
@@ -434,8 +433,7 @@ public final class LogDirectories {
                     placement.choose(
                             partition,
                             directoryId,
-                            logs.values(),
-                            changes::pendingCreations,
+                            this::countIn,
                             each -> !each.health().isStalled());
             return createIn(directory, partition, topicId, config);
         }
@@ -452,7 +450,7 @@ public final class LogDirectories {
                 // Register under the monitor, so that a directory that goes offline does not miss
                 // the log.
                 if (directory.health().failure() == null) {
-                    logs.put(partition, created);
+                    logs.put(created);
                     return created;
                 }
             }
@@ -514,7 +512,7 @@ public final class LogDirectories {
 
     /// Describes all log directories, for DescribeLogDirs.
     public List<LogDirectoryView> describe() {
-        return views(logs.values());
+        return views(logs.all());
     }
 
     /// Like [#describe()], but includes only the given partitions and does not scan the other logs.
@@ -561,12 +559,17 @@ public final class LogDirectories {
     }
 
     private List<PartitionLog> logsIn(LogDirectory directory) {
-        return logs.values().stream().filter(directory::contains).toList();
+        return logs.all().stream().filter(directory::contains).toList();
+    }
+
+    /// Returns the number of logs in a directory, including those that are being created.
+    int countIn(LogDirectory directory) {
+        return logs.countIn(directory) + changes.pendingCreations(directory);
     }
 
     /// Returns the logs and future logs in a directory.
     List<PartitionLog> allIn(LogDirectory directory) {
-        return Stream.concat(logs.values().stream(), futures.all().stream())
+        return Stream.concat(logs.all().stream(), futures.all().stream())
                 .filter(directory::contains)
                 .toList();
     }

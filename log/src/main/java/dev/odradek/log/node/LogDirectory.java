@@ -8,6 +8,7 @@ import dev.odradek.base.disk.FileSystemFlush;
 import dev.odradek.log.DirectoryHealth;
 import dev.odradek.log.DirectoryIo;
 import dev.odradek.log.PartitionLog;
+import dev.odradek.log.checkpoint.CheckpointJournal;
 import dev.odradek.log.checkpoint.CleanShutdownMarker;
 import dev.odradek.log.checkpoint.CorruptCheckpointException;
 import dev.odradek.log.checkpoint.MetaProperties;
@@ -83,7 +84,8 @@ final class LogDirectory implements PartitionLog.Checkpoints {
             boolean mayHideFailedWrites,
             OptionalLong brokerEpochAtShutdown,
             Map<TopicPartition, LogSummary> summaries,
-            FileSystemFlush fileSystem) {
+            FileSystemFlush fileSystem,
+            CheckpointFiles files) {
         this.disk = disk;
         this.path = io.path();
         this.lock = lock;
@@ -95,7 +97,7 @@ final class LogDirectory implements PartitionLog.Checkpoints {
         this.health = io.health();
         this.fileSystem = fileSystem;
         this.io = io;
-        this.files = new CheckpointFiles(disk, path);
+        this.files = files;
         this.summaries = summaries;
     }
 
@@ -110,7 +112,7 @@ final class LogDirectory implements PartitionLog.Checkpoints {
         DirectoryLock lock = null;
         try {
             createDurably(disk, path);
-            disk.list(path);
+            var files = new CheckpointFiles(disk, path, disk.list(path));
             lock = locked ? null : LockFile.acquire(disk, path, "log.dirs");
             Uuid id = checkOwner(disk, path, settings);
             Trust trust = trust(disk, path, settings);
@@ -131,7 +133,8 @@ final class LogDirectory implements PartitionLog.Checkpoints {
                     PageCacheMark.mayHideFailedWrites(disk, path),
                     brokerEpoch,
                     summaries,
-                    disk.fileSystemFlush(path));
+                    disk.fileSystemFlush(path),
+                    files);
         } catch (IOException e) {
             release(lock, path);
             throw new LogDirectoryException(
@@ -332,13 +335,15 @@ final class LogDirectory implements PartitionLog.Checkpoints {
         if (offsets == null) {
             return Map.of();
         }
-        written.put(checkpoint, offsets);
+        written.put(checkpoint, new HashMap<>(offsets));
         return offsets;
     }
 
-    /// Whether any checkpoint file has an entry for the partition.
+    /// Whether any checkpoint file may have an entry for the partition.
     synchronized boolean hasCheckpointEntry(TopicPartition partition) {
-        return written.values().stream().anyMatch(offsets -> offsets.containsKey(partition));
+        return written.entrySet().stream()
+                .anyMatch(
+                        each -> each.getValue().containsKey(partition) || isInDoubt(each.getKey()));
     }
 
     /// Returns the partition's entry in a checkpoint file, or null if it has none.
@@ -354,7 +359,7 @@ final class LogDirectory implements PartitionLog.Checkpoints {
     /// Replaces a checkpoint file if anything in it has changed.
     synchronized void write(OffsetCheckpoint checkpoint, Map<TopicPartition, Long> offsets)
             throws IOException {
-        if (!offsets.equals(written.get(checkpoint))) {
+        if (hasJournal(checkpoint) || !offsets.equals(written.get(checkpoint))) {
             files.write(checkpoint, offsets);
             // Use a HashMap rather than an immutable map, whose iteration order differs between JVM
             // runs and would make the file content differ too.
@@ -368,6 +373,28 @@ final class LogDirectory implements PartitionLog.Checkpoints {
             OffsetCheckpoint checkpoint, Supplier<Map<TopicPartition, Long>> offsets)
             throws IOException {
         write(checkpoint, offsets.get());
+    }
+
+    /// See [CheckpointJournal#isInDoubt].
+    synchronized boolean isInDoubt(OffsetCheckpoint checkpoint) {
+        return files.journal(checkpoint).isInDoubt();
+    }
+
+    synchronized boolean hasJournal(OffsetCheckpoint checkpoint) {
+        return files.journal(checkpoint).exists();
+    }
+
+    /// Raises entries of a checkpoint through its journal.
+    ///
+    /// @return false if the checkpoint must be rewritten instead
+    synchronized boolean append(OffsetCheckpoint checkpoint, Map<TopicPartition, Long> raised)
+            throws IOException {
+        Map<TopicPartition, Long> offsets = written.get(checkpoint);
+        if (offsets == null || !files.journal(checkpoint).append(raised)) {
+            return false;
+        }
+        offsets.putAll(raised);
+        return true;
     }
 
     /// Compares the checkpoint files on the device with what was last written, and rewrites those
@@ -423,9 +450,9 @@ final class LogDirectory implements PartitionLog.Checkpoints {
     private synchronized void lower(OffsetCheckpoint kind, TopicPartition partition, long offset)
             throws IOException {
         Map<TopicPartition, Long> offsets = written.getOrDefault(kind, Map.of());
-        if (offsets.getOrDefault(partition, 0L) > offset) {
+        if (offsets.getOrDefault(partition, 0L) > offset || isInDoubt(kind)) {
             var lowered = new HashMap<>(offsets);
-            lowered.put(partition, offset);
+            lowered.computeIfPresent(partition, (_, before) -> Math.min(before, offset));
             write(kind, lowered);
         }
     }

@@ -84,6 +84,7 @@ record LogShutdown(
         try {
             logs.checkpoints().writeRecoveryPoints(directory);
             logs.checkpoints().writeHighWatermarks(directory);
+            logs.checkpoints().mergeJournals(directory);
             if (closedCleanly && directory.health().failure() == null) {
                 directory.markClean(brokerEpoch, stop.summaries());
             }

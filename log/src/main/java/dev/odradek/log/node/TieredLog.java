@@ -68,7 +68,7 @@ public record TieredLog(Path directory, long startOffset, long localStartOffset)
     private static Map<TopicPartition, Long> checkpointedStarts(Disk disk, Path logDirectory)
             throws IOException {
         try {
-            return OffsetCheckpoint.LOG_START.read(disk, logDirectory);
+            return OffsetCheckpoint.LOG_START.readWithJournal(disk, logDirectory);
         } catch (CorruptCheckpointException _) {
             // Log loading reports the corrupt file. The leader epochs still show where a log
             // starts.

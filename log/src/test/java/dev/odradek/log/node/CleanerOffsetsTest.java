@@ -8,16 +8,19 @@ import dev.odradek.log.LogConfig;
 import dev.odradek.log.LogFailureException;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.checkpoint.OffsetCheckpoint;
+import dev.odradek.log.compact.CompactionConfig;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.sim.DiskCall;
 import dev.odradek.sim.DiskError;
 import dev.odradek.sim.MetadataOrder;
+import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /// Tests that a full disk leaves no cleaner offset that would apply to later records.
@@ -69,5 +72,38 @@ final class CleanerOffsetsTest {
         log.truncateTo(0);
 
         assertThat(checkpointed()).containsExactly(0L);
+    }
+
+    @Test
+    void manyCleaningsAreDurableWithoutARewriteEach() throws IOException {
+        node.createDirectory();
+        node.boot();
+        var compacted =
+                LogConfig.defaults().with(new CompactionConfig(true, 0, 0, Long.MAX_VALUE, 0));
+        int logs = 200;
+        for (int i = 0; i < logs; i++) {
+            PartitionLog log =
+                    node.directories.create(
+                            new TopicPartition("orders", i), new Uuid(1, 1), compacted);
+            log.appendAsLeader(batch().of("a"), 0, AppendOrigin.CLIENT);
+            log.highWatermark(1);
+            log.roll();
+            log.maintenance().flush();
+        }
+        var rewrites = new AtomicInteger();
+        node.disk.onCall((call, path) -> {
+            if (call == DiskCall.RENAME && path.toString().contains("cleaner-offset")) {
+                rewrites.incrementAndGet();
+            }
+        });
+
+        for (int i = 0; i < logs; i++) {
+            assertThat(node.directories.cleaner().cleanOne()).isTrue();
+        }
+
+        assertThat(rewrites.get()).isBetween(1, logs / 2);
+        node.disk.cutPower();
+        node.boot();
+        assertThat(checkpointed()).hasSize(logs).containsOnly(1L);
     }
 }

@@ -4,7 +4,7 @@ import dev.odradek.sim.NamedInvariant;
 import dev.odradek.sim.ViolationException;
 import org.jspecify.annotations.Nullable;
 
-/// The invariants of [LogSchedule], [TieredLogSchedule], [MoveSchedule] and [WriteBackSchedule].
+/// The invariants of [LogSchedule] and the other schedules of this package.
 enum LogInvariant implements NamedInvariant {
     /// A log that was flushed still exists after a crash, with its topic ID.
     FLUSHED_LOG_KEPT,

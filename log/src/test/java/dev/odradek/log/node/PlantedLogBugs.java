@@ -252,6 +252,22 @@ final class PlantedLogBugs {
                             .foundBy(LOOKUPS_MATCH, 21, LONG)
                             .missedByUnitTests());
 
+    /// For [CheckpointSchedule].
+    static final List<PlantedBug> IN_CHECKPOINTS =
+            List.of(
+                    bug(16, "JOURNAL_NOT_FLUSHED")
+                            .describedAs("a power cut undoes an acknowledged DeleteRecords")
+                            .plantedBy(
+                                    dropCall("log.checkpoint.CheckpointJournal", "append", "force"))
+                            .foundBy(LogInvariant.LOG_START_KEPT, 1, BUILD)
+                            .missedByUnitTests(),
+                    bug(16, "JOURNAL_OUTLIVES_ITS_CHECKPOINT")
+                            .describedAs(
+                                    "an old start offset deletes the records that Kafka has written since")
+                            .plantedBy(dropCall("log.checkpoint.LogStartCopy", "crc", "update"))
+                            .foundBy(FLUSHED_RECORDS_KEPT, 1, BUILD)
+                            .missedByUnitTests());
+
     /// For [WriteBackSchedule].
     static final List<PlantedBug> IN_WRITE_BACK =
             List.of(

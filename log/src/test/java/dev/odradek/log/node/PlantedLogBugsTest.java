@@ -33,7 +33,11 @@ class PlantedLogBugsTest extends PlantedBugSuite {
                 new Simulation(
                         seed -> new WriteBackSchedule(seed).run(),
                         SEEDS_MAX,
-                        PlantedLogBugs.IN_WRITE_BACK));
+                        PlantedLogBugs.IN_WRITE_BACK),
+                new Simulation(
+                        seed -> new CheckpointSchedule(seed).run(),
+                        SEEDS_MAX,
+                        PlantedLogBugs.IN_CHECKPOINTS));
     }
 
     @Override
