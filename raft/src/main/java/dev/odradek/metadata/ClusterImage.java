@@ -1,7 +1,6 @@
 package dev.odradek.metadata;
 
 import dev.odradek.raft.record.VersionedRecord;
-import dev.odradek.wire.codec.Uuid;
 import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -18,7 +17,6 @@ import org.pcollections.TreePMap;
 /// @param clientQuotas the quotas by entity, then by quota name
 /// @param nextProducerId the first producer ID that has not been allocated in a block; -1 before
 ///   the first block
-/// @param acls the ACLs by ID
 /// @param tokens the delegation tokens by ID
 /// @param zkMigrationState the state left by a ZooKeeper migration under an earlier release; -1 for
 ///   none
@@ -31,7 +29,7 @@ public record ClusterImage(
         ConfigsImage configs,
         PSortedMap<QuotaEntity, PSortedMap<String, Double>> clientQuotas,
         long nextProducerId,
-        PSortedMap<Uuid, AclEntry> acls,
+        AclsImage acls,
         PSortedMap<ScramKey, ScramCredential> scram,
         PSortedMap<String, DelegationToken> tokens,
         byte zkMigrationState) {
@@ -47,7 +45,7 @@ public record ClusterImage(
                     ConfigsImage.EMPTY,
                     TreePMap.empty(),
                     -1,
-                    TreePMap.empty(),
+                    AclsImage.EMPTY,
                     TreePMap.empty(),
                     TreePMap.empty(),
                     (byte) -1);

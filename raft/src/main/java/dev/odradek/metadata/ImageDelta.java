@@ -66,7 +66,7 @@ public final class ImageDelta {
         topics = new TopicsDelta(before.topics(), start.topics());
         configs = new TrackedMap<>(before.configs().byResource(), start.configs().byResource());
         clientQuotas = new TrackedMap<>(before.clientQuotas(), start.clientQuotas());
-        acls = new TrackedMap<>(before.acls(), start.acls());
+        acls = new TrackedMap<>(before.acls().byId(), start.acls().byId());
         scram = new TrackedMap<>(before.scram(), start.scram());
         tokens = new TrackedMap<>(before.tokens(), start.tokens());
         metadataVersion = start.features().version();
@@ -301,7 +301,7 @@ public final class ImageDelta {
                 new ConfigsImage(configs.current()),
                 clientQuotas.current(),
                 nextProducerId,
-                acls.current(),
+                before.acls().after(acls),
                 scram.current(),
                 tokens.current(),
                 zkMigrationState);

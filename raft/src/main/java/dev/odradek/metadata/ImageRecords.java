@@ -125,7 +125,7 @@ final class ImageRecords {
                                 new ZkMigrationStateRecord()
                                         .zkMigrationState(image.zkMigrationState()));
         Stream<Message> acls =
-                image.acls().entrySet().stream().map(e -> e.getValue().toRecord(e.getKey()));
+                image.acls().byId().entrySet().stream().map(e -> e.getValue().toRecord(e.getKey()));
         Stream<Message> scram =
                 image.scram().entrySet().stream().map(e -> e.getValue().toRecord(e.getKey()));
         Stream<Message> tokens = image.tokens().values().stream().map(DelegationToken::toRecord);

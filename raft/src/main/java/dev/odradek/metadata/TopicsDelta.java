@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PSortedMap;
+import org.pcollections.PSortedSet;
 import org.pcollections.TreePMap;
 
 /// The changes that a sequence of records makes to the topics.
@@ -227,6 +228,21 @@ public final class TopicsDelta {
         });
         return byId.isEmpty()
                 ? new TopicsImage(TreePMap.fromSortedMap(ids), TreePMap.fromSortedMap(names))
-                : new TopicsImage(byId.plusAll(ids), byName.plusAll(names));
+                : new TopicsImage(byId.plusAll(ids), byName.plusAll(names), reassigning());
+    }
+
+    private PSortedSet<String> reassigning() {
+        PSortedSet<String> names = start.reassigning();
+        for (TopicImage deleted : removed.values()) {
+            names = names.minus(deleted.name());
+        }
+        for (MutableTopic topic : open.values()) {
+            if (TopicsImage.anyReassigning(topic.written)) {
+                names = names.plus(topic.name);
+            } else if (names.contains(topic.name) && !TopicsImage.anyReassigning(topic.now())) {
+                names = names.minus(topic.name);
+            }
+        }
+        return names;
     }
 }

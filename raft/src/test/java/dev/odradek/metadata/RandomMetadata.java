@@ -355,8 +355,8 @@ public final class RandomMetadata {
     }
 
     private List<VersionedRecord> acl(ClusterImage image) {
-        if (!image.acls().isEmpty() && random.nextInt(3) == 0) {
-            return v0(new RemoveAccessControlEntryRecord().id(pick(image.acls().keySet())));
+        if (!image.acls().byId().isEmpty() && random.nextInt(3) == 0) {
+            return v0(new RemoveAccessControlEntryRecord().id(pick(image.acls().byId().keySet())));
         }
         return v0(
                 new AccessControlEntryRecord()

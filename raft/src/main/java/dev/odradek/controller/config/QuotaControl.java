@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
 /// Alters and describes client quotas. Source: Kafka 4.3.1 ClientQuotaControlManager and
@@ -240,12 +241,20 @@ public final class QuotaControl {
                                     + " component."));
         }
         var entries = new ArrayList<DescribeClientQuotasResponse.EntryData>();
-        image.clientQuotas()
-                .forEach((entity, quotas) -> {
-                    if (matches(entity, exact, specified, request.strict())) {
-                        entries.add(entry(entity, quotas));
-                    }
-                });
+        Map<QuotaEntity, PSortedMap<String, Double>> candidates = image.clientQuotas();
+        if (request.strict() && specified.isEmpty()) {
+            var only =
+                    new QuotaEntity(
+                            exact.entrySet().stream()
+                                    .map(each -> part(each.getKey(), each.getValue()))
+                                    .toList());
+            candidates = image.clientQuotas().subMap(only, true, only, true);
+        }
+        candidates.forEach((entity, quotas) -> {
+            if (matches(entity, exact, specified, request.strict())) {
+                entries.add(entry(entity, quotas));
+            }
+        });
         return response.errorMessage(null).entries(entries);
     }
 

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -212,7 +213,8 @@ public final class ReassignmentControl {
         var response = new ListPartitionReassignmentsResponse().errorMessage(null);
         var target = request.topics();
         if (target == null) {
-            for (var topic : image.topics().byName().values()) {
+            for (String name : image.topics().reassigning()) {
+                TopicImage topic = Objects.requireNonNull(image.topics().topic(name));
                 list(response, topic, topic.partitions().keySet());
             }
         } else {

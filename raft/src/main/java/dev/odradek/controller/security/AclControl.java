@@ -50,7 +50,7 @@ public final class AclControl {
 
     /// Creates ACLs. Each succeeds or fails independently, and an existing ACL is left unchanged.
     public Decision<CreateAclsResponse> create(ClusterView view, CreateAclsRequest request) {
-        var known = new HashSet<>(view.image().acls().values());
+        var added = new HashSet<AclEntry>();
         var records = new ArrayList<VersionedRecord>();
         var response = new CreateAclsResponse();
         for (AclCreation creation : request.creations()) {
@@ -67,7 +67,7 @@ public final class AclControl {
             ApiError error = check(entry, view.version());
             if (error.isFailure()) {
                 result.errorCode(error.code().code()).errorMessage(error.message());
-            } else if (known.add(entry)) {
+            } else if (!view.image().acls().contains(entry) && added.add(entry)) {
                 records.add(VersionedRecord.of(entry.toRecord(uuids.next()), 0));
             }
             response.results().add(result);
@@ -159,13 +159,10 @@ public final class AclControl {
                 result.errorCode(ErrorCode.INVALID_REQUEST.code()).errorMessage(error);
                 continue;
             }
-            view.image()
-                    .acls()
+            filter.select(view.image().acls())
                     .forEach((id, entry) -> {
-                        if (filter.matches(entry)) {
-                            deleted.add(id);
-                            result.matchingAcls().add(matching(entry));
-                        }
+                        deleted.add(id);
+                        result.matchingAcls().add(matching(entry));
                     });
         }
         if (deleted.size() > DELETIONS_MAX) {
@@ -205,17 +202,14 @@ public final class AclControl {
         return response;
     }
 
+    /// Returns the number of ACLs that [#describe] visits.
+    public static int cost(ClusterImage image, DescribeAclsRequest request) {
+        return AclFilter.of(request).cost(image.acls());
+    }
+
     /// Describes the ACLs that match a filter, grouped by resource.
     public static DescribeAclsResponse describe(ClusterImage image, DescribeAclsRequest request) {
-        var filter =
-                AclFilter.of(
-                        request.resourceTypeFilter(),
-                        request.resourceNameFilter(),
-                        request.patternTypeFilter(),
-                        request.principalFilter(),
-                        request.hostFilter(),
-                        request.operation(),
-                        request.permissionType());
+        var filter = AclFilter.of(request);
         String error = filter.validationError();
         if (error != null) {
             return new DescribeAclsResponse()
@@ -224,27 +218,25 @@ public final class AclControl {
         }
         record Pattern(byte resourceType, String name, byte patternType) {}
         Map<Pattern, DescribeAclsResource> resources = new LinkedHashMap<>();
-        for (AclEntry entry : image.acls().values()) {
-            if (filter.matches(entry)) {
-                resources
-                        .computeIfAbsent(
-                                new Pattern(
-                                        entry.resourceType(),
-                                        entry.resourceName(),
-                                        entry.patternType()),
-                                pattern ->
-                                        new DescribeAclsResource()
-                                                .resourceType(pattern.resourceType())
-                                                .resourceName(pattern.name())
-                                                .patternType(pattern.patternType()))
-                        .acls()
-                        .add(
-                                new AclDescription()
-                                        .principal(entry.principal())
-                                        .host(entry.host())
-                                        .operation(entry.operation())
-                                        .permissionType(entry.permissionType()));
-            }
+        for (AclEntry entry : filter.select(image.acls()).values()) {
+            resources
+                    .computeIfAbsent(
+                            new Pattern(
+                                    entry.resourceType(),
+                                    entry.resourceName(),
+                                    entry.patternType()),
+                            pattern ->
+                                    new DescribeAclsResource()
+                                            .resourceType(pattern.resourceType())
+                                            .resourceName(pattern.name())
+                                            .patternType(pattern.patternType()))
+                    .acls()
+                    .add(
+                            new AclDescription()
+                                    .principal(entry.principal())
+                                    .host(entry.host())
+                                    .operation(entry.operation())
+                                    .permissionType(entry.permissionType()));
         }
         var response = new DescribeAclsResponse();
         response.resources().addAll(resources.values());

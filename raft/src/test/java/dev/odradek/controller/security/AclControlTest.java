@@ -17,6 +17,9 @@ import dev.odradek.wire.message.DeleteAclsRequest;
 import dev.odradek.wire.message.DeleteAclsResponse.DeleteAclsFilterResult;
 import dev.odradek.wire.message.DescribeAclsRequest;
 import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -77,7 +80,7 @@ class AclControlTest {
         assertThat(create(entry, entry)).allMatch(result -> result.errorCode() == 0);
         assertThat(create(entry)).allMatch(result -> result.errorCode() == 0);
 
-        assertThat(cluster.image().acls()).hasSize(1);
+        assertThat(cluster.image().acls().byId()).hasSize(1);
     }
 
     @Test
@@ -104,7 +107,7 @@ class AclControlTest {
                         text -> assertThat(text).isEqualTo("Invalid operation ANY"),
                         text -> assertThat(text).isEqualTo("Invalid permissionType UNKNOWN"),
                         text -> assertThat(text).contains("CLUSTER", "kafka-cluster"));
-        assertThat(cluster.image().acls()).hasSize(1);
+        assertThat(cluster.image().acls().byId()).hasSize(1);
     }
 
     @Test
@@ -143,7 +146,7 @@ class AclControlTest {
                         text -> assertThat(text).contains("10.0.0.0/33", "between 0 and 32"),
                         text -> assertThat(text).contains("localhost/8", "such as 10.0.0.0/8"),
                         text -> assertThat(text).startsWith("The host must not be empty"));
-        assertThat(cluster.image().acls()).hasSize(2);
+        assertThat(cluster.image().acls().byId()).hasSize(2);
     }
 
     @Test
@@ -155,6 +158,35 @@ class AclControlTest {
         assertThat(results.getFirst().errorCode()).isEqualTo(ErrorCode.UNSUPPORTED_VERSION.code());
         assertThat(results.getFirst().errorMessage()).contains("4.4-IV1");
         assertThat(results.getLast().errorCode()).isZero();
-        assertThat(cluster.image().acls()).hasSize(1);
+        assertThat(cluster.image().acls().byId()).hasSize(1);
+    }
+
+    @Test
+    void indexesFindWhatAScanFinds() {
+        var random = new Random(1);
+        Supplier<String> names =
+                () -> random.nextInt(20) == 0 ? "*" : Integer.toString(random.nextInt(200), 3);
+        for (int i = 0; i < 1_000; i++) {
+            create(
+                    entry(PatternType.of(3 + random.nextInt(2)), names.get())
+                            .principal("User:" + random.nextInt(30)));
+            if (i % 5 == 0) {
+                delete(PatternType.LITERAL, names.get());
+            }
+            var filter =
+                    new AclFilter(
+                            ResourceType.ANY,
+                            random.nextInt(4) == 0 ? null : names.get(),
+                            PatternType.of(1 + random.nextInt(4)),
+                            random.nextBoolean() ? null : "User:" + random.nextInt(30),
+                            null,
+                            AclOperation.ANY,
+                            PermissionType.ANY);
+            var all = cluster.image().acls().byId().values();
+
+            assertThat(List.copyOf(filter.select(cluster.image().acls()).values()))
+                    .isEqualTo(all.stream().filter(filter::matches).toList());
+            assertThat(Set.copyOf(all)).hasSameSizeAs(all);
+        }
     }
 }

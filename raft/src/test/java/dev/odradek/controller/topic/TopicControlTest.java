@@ -108,6 +108,19 @@ class TopicControlTest {
     }
 
     @Test
+    void findsACollisionAmongSimilarNames() {
+        List.of("_a.b.c", "_a.b_c.d", "_a_b.c_", ".a_b_cc")
+                .forEach(name -> cluster.create(name, 1, 1));
+
+        for (String name : List.of(".a_b_c", ".a_b.c_d", "_a.b.c.")) {
+            assertThat(create(topic(name)))
+                    .as(name)
+                    .isEqualTo(code(ErrorCode.INVALID_TOPIC_EXCEPTION));
+        }
+        assertThat(create(topic("_a_b"))).isEqualTo(code(ErrorCode.NONE));
+    }
+
+    @Test
     void rejectsInvalidTopicsWithKafkaErrorCodes() {
         cluster.create("a.b", 1, 1);
 

@@ -59,7 +59,9 @@ final class MetadataAcls {
 
     private static boolean load(ClusterMetadataAuthorizer authorizer, ClusterImage image) {
         Map<org.apache.kafka.common.Uuid, StandardAcl> all = new HashMap<>();
-        image.acls().forEach((id, entry) -> all.put(Uuids.toKafka(id), Acls.standard(entry)));
+        image.acls()
+                .byId()
+                .forEach((id, entry) -> all.put(Uuids.toKafka(id), Acls.standard(entry)));
         authorizer.loadSnapshot(all);
         authorizer.completeInitialLoad();
         return true;
@@ -68,7 +70,7 @@ final class MetadataAcls {
     /// Applies an ACL change. DENY entries are added first and removed last, so that no
     /// intermediate state allows more than the states before and after the change.
     private static boolean change(ClusterMetadataAuthorizer authorizer, ImageDelta delta) {
-        Map<Uuid, AclEntry> before = delta.before().acls();
+        Map<Uuid, AclEntry> before = delta.before().acls().byId();
         for (boolean denials : new boolean[] {true, false}) {
             delta.acls()
                     .forEach((id, now) -> {

@@ -35,7 +35,9 @@ public final class DescribeAclsHandler
     public DescribeAclsHandler(Supplier<ClusterImage> image) {
         this((_, request, reply) -> {
             ClusterImage now = image.get();
-            reply.build(now.acls().size(), () -> reply.send(AclControl.describe(now, request)));
+            reply.build(
+                    AclControl.cost(now, request),
+                    () -> reply.send(AclControl.describe(now, request)));
         });
     }
 

@@ -48,7 +48,7 @@ public final class StandardAuthorizer implements Authorizer {
         delta.acls()
                 .forEach((id, now) -> {
                     now.ifPresent(added::add);
-                    AclEntry before = delta.before().acls().get(id);
+                    AclEntry before = delta.before().acls().byId().get(id);
                     if (before != null) {
                         removed.add(before);
                     }
