@@ -8,6 +8,7 @@ import dev.odradek.base.time.Clock;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -42,6 +43,7 @@ public final class BoundedCache<K, V> {
             cache.policy().expireAfterAccess().orElseThrow();
     private final AtomicLong totalWeight = new AtomicLong();
     private final AtomicBoolean isExpiryScheduled = new AtomicBoolean();
+    private final AtomicInteger evictors = new AtomicInteger();
     private final LongSupplier weightMax;
     private final @Nullable IdleExpiry expiry;
 
@@ -114,7 +116,7 @@ public final class BoundedCache<K, V> {
         return (int) cache.estimatedSize();
     }
 
-    /// Returns the total weight. Concurrent insertions can exceed the limit briefly.
+    /// Returns the total weight. Concurrent insertions can exceed the limit until the next one.
     public long weight() {
         return totalWeight.get();
     }
@@ -128,11 +130,25 @@ public final class BoundedCache<K, V> {
 
     private void onInserted(long addedWeight) {
         totalWeight.addAndGet(addedWeight);
-        while (weight() > weightMax.getAsLong() && size() > 1) {
-            accessOrder.oldest(1).keySet().forEach(this::remove);
+        if (weight() > weightMax.getAsLong()) {
+            evict();
         }
         if (expiry != null) {
             scheduleExpiry(expiry, expiry.idleMs());
+        }
+    }
+
+    /// Finding the oldest entry takes a lock. A thread therefore leaves that to the one that is
+    /// already evicting, unless that one falls far behind.
+    private void evict() {
+        long limit = weightMax.getAsLong();
+        long tolerated = evictors.getAndIncrement() == 0 ? 0 : limit / 8;
+        try {
+            while (weight() - tolerated > limit && size() > 1) {
+                accessOrder.oldest(1).keySet().forEach(this::remove);
+            }
+        } finally {
+            evictors.decrementAndGet();
         }
     }
 

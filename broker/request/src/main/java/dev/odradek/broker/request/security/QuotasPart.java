@@ -26,7 +26,8 @@ public final class QuotasPart implements NodePart {
     public QuotasPart(NodeContext node, Authorization authorization, SecurityPlugins plugins) {
         this.clock = node.clock();
         this.quotas =
-                new ClientQuotas(clock, node.config(), authorization, callback(node, plugins));
+                new ClientQuotas(
+                        clock, node.config(), authorization, callback(node, plugins), clientsMax());
     }
 
     private static @Nullable QuotaCallbackCache callback(
@@ -37,7 +38,8 @@ public final class QuotasPart implements NodePart {
         return new QuotaCallbackCache(
                 plugins.quotas(node.config(), node.clusterId()),
                 node.clock(),
-                node.tasks().pool("quota", node.threads(ThreadCounts::blockingHandlerWork)));
+                node.tasks().pool("quota", node.threads(ThreadCounts::blockingHandlerWork)),
+                clientsMax());
     }
 
     public ClientQuotas quotas() {
@@ -63,5 +65,9 @@ public final class QuotasPart implements NodePart {
     @Override
     public void close(Shutdown shutdown) {
         quotas.close();
+    }
+
+    private static int clientsMax() {
+        return ClientQuotas.clientsMax(Runtime.getRuntime().maxMemory());
     }
 }

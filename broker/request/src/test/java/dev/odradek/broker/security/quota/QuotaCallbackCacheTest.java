@@ -36,13 +36,14 @@ class QuotaCallbackCacheTest {
     private final SimTasks tasks = new SimTasks(clock, new Random(1));
     private final PerClient plugin = new PerClient();
     private final QuotaCallbackCache cache =
-            new QuotaCallbackCache(plugin, clock, tasks.pool("quota", 2));
+            new QuotaCallbackCache(plugin, clock, tasks.pool("quota", 2), 10_000);
     private final ClientQuotas quotas =
             new ClientQuotas(
                     clock,
                     BrokerConfig.of(QuickStart.properties(Path.of("data"), List.of())),
                     Authorization.NONE,
-                    cache);
+                    cache,
+                    10_000);
     private final TestConnection broker = new TestConnection(tasks, ListenerRole.BROKER);
 
     /// Gives each client ID its own quota.

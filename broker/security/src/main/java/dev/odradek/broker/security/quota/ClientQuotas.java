@@ -2,38 +2,34 @@ package dev.odradek.broker.security.quota;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.odradek.base.cache.BoundedCache;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestQuotas;
+import dev.odradek.broker.dispatch.RequestQuotas.Charge;
 import dev.odradek.broker.security.acl.Authorization;
 import dev.odradek.controller.spi.ControllerContext;
 import dev.odradek.controller.spi.MutationQuota;
 import dev.odradek.controller.spi.MutationQuotas;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ImageDelta;
+import dev.odradek.wire.Principal;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.message.FetchRequest;
 import dev.odradek.wire.message.ProduceRequest;
 import dev.odradek.wire.message.ShareFetchRequest;
 import java.util.EnumMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The current user and client quotas. If no quota is configured, a request costs one volatile
-/// read.
+/// read. Otherwise it takes no lock, however many clients there are.
 ///
 /// Throughput is smoothed: after an idle period, a client may burst up to one window's worth of
 /// quota. After that, each response throttles the client until its usage is back within the quota.
 /// Source: KIP-124, KIP-219, KIP-599.
 public final class ClientQuotas implements RequestQuotas, MutationQuotas, AutoCloseable {
-    /// The cache must be bounded because clients choose their own client IDs.
-    private static final int MAX_CLIENTS = 10_000;
-
-    private static final int MAX_CACHED_ID_LENGTH = 256;
+    private static final int HEAP_BYTES_PER_CLIENT = 16 * 1024;
 
     /// Limits the size of a fetch, so that its throttle time is at most the quota window divided by
     /// this number.
@@ -44,29 +40,31 @@ public final class ClientQuotas implements RequestQuotas, MutationQuotas, AutoCl
     private final QuotaUsageTracker usage;
     private final InterNodeTraffic interNode;
 
-    /// Null while no quota is configured.
-    private volatile @Nullable Quotas quotas;
-
-    /// The quotas of one metadata image.
-    ///
-    /// @param clients the resolved quotas of each client seen since that image was published
-    private record Quotas(
-            Map<QuotaKind, QuotaLimits> limits,
-            BoundedCache<Client, Map<QuotaKind, Allowance>> clients) {}
-
-    private record Client(String user, String id) {}
+    private final Map<QuotaKind, QuotaLimits> limits = new EnumMap<>(QuotaKind.class);
+    private volatile boolean hasLimits;
 
     /// @param callbackCache the custom quota callback that replaces the quotas in the cluster
     ///   metadata; null if there is none
+    /// @param clientsMax see [#clientsMax]
     public ClientQuotas(
             Clock clock,
             BrokerConfig config,
             Authorization authorization,
-            @Nullable QuotaCallbackCache callbackCache) {
+            @Nullable QuotaCallbackCache callbackCache,
+            int clientsMax) {
         this.interNode = new InterNodeTraffic(authorization);
         this.callbackCache = callbackCache;
         this.clock = clock;
-        this.usage = new QuotaUsageTracker(clock, config);
+        this.usage = new QuotaUsageTracker(clock, config, 2 * clientsMax);
+        for (QuotaKind kind : QuotaKind.values()) {
+            limits.put(kind, new QuotaLimits(kind));
+        }
+    }
+
+    /// Returns the number of clients above which idle ones are forgotten. There must be a limit,
+    /// because clients choose their own IDs.
+    public static int clientsMax(long heapBytes) {
+        return Math.clamp(heapBytes / HEAP_BYTES_PER_CLIENT, 10_000, 100_000);
     }
 
     /// Applies the quotas of a new metadata image. Called on the metadata queue.
@@ -75,47 +73,50 @@ public final class ClientQuotas implements RequestQuotas, MutationQuotas, AutoCl
             callbackCache.plugin().onImage(delta, image);
             return;
         }
-        if (delta.clientQuotas().isEmpty()) {
-            return;
-        }
-        Map<QuotaKind, QuotaLimits> limits = new EnumMap<>(QuotaKind.class);
-        for (QuotaKind kind : QuotaKind.values()) {
-            var ofKind = new QuotaLimits(kind, image);
-            if (!ofKind.isEmpty()) {
-                limits.put(kind, ofKind);
+        boolean hasRemoved = false;
+        for (var change : delta.clientQuotas().entrySet()) {
+            Map<String, Double> quotas =
+                    change.getValue().isPresent() ? change.getValue().get() : Map.of();
+            for (QuotaLimits ofKind : limits.values()) {
+                hasRemoved |= ofKind.set(change.getKey(), quotas);
             }
+            hasLimits = !limits.values().stream().allMatch(QuotaLimits::isEmpty);
         }
-        quotas = limits.isEmpty() ? null : new Quotas(limits, new BoundedCache<>(MAX_CLIENTS));
-        // Waiting fetches still refer to the usage of the quotas that remain.
-        usage.evictIdle(key -> !isConfigured(key, limits.get(key.kind())));
+        if (hasRemoved) {
+            // Waiting fetches still refer to the usage of the quotas that remain.
+            usage.evictIdle(key -> !isConfigured(key));
+        }
     }
 
-    private static boolean isConfigured(SharedQuota.Key key, @Nullable QuotaLimits limits) {
-        SharedQuota quota = limits == null ? null : limits.of(key.user(), key.clientId());
+    private boolean isConfigured(SharedQuota.Key key) {
+        SharedQuota quota = requireNonNull(limits.get(key.kind())).of(key.user(), key.clientId());
         return quota != null && quota.key().equals(key);
     }
 
     @Override
     public Charge begin(RequestContext context, Message request, int sizeBytes) {
-        Quotas now = quotas;
-        if ((now == null && callbackCache == null)
+        if ((!hasLimits && callbackCache == null)
                 || context.connection().awaitsAuthentication()
                 || interNode.includes(context, request)) {
             return Charge.NONE;
         }
         Map<QuotaKind, Allowance> allowances;
-        if (now == null) {
+        if (callbackCache != null) {
             // If the quota callback has not returned yet, this map is empty and is filled later.
             allowances =
-                    requireNonNull(callbackCache)
-                            .of(
-                                    context.principal(),
-                                    context.connection().customPrincipal(),
-                                    context.clientId(),
-                                    usage);
+                    callbackCache.of(
+                            context.principal(),
+                            context.connection().customPrincipal(),
+                            context.clientId(),
+                            usage);
         } else {
-            allowances =
-                    allowances(now, new Client(context.principal().name(), context.clientId()));
+            allowances = new EnumMap<>(QuotaKind.class);
+            for (QuotaKind kind : QuotaKind.chargedFor(request)) {
+                if (allowance(kind, context.principal(), context.clientId())
+                        instanceof Allowance found) {
+                    allowances.put(kind, found);
+                }
+            }
             if (allowances.isEmpty()) {
                 return Charge.NONE;
             }
@@ -152,17 +153,15 @@ public final class ClientQuotas implements RequestQuotas, MutationQuotas, AutoCl
 
     @Override
     public MutationQuota of(ControllerContext context, int strictSince) {
-        Quotas now = quotas;
-        if ((now == null && callbackCache == null) || context.isLocal()) {
+        if (context.isLocal()) {
             return MutationQuota.UNLIMITED;
         }
-        Map<QuotaKind, Allowance> allowances =
-                now == null
-                        ? requireNonNull(callbackCache)
+        Allowance allowance =
+                callbackCache == null
+                        ? allowance(QuotaKind.MUTATION, context.principal(), context.clientId())
+                        : callbackCache
                                 .cached(context.principal(), context.clientId())
-                        : allowances(
-                                now, new Client(context.principal().name(), context.clientId()));
-        Allowance allowance = allowances.get(QuotaKind.MUTATION);
+                                .get(QuotaKind.MUTATION);
         return allowance == null
                 ? MutationQuota.UNLIMITED
                 : new ClientMutationQuota(clock, allowance, context.apiVersion() >= strictSince);
@@ -197,38 +196,19 @@ public final class ClientQuotas implements RequestQuotas, MutationQuotas, AutoCl
         }
     }
 
-    /// Resolves and caches a client's quotas. Very long client IDs are not cached, to bound memory
-    /// use.
-    private Map<QuotaKind, Allowance> allowances(Quotas now, Client client) {
-        Map<QuotaKind, Allowance> known = now.clients().get(client);
-        if (known != null) {
-            return known;
+    private @Nullable Allowance allowance(QuotaKind kind, Principal principal, String clientId) {
+        SharedQuota quota = requireNonNull(limits.get(kind)).of(principal.name(), clientId);
+        if (quota == null) {
+            return null;
         }
-        if (usage.isFull()) {
-            Set<QuotaUsage> evicted = usage.evictIdle();
-            now.clients()
-                    .removeIf(allowances ->
-                            allowances.values().stream()
-                                    .map(Allowance::usage)
-                                    .anyMatch(evicted::contains));
+        if (usage.claimEviction()) {
+            usage.evictIdle(_ -> true);
         }
-        Map<QuotaKind, Allowance> found = new EnumMap<>(QuotaKind.class);
-        now.limits()
-                .forEach((kind, limits) -> {
-                    SharedQuota quota = limits.of(client.user(), client.id());
-                    if (quota != null) {
-                        found.put(kind, usage.of(quota));
-                    }
-                });
-        if (client.id().length() <= MAX_CACHED_ID_LENGTH) {
-            now.clients().putIfAbsent(client, found);
-        }
-        return found;
+        return usage.of(quota);
     }
 
-    /// Returns the current usage of each quota of the given kind.
-    public List<QuotaUsageSnapshot> usageSnapshots(QuotaKind kind) {
-        return usage.now(kind);
+    QuotaUsageTracker usage() {
+        return usage;
     }
 
     /// The number of quotas whose usage is tracked; for tests.

@@ -24,9 +24,6 @@ import org.jspecify.annotations.Nullable;
 public final class QuotaCallbackCache implements AutoCloseable {
     private static final long REFRESH_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /// The cache must be bounded because clients choose their own client IDs.
-    private static final int MAX_CLIENTS = 10_000;
-
     /// The maximum number of pending calls, which bounds the backlog if the callback is slow. The
     /// limit does not apply to a call that a request waits for.
     private static final int MAX_PENDING_CALLS = 1_000;
@@ -34,7 +31,7 @@ public final class QuotaCallbackCache implements AutoCloseable {
     private final QuotaCallbackPlugin plugin;
     private final Clock clock;
     private final WorkerPool workers;
-    private final BoundedCache<Client, CacheEntry> entries = new BoundedCache<>(MAX_CLIENTS);
+    private final BoundedCache<Client, CacheEntry> entries;
     private final AtomicInteger pendingCalls = new AtomicInteger();
 
     private record Client(Principal principal, String id) {}
@@ -66,7 +63,10 @@ public final class QuotaCallbackCache implements AutoCloseable {
     }
 
     /// @param workers closed together with this cache
-    public QuotaCallbackCache(QuotaCallbackPlugin plugin, Clock clock, WorkerPool workers) {
+    /// @param clientsMax see [ClientQuotas#clientsMax]
+    public QuotaCallbackCache(
+            QuotaCallbackPlugin plugin, Clock clock, WorkerPool workers, int clientsMax) {
+        this.entries = new BoundedCache<>(clientsMax);
         this.plugin = plugin;
         this.clock = clock;
         this.workers = workers;
@@ -120,10 +120,10 @@ public final class QuotaCallbackCache implements AutoCloseable {
             return cached;
         }
         long now = clock.nanoTime();
-        if (usage.isFull()) {
+        if (usage.claimEviction()) {
             // An evicted client that is still active gets its quota back with the next refresh.
             entries.removeIf(entry -> entry.firstResult().isDone() && !entry.isFresh(now));
-            usage.evictIdle();
+            usage.evictIdle(_ -> true);
         }
         return entries.putIfAbsent(client, CacheEntry.empty(now));
     }

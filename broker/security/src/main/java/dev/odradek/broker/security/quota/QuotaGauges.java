@@ -4,9 +4,9 @@ import dev.odradek.base.measure.Metric;
 import dev.odradek.base.measure.MetricSource;
 import dev.odradek.base.measure.Metrics;
 import dev.odradek.base.time.Clock;
+import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,80 +57,63 @@ public final class QuotaGauges {
             this.keys = keys;
         }
 
-        /// @param user the value of the `user` key
-        /// @return the values of the keys, or null if the quota's entity has another form
-        @Nullable List<String> values(QuotaUsageSnapshot use, String user) {
-            boolean matches =
-                    use.user().isEmpty() == (this == CLIENT_ID)
-                            && use.clientId().isEmpty() == (this == USER);
-            if (!matches) {
-                return null;
-            }
-            return switch (this) {
-                case USER -> List.of(user);
-                case CLIENT_ID -> List.of(use.clientId());
-                case BOTH -> List.of(user, use.clientId());
-            };
+        boolean isFormOf(SharedQuota.Key quota) {
+            return quota.user().isEmpty() == (this == CLIENT_ID)
+                    && quota.clientId().isEmpty() == (this == USER);
         }
     }
 
-    /// The metrics of one quota kind and one [Form]. There may be thousands of them, so individual
-    /// lookups, such as those from JMX, are served from a recent snapshot.
-    private static final class UsageMetrics implements MetricSource {
-        private static final long SNAPSHOT_TTL_MS = 1_000;
-
-        private final ClientQuotas quotas;
-        private final Clock clock;
-        private final QuotaKind kind;
-        private final String rate;
-        private final Form form;
-        private volatile Snapshot snapshot = new Snapshot(Long.MIN_VALUE, Map.of());
-
-        /// @param untilMs the monotonic time at which the snapshot expires
-        private record Snapshot(long untilMs, Map<List<String>, Metric> metrics) {}
-
-        UsageMetrics(ClientQuotas quotas, Clock clock, QuotaKind kind, String rate, Form form) {
-            this.quotas = quotas;
-            this.clock = clock;
-            this.kind = kind;
-            this.rate = rate;
-            this.form = form;
-        }
-
+    /// The metrics of one quota kind and one [Form], created one at a time.
+    private record UsageMetrics(
+            ClientQuotas quotas, Clock clock, QuotaKind kind, String rate, Form form)
+            implements MetricSource {
         @Override
         public void forEach(Visitor visitor) {
-            refresh()
-                    .forEach((names, metric) ->
-                            visitor.metric(metric, names.toArray(String[]::new)));
+            quotas.usage()
+                    .all()
+                    .forEach((quota, usage) -> {
+                        if (quota.kind() == kind && form.isFormOf(quota)) {
+                            visitor.metric(metric(usage), names(quota));
+                        }
+                    });
         }
 
         @Override
         public @Nullable Metric find(List<String> names) {
-            Snapshot recent = snapshot;
-            Map<List<String>, Metric> metrics =
-                    clock.monotonicMs() < recent.untilMs() ? recent.metrics() : refresh();
-            return metrics.get(names);
-        }
-
-        private Map<List<String>, Metric> refresh() {
-            Map<List<String>, Metric> metrics = new HashMap<>();
-            for (QuotaUsageSnapshot use : quotas.usageSnapshots(kind)) {
-                // Tags from a custom ClientQuotaCallback are used unchanged, without
-                // percent-encoding.
-                String user = quotas.hasCallback() ? use.user() : sanitized(use.user());
-                List<String> names = form.values(use, user);
-                if (names != null) {
-                    metrics.put(names, metric(use));
-                }
+            String user = form == Form.CLIENT_ID ? "" : names.getFirst();
+            try {
+                var quota =
+                        new SharedQuota.Key(
+                                kind,
+                                quotas.hasCallback()
+                                        ? user
+                                        : URLDecoder.decode(user, StandardCharsets.UTF_8),
+                                form == Form.USER ? "" : names.getLast());
+                return quotas.usage().all().get(quota) instanceof QuotaUsage usage
+                                && form.isFormOf(quota)
+                                && List.of(names(quota)).equals(names)
+                        ? metric(usage)
+                        : null;
+            } catch (IllegalArgumentException _) {
+                // No metric has a malformed percent-encoding.
+                return null;
             }
-            snapshot = new Snapshot(clock.monotonicMs() + SNAPSHOT_TTL_MS, metrics);
-            return metrics;
         }
 
-        private Metric metric(QuotaUsageSnapshot use) {
+        private String[] names(SharedQuota.Key quota) {
+            // Tags from a custom ClientQuotaCallback are used unchanged, without percent-encoding.
+            String user = quotas.hasCallback() ? quota.user() : sanitized(quota.user());
+            return switch (form) {
+                case USER -> new String[] {user};
+                case CLIENT_ID -> new String[] {quota.clientId()};
+                case BOTH -> new String[] {user, quota.clientId()};
+            };
+        }
+
+        private Metric metric(QuotaUsage usage) {
             Map<String, Supplier<?>> attributes = new LinkedHashMap<>();
-            attributes.put(rate, use::perSecond);
-            attributes.put("throttle-time", () -> (double) use.throttleTimeMs());
+            attributes.put(rate, usage::perSecond);
+            attributes.put("throttle-time", () -> (double) usage.throttleTimeMs(clock.nanoTime()));
             return new Metric.Group(attributes);
         }
     }

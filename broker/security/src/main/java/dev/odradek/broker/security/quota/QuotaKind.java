@@ -2,6 +2,11 @@ package dev.odradek.broker.security.quota;
 
 import dev.odradek.broker.config.setting.Setting;
 import dev.odradek.broker.config.table.EntityQuotaSettings;
+import dev.odradek.wire.codec.Message;
+import dev.odradek.wire.message.FetchRequest;
+import dev.odradek.wire.message.ProduceRequest;
+import dev.odradek.wire.message.ShareFetchRequest;
+import java.util.List;
 
 /// The resource that a quota limits.
 public enum QuotaKind {
@@ -23,5 +28,13 @@ public enum QuotaKind {
     /// The quota's key in the cluster metadata.
     public String key() {
         return key;
+    }
+
+    /// Returns the kinds toward which a request counts on the broker that receives it.
+    static List<QuotaKind> chargedFor(Message request) {
+        if (request instanceof FetchRequest || request instanceof ShareFetchRequest) {
+            return List.of(REQUEST, FETCH);
+        }
+        return request instanceof ProduceRequest ? List.of(REQUEST, PRODUCE) : List.of(REQUEST);
     }
 }

@@ -1,15 +1,15 @@
 package dev.odradek.broker.security.quota;
 
-import dev.odradek.metadata.ClusterImage;
+import dev.odradek.base.check.OwnedBy;
 import dev.odradek.metadata.QuotaEntity;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// The configured quotas of one kind. Resolves which quota applies to a client, and which clients
 /// share it. Source: Kafka 4.3.1 ClientQuotaManager.
+@OwnedBy("the metadata queue for writes; any thread may read")
 final class QuotaLimits {
     /// How a quota entity specifies its user or client ID.
     private enum EntityMatch {
@@ -31,48 +31,80 @@ final class QuotaLimits {
                     new Rule(EntityMatch.UNSPECIFIED, EntityMatch.AS_DEFAULT));
 
     private record Rule(EntityMatch user, EntityMatch clientId) {
-        QuotaEntity entity(String userName, String id) {
-            List<QuotaEntity.Part> parts = new ArrayList<>();
-            add(parts, QuotaEntity.USER, user, userName);
-            add(parts, QuotaEntity.CLIENT_ID, clientId, id);
-            return new QuotaEntity(parts);
-        }
-
-        private static void add(
-                List<QuotaEntity.Part> parts, String type, EntityMatch match, String name) {
-            if (match != EntityMatch.UNSPECIFIED) {
-                parts.add(new QuotaEntity.Part(type, match == EntityMatch.BY_NAME ? name : null));
-            }
+        Names names(String userName, String id) {
+            return new Names(
+                    user == EntityMatch.BY_NAME ? userName : "",
+                    clientId == EntityMatch.BY_NAME ? id : "");
         }
     }
 
-    private final QuotaKind kind;
-    private final Map<QuotaEntity, Double> perSecond = new HashMap<>();
+    /// A name is empty unless the rule matches by name.
+    private record Names(String user, String clientId) {}
 
-    QuotaLimits(QuotaKind kind, ClusterImage image) {
+    private final QuotaKind kind;
+
+    /// For each rule of [#PRECEDENCE], the limits per second.
+    private final List<Map<Names, Double>> limits =
+            PRECEDENCE.stream().<Map<Names, Double>>map(_ -> new ConcurrentHashMap<>()).toList();
+
+    QuotaLimits(QuotaKind kind) {
         this.kind = kind;
-        image.clientQuotas()
-                .forEach((entity, quotas) -> {
-                    Double limit = quotas.get(kind.key());
-                    if (limit != null) {
-                        perSecond.put(entity, limit);
-                    }
-                });
+    }
+
+    /// Replaces the quota of an entity, unless that is an IP address.
+    ///
+    /// @param quotas all quotas of the entity, by key
+    /// @return whether a quota was removed
+    boolean set(QuotaEntity entity, Map<String, Double> quotas) {
+        String user = name(entity, QuotaEntity.USER);
+        String clientId = name(entity, QuotaEntity.CLIENT_ID);
+        int index =
+                PRECEDENCE.indexOf(
+                        new Rule(
+                                match(entity, QuotaEntity.USER),
+                                match(entity, QuotaEntity.CLIENT_ID)));
+        if (index < 0) {
+            return false;
+        }
+        if (quotas.get(kind.key()) instanceof Double limit) {
+            limits.get(index).put(new Names(user, clientId), limit);
+            return false;
+        }
+        return limits.get(index).remove(new Names(user, clientId)) != null;
+    }
+
+    private static EntityMatch match(QuotaEntity entity, String type) {
+        if (entity.parts().contains(new QuotaEntity.Part(type, null))) {
+            return EntityMatch.AS_DEFAULT;
+        }
+        return entity.has(type) ? EntityMatch.BY_NAME : EntityMatch.UNSPECIFIED;
+    }
+
+    private static String name(QuotaEntity entity, String type) {
+        for (QuotaEntity.Part part : entity.parts()) {
+            if (part.type().equals(type) && part.name() instanceof String name) {
+                return name;
+            }
+        }
+        return "";
     }
 
     /// Whether no quota of this kind is configured.
     boolean isEmpty() {
-        return perSecond.isEmpty();
+        return limits.stream().allMatch(Map::isEmpty);
     }
 
     /// Returns the quota that applies to a client, or null if there is none. A client with an empty
     /// client ID is subject only to user quotas.
     @Nullable SharedQuota of(String user, String clientId) {
-        for (Rule rule : PRECEDENCE) {
-            if (clientId.isEmpty() && rule.clientId() != EntityMatch.UNSPECIFIED) {
+        for (int i = 0; i < PRECEDENCE.size(); i++) {
+            Rule rule = PRECEDENCE.get(i);
+            Map<Names, Double> perSecond = limits.get(i);
+            if (perSecond.isEmpty()
+                    || (clientId.isEmpty() && rule.clientId() != EntityMatch.UNSPECIFIED)) {
                 continue;
             }
-            Double limit = perSecond.get(rule.entity(user, clientId));
+            Double limit = perSecond.get(rule.names(user, clientId));
             if (limit != null) {
                 return new SharedQuota(
                         kind,

@@ -4,12 +4,10 @@ import dev.odradek.base.time.Clock;
 import dev.odradek.base.time.RateLimiter;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.table.QuotaSettings;
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.List;
+import java.util.Collections;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
 /// Tracks the usage of each quota. Thread-safe.
@@ -18,7 +16,7 @@ final class QuotaUsageTracker {
 
     /// The minimum number of tracked quotas at which idle quotas are evicted. Eviction is needed
     /// because clients choose their own client IDs, and each ID may have its own quota.
-    private static final int MIN_EVICTION_THRESHOLD = 20_000;
+    private final int thresholdMin;
 
     private final Clock clock;
     private final long windowMs;
@@ -28,9 +26,11 @@ final class QuotaUsageTracker {
 
     /// The size that triggers the next eviction. Grows with the number of active quotas, to avoid
     /// repeated scans.
-    private volatile int evictionThreshold = MIN_EVICTION_THRESHOLD;
+    private final AtomicInteger evictionThreshold;
 
-    QuotaUsageTracker(Clock clock, BrokerConfig config) {
+    QuotaUsageTracker(Clock clock, BrokerConfig config, int thresholdMin) {
+        this.thresholdMin = thresholdMin;
+        this.evictionThreshold = new AtomicInteger(thresholdMin);
         this.clock = clock;
         this.windowMs = config.get(QuotaSettings.QUOTA_WINDOW_SIZE_SECONDS) * MS_PER_SECOND;
         this.historyMs = product(config.get(QuotaSettings.QUOTA_WINDOW_NUM), windowMs);
@@ -53,28 +53,22 @@ final class QuotaUsageTracker {
 
     /// Returns a quota with the combined usage of all clients that share it.
     Allowance of(SharedQuota quota) {
+        // Unlike computeIfAbsent, a lookup never locks.
+        QuotaUsage known = limiters.get(quota.key());
         return new Allowance(
                 quota.perSecond(),
-                limiters.computeIfAbsent(
-                        quota.key(),
-                        _ -> new QuotaUsage(quota, limiter(quota.kind()), historyMs, clock)));
+                known != null
+                        ? known
+                        : limiters.computeIfAbsent(
+                                quota.key(),
+                                _ ->
+                                        new QuotaUsage(
+                                                quota, limiter(quota.kind()), historyMs, clock)));
     }
 
-    /// Returns the usage of each recently used quota of the given kind.
-    List<QuotaUsageSnapshot> now(QuotaKind kind) {
-        long nowNanos = clock.nanoTime();
-        var snapshots = new ArrayList<QuotaUsageSnapshot>();
-        limiters.forEach((quota, usage) -> {
-            if (quota.kind() == kind) {
-                snapshots.add(
-                        new QuotaUsageSnapshot(
-                                quota.user(),
-                                quota.clientId(),
-                                usage.perSecond(),
-                                usage.throttleTimeMs(nowNanos)));
-            }
-        });
-        return snapshots;
+    /// Returns a live view of the quotas that were used recently.
+    Map<SharedQuota.Key, QuotaUsage> all() {
+        return Collections.unmodifiableMap(limiters);
     }
 
     private RateLimiter limiter(QuotaKind kind) {
@@ -90,28 +84,23 @@ final class QuotaUsageTracker {
         return limiters.size();
     }
 
-    /// Whether the caller should call [#evictIdle].
-    boolean isFull() {
-        return limiters.size() >= evictionThreshold;
+    /// Whether the caller must call [#evictIdle]. Only one of several concurrent callers must.
+    boolean claimEviction() {
+        int threshold = evictionThreshold.get();
+        return limiters.size() >= threshold
+                && evictionThreshold.compareAndSet(threshold, 2 * threshold);
     }
 
-    /// Stops tracking the quotas that are idle, and returns their usage objects. A caller that has
-    /// cached an [Allowance] for an evicted quota must look it up again. Otherwise, its usage would
-    /// be counted separately from that of the other clients that share the quota.
-    Set<QuotaUsage> evictIdle() {
-        return evictIdle(_ -> true);
-    }
-
-    /// Like [#evictIdle()], for some of the quotas.
-    Set<QuotaUsage> evictIdle(Predicate<SharedQuota.Key> mayEvict) {
+    /// Stops tracking some of the idle quotas. A caller that has cached an [Allowance] must look it
+    /// up again, or its usage is counted separately from that of the other clients that share the
+    /// quota.
+    void evictIdle(Predicate<SharedQuota.Key> mayEvict) {
         long now = clock.nanoTime();
-        Set<QuotaUsage> evicted = new HashSet<>();
         limiters.forEach((quota, usage) -> {
-            if (usage.isIdle(now) && mayEvict.test(quota) && limiters.remove(quota, usage)) {
-                evicted.add(usage);
+            if (usage.isIdle(now) && mayEvict.test(quota)) {
+                limiters.remove(quota, usage);
             }
         });
-        evictionThreshold = Math.max(MIN_EVICTION_THRESHOLD, 2 * limiters.size());
-        return evicted;
+        evictionThreshold.set(Math.max(thresholdMin, 2 * limiters.size()));
     }
 }

@@ -57,7 +57,8 @@ class ClientQuotasTest {
                     clock,
                     BrokerConfig.of(QuickStart.properties(Path.of("data"), List.of())),
                     Authorization.NONE,
-                    null);
+                    null,
+                    10_000);
     private final TestQuotas set = new TestQuotas(quotas::onImage);
     private final TestConnection broker = new TestConnection(tasks, ListenerRole.BROKER);
     private long bytes;
@@ -280,15 +281,15 @@ class ClientQuotasTest {
         tasks.runForMs(TEST_MS);
         produce("app", 5 * QUOTA);
 
-        assertThat(quotas.usageSnapshots(QuotaKind.FETCH)).isEmpty();
-        assertThat(quotas.usageSnapshots(QuotaKind.PRODUCE))
-                .singleElement()
-                .satisfies(use -> {
-                    assertThat(use.user()).isEmpty();
-                    assertThat(use.clientId()).isEqualTo("app");
-                    assertThat(use.perSecond()).isCloseTo(QUOTA, within(0.2 * QUOTA));
-                    assertThat(use.throttleTimeMs()).isBetween(4_900L, 5_100L);
-                });
+        assertThat(quotas.usage().all())
+                .hasSize(1)
+                .hasEntrySatisfying(
+                        new SharedQuota.Key(QuotaKind.PRODUCE, "", "app"),
+                        use -> {
+                            assertThat(use.perSecond()).isCloseTo(QUOTA, within(0.2 * QUOTA));
+                            assertThat(use.throttleTimeMs(clock.nanoTime()))
+                                    .isBetween(4_900L, 5_100L);
+                        });
     }
 
     @Test
@@ -365,8 +366,8 @@ class ClientQuotasTest {
         set.set(ANY, null, QuotaKind.FETCH, QUOTA);
         set.set("ANONYMOUS", ANY, QuotaKind.PRODUCE, QUOTA);
         for (int i = 0; i < 25_000; i++) {
-            begin("flood-" + i, new MetadataRequest(), 1);
-            begin("cached", new MetadataRequest(), 1);
+            begin("flood-" + i, new FetchRequest(), 1);
+            begin("cached", new ProduceRequest(), 1);
         }
         assertThat(quotas.limiterCount()).isLessThan(20_000);
 

@@ -75,7 +75,8 @@ class QuotaLimitsAgreeWithKafkaTest {
     }
 
     private void compare(ClientQuotaManager kafka) {
-        var ours = new QuotaLimits(QuotaKind.PRODUCE, quotas.image());
+        var ours = new QuotaLimits(QuotaKind.PRODUCE);
+        quotas.image().clientQuotas().forEach(ours::set);
         for (String user : List.of("alice", "bob", "carol")) {
             for (String clientId : List.of("", "one", "two", "three")) {
                 SharedQuota quota = ours.of(user, clientId);
