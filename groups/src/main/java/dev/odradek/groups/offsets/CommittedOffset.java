@@ -32,7 +32,8 @@ public record CommittedOffset(
         return new CommittedOffset(
                 value.offset(),
                 value.leaderEpoch(),
-                value.metadata(),
+                // Nearly all offsets can share one string.
+                value.metadata().isEmpty() ? "" : value.metadata(),
                 value.commitTimestamp(),
                 value.expireTimestamp(),
                 value.topicId(),

@@ -334,7 +334,10 @@ public final class GroupOffsets {
     /// @param deleted topic IDs by name; offsets committed for another topic ID with the same name
     ///   are kept
     public void onTopicsDeleted(Map<String, Uuid> deleted, CoordinatorResult result) {
+        var groupIds = new LinkedHashSet<String>();
+        deleted.keySet().forEach(topic -> groupIds.addAll(offsets.groupIds(topic)));
         deleteIf(
+                groupIds,
                 (topic, offset) -> {
                     Uuid id = deleted.get(topic);
                     return id != null && offset.matches(id);
@@ -350,6 +353,7 @@ public final class GroupOffsets {
     /// topic of that name.
     private void deleteOrphans(CoordinatorResult result) {
         deleteIf(
+                offsets.groupIds(),
                 (topic, offset) -> {
                     Uuid id = topicIds.apply(topic);
                     if (!id.isZero()) {
@@ -412,11 +416,14 @@ public final class GroupOffsets {
     /// transactions, so it is written only if the committed offset and all of those pending offsets
     /// are obsolete.
     ///
+    /// @param candidates the groups whose committed offsets may be obsolete
     /// @param isObsolete tests an offset together with the name of its topic
     private void deleteIf(
-            BiPredicate<String, CommittedOffset> isObsolete, CoordinatorResult result) {
+            Set<String> candidates,
+            BiPredicate<String, CommittedOffset> isObsolete,
+            CoordinatorResult result) {
         result.allowSplit();
-        var groupIds = new LinkedHashSet<>(offsets.groupIds());
+        var groupIds = new LinkedHashSet<>(candidates);
         groupIds.addAll(transactions.groupIds());
         for (String groupId : groupIds) {
             var tables = new ArrayList<>(transactions.tables(groupId));

@@ -6,6 +6,7 @@ import dev.odradek.groups.shard.UndoMap;
 import dev.odradek.wire.TopicPartition;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -15,9 +16,16 @@ final class OffsetTable {
     private final UndoLog undo;
     private final UndoMap<String, UndoMap<TopicPartition, CommittedOffset>> groups;
 
+    private final UndoMap<String, Topic> topics;
+
+    /// @param name shared by all offsets in the topic
+    /// @param counts the number of offsets by group
+    private record Topic(String name, UndoMap<String, Integer> counts) {}
+
     OffsetTable(UndoLog undo) {
         this.undo = undo;
         groups = new UndoMap<>(undo);
+        topics = new UndoMap<>(undo);
     }
 
     @Nullable CommittedOffset get(String groupId, TopicPartition partition) {
@@ -31,13 +39,37 @@ final class OffsetTable {
             offsets = new UndoMap<>(undo);
             groups.put(groupId, offsets);
         }
-        offsets.put(partition, committed);
+        offsets.put(
+                offsets.contains(partition)
+                        ? partition
+                        : new TopicPartition(
+                                count(groupId, partition.topic(), 1), partition.partition()),
+                committed);
+    }
+
+    /// Changes the number of a group's offsets in a topic, and returns the topic's shared name.
+    private String count(String groupId, String name, int change) {
+        Topic topic = topics.get(name);
+        if (topic == null) {
+            topic = new Topic(name, new UndoMap<>(undo));
+            topics.put(name, topic);
+        }
+        int count = Objects.requireNonNullElse(topic.counts().get(groupId), 0) + change;
+        if (count > 0) {
+            topic.counts().put(groupId, count);
+        } else {
+            topic.counts().remove(groupId);
+        }
+        if (topic.counts().isEmpty()) {
+            topics.remove(name);
+        }
+        return topic.name();
     }
 
     void remove(String groupId, TopicPartition partition) {
         var offsets = groups.get(groupId);
-        if (offsets != null) {
-            offsets.remove(partition);
+        if (offsets != null && offsets.remove(partition) != null) {
+            count(groupId, partition.topic(), -1);
             if (offsets.isEmpty()) {
                 groups.remove(groupId);
             }
@@ -62,5 +94,10 @@ final class OffsetTable {
     /// Returns a copy of the group IDs.
     Set<String> groupIds() {
         return new LinkedHashSet<>(groups.view().keySet());
+    }
+
+    /// Returns a live view of the groups that have offsets in a topic.
+    Set<String> groupIds(String topic) {
+        return topics.get(topic) instanceof Topic known ? known.counts().view().keySet() : Set.of();
     }
 }

@@ -14,6 +14,7 @@ import dev.odradek.wire.codec.Uuid;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,13 +30,33 @@ public final class GroupTopics implements MetadataPublisher.Subscriber, Supplier
         for (TopicChange change : delta.topics().changed()) {
             hasNew |= change.before() == null;
         }
-        boolean contentChanged = !delta.topics().isEmpty() || !delta.brokers().isEmpty();
+        boolean contentChanged =
+                !delta.topics().deleted().isEmpty()
+                        || delta.topics().changed().stream().anyMatch(GroupTopics::changesReplicas)
+                        || delta.brokers().keySet().stream()
+                                .anyMatch(id ->
+                                        !Objects.equals(rack(delta.before(), id), rack(image, id)));
         long version = image.provenance().offset();
         view =
                 new View(
                         image,
                         contentChanged ? version : view.contentVersion(),
                         hasNew ? version : view.newestTopicVersion());
+    }
+
+    /// Leaders and the ISR change often, and do not concern groups.
+    private static boolean changesReplicas(TopicChange change) {
+        return change.before() == null
+                || change.partitions().entrySet().stream()
+                        .anyMatch(each ->
+                                !(change.partitionBefore(each.getKey())
+                                                instanceof PartitionRegistration before
+                                        && before.replicas().equals(each.getValue().replicas())));
+    }
+
+    private static @Nullable String rack(ClusterImage image, int brokerId) {
+        BrokerRegistration broker = image.broker(brokerId);
+        return broker == null ? null : broker.rack();
     }
 
     @Override
@@ -85,8 +106,7 @@ public final class GroupTopics implements MetadataPublisher.Subscriber, Supplier
             List<String> racks = new ArrayList<>();
             if (registration != null) {
                 for (int replica : registration.replicas()) {
-                    BrokerRegistration broker = image.broker(replica);
-                    String rack = broker == null ? null : broker.rack();
+                    String rack = rack(image, replica);
                     if (rack != null) {
                         racks.add(rack);
                     }

@@ -1,0 +1,58 @@
+package dev.odradek.broker.coordinator.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.ImageDelta;
+import dev.odradek.metadata.Provenance;
+import dev.odradek.raft.record.VersionedRecord;
+import dev.odradek.wire.codec.Message;
+import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.metadata.PartitionChangeRecord;
+import dev.odradek.wire.metadata.PartitionRecord;
+import dev.odradek.wire.metadata.RegisterBrokerRecord;
+import dev.odradek.wire.metadata.RemoveTopicRecord;
+import dev.odradek.wire.metadata.TopicRecord;
+import dev.odradek.wire.metadata.UnfenceBrokerRecord;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class GroupTopicsTest {
+    private static final Uuid ID = new Uuid(1, 1);
+
+    private final GroupTopics topics = new GroupTopics();
+    private ClusterImage image = ClusterImage.EMPTY;
+
+    private boolean changesContent(Message record) {
+        var delta = new ImageDelta(image);
+        delta.replay(VersionedRecord.of(record, 0));
+        image = delta.apply(new Provenance(image.provenance().offset() + 2, 0, 0));
+        topics.onImage(delta, image);
+        return topics.get().contentVersion() == topics.get().version();
+    }
+
+    @Test
+    void groupsRecheckOnlyWhatTheirAssignmentsDependOn() {
+        assertThat(changesContent(new RegisterBrokerRecord().brokerId(1).rack("a"))).isTrue();
+        assertThat(changesContent(new TopicRecord().name("t").topicId(ID))).isTrue();
+        assertThat(
+                        changesContent(
+                                new PartitionRecord()
+                                        .topicId(ID)
+                                        .replicas(List.of(1, 2))
+                                        .isr(List.of(1, 2))
+                                        .leader(1)))
+                .isTrue();
+
+        assertThat(
+                        changesContent(
+                                new PartitionChangeRecord().topicId(ID).isr(List.of(2)).leader(2)))
+                .isFalse();
+        assertThat(changesContent(new UnfenceBrokerRecord().id(1))).isFalse();
+
+        assertThat(changesContent(new PartitionChangeRecord().topicId(ID).replicas(List.of(2, 3))))
+                .isTrue();
+        assertThat(changesContent(new RegisterBrokerRecord().brokerId(1).rack("b"))).isTrue();
+        assertThat(changesContent(new RemoveTopicRecord().topicId(ID))).isTrue();
+    }
+}
