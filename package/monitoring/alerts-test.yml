@@ -147,6 +147,26 @@ tests:
               runbook_url: docs/operating/runbook-alerts.md#a-node-is-saturated
       - {eval_time: 12m, alertname: OdradekNodeSaturated, exp_alerts: []}
 
+  - name: the heap is almost full
+    interval: 1m
+    input_series:
+      - *a1
+      - *b1
+      - series: odradek_heap_occupancy_ratio{job="kafka", instance="a1"}
+        values: 0.5 0.9x5 0.5
+      - series: odradek_heap_occupancy_ratio{job="kafka", instance="b1"}
+        values: 0.9x2 0.4 0.9x3
+    alert_rule_test:
+      - {eval_time: 5m, alertname: OdradekHeapAlmostFull, exp_alerts: []}
+      - eval_time: 6m
+        alertname: OdradekHeapAlmostFull
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster_id: a, node_id: "1", job: kafka, instance: a1}
+            exp_annotations:
+              summary: Node 1 uses 90% of its heap.
+              runbook_url: docs/operating/runbook-alerts.md#the-heap-is-almost-full
+      - {eval_time: 7m, alertname: OdradekHeapAlmostFull, exp_alerts: []}
+
   - name: file descriptors are running out
     interval: 1m
     input_series:

@@ -66,6 +66,18 @@ groups:
           summary: The event loops of node {{ $labels.node_id }} are idle only {{ $value | humanizePercentage }} of the time.
           runbook_url: docs/operating/runbook-alerts.md#a-node-is-saturated
 
+      - alert: OdradekHeapAlmostFull
+        expr: |
+          odradek_heap_occupancy_ratio
+          * on (job, instance) group_left (cluster_id, node_id) odradek_node_info
+          > 0.85
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Node {{ $labels.node_id }} uses {{ $value | humanizePercentage }} of its heap.
+          runbook_url: docs/operating/runbook-alerts.md#the-heap-is-almost-full
+
       - alert: OdradekFileDescriptorsLow
         expr: |
           process_open_fds / process_max_fds

@@ -8,6 +8,7 @@ import dev.odradek.compat.harness.DiskFaults;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Ports;
 import dev.odradek.compat.harness.Requirement;
+import dev.odradek.compat.harness.Vitals;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -108,11 +109,23 @@ class AlertsIT {
         void crashLoop() {
             awaitScrapes();
             awaitNoAlerts();
+            fullHeap();
             for (int i = 0; i < 4; i++) {
                 cluster.node(4).stop().start();
                 awaitScrapes();
             }
             awaitFiring("OdradekNodeRestarting", "node_id='4'");
+        }
+
+        /// The old generation is smaller than the live data. The next restart ends that.
+        private void fullHeap() {
+            cluster.node(4)
+                    .node()
+                    .environment("KAFKA_HEAP_OPTS", "-XX:+UseSerialGC -Xms256m -Xmx256m -Xmn244m");
+            cluster.node(4).stop().start();
+            cluster.node(4).node().environment("KAFKA_HEAP_OPTS", "");
+            Vitals.of(cluster.node(4).pid()).jcmd("GC.run");
+            awaitFiring("OdradekHeapAlmostFull", "node_id='4'");
         }
 
         /// Runs early for the same reason.

@@ -29,6 +29,8 @@ final class JvmText {
                     new Size("init", "Initial memory in bytes", MemoryUsage::getInit));
 
     static void write(TextWriter out) {
+        gauge(out, "odradek_heap_occupancy_ratio", "Share of the old generation that is in use")
+                .add(HeapOccupancy.measure());
         memory(out);
         collections(out);
         threadsAndClasses(out);
