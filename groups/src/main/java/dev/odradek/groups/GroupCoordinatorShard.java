@@ -12,6 +12,7 @@ import dev.odradek.groups.directory.GroupEvent;
 import dev.odradek.groups.directory.GroupType;
 import dev.odradek.groups.heartbeat.MemberTimer;
 import dev.odradek.groups.heartbeat.TopicsView;
+import dev.odradek.groups.offsets.CommittedOffset;
 import dev.odradek.groups.offsets.GroupOffsets;
 import dev.odradek.groups.shard.CoordinatorRecord;
 import dev.odradek.groups.shard.CoordinatorResult;
@@ -39,10 +40,10 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
@@ -268,33 +269,43 @@ public final class GroupCoordinatorShard implements CoordinatorShard {
         return response;
     }
 
-    /// Returns the member count and committed offsets of each group, for monitoring.
-    public List<GroupProgress> progress() {
-        List<GroupProgress> all = new ArrayList<>(directory.size());
-        for (Group group : directory.all()) {
-            String groupId = group.groupId();
-            var byPartition = new LinkedHashMap<TopicPartition, Long>();
-            offsets.of(groupId)
-                    .forEach((partition, committed) ->
-                            byPartition.put(partition, committed.offset()));
-            if (!group.isEmpty()) {
-                group.consumedTopics().forEach(topic -> addUncommitted(topic, byPartition));
-            }
-            List<GroupProgress.Position> positions = new ArrayList<>();
-            byPartition.forEach((partition, offset) ->
-                    positions.add(new GroupProgress.Position(partition, offset)));
-            all.add(new GroupProgress(groupId, group.memberCount(), positions));
-        }
-        return all;
+    public List<String> groupIds() {
+        return directory.all().stream().map(Group::groupId).toList();
     }
 
-    private void addUncommitted(String topic, Map<TopicPartition, Long> byPartition) {
-        TopicsView view = topics.get();
-        Uuid id = view.idOf(topic);
-        int count = id.isZero() ? 0 : view.partitionCount(id);
-        for (int index = 0; index < count; index++) {
-            byPartition.putIfAbsent(new TopicPartition(topic, index), -1L);
+    /// Returns the member count and committed offsets of the first groups, for monitoring.
+    ///
+    /// @param positionsMax no further group is added after this many positions
+    /// @return one element for each of the first IDs; empty for a group that no longer exists
+    public List<Optional<GroupProgress>> progress(List<String> groupIds, int positionsMax) {
+        var page = new ArrayList<Optional<GroupProgress>>();
+        int positions = 0;
+        while (page.size() < groupIds.size() && positions < positionsMax) {
+            page.add(
+                    Optional.ofNullable(directory.get(groupIds.get(page.size())))
+                            .map(this::progress));
+            positions += 1 + page.getLast().map(group -> group.positions().size()).orElse(0);
         }
+        return page;
+    }
+
+    private GroupProgress progress(Group group) {
+        Map<TopicPartition, CommittedOffset> committed = offsets.of(group.groupId());
+        var positions = new ArrayList<GroupProgress.Position>(committed.size());
+        committed.forEach((partition, offset) ->
+                positions.add(new GroupProgress.Position(partition, offset.offset())));
+        TopicsView view = topics.get();
+        for (String topic : group.isEmpty() ? Set.<String>of() : group.consumedTopics()) {
+            Uuid id = view.idOf(topic);
+            int count = id.isZero() ? 0 : view.partitionCount(id);
+            for (int index = 0; index < count; index++) {
+                var partition = new TopicPartition(topic, index);
+                if (!committed.containsKey(partition)) {
+                    positions.add(new GroupProgress.Position(partition, -1));
+                }
+            }
+        }
+        return new GroupProgress(group.groupId(), group.memberCount(), positions);
     }
 
     private static @Nullable OffsetCommitValue fromLegacy(@Nullable LegacyOffsetCommitValue value) {

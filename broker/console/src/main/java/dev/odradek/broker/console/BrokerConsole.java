@@ -9,6 +9,7 @@ import dev.odradek.broker.coordinator.EndOffsets;
 import dev.odradek.broker.coordinator.cluster.CoordinatorsPart;
 import dev.odradek.broker.format.LocalRegistry;
 import dev.odradek.broker.metrics.lag.ConsumerLags;
+import dev.odradek.broker.metrics.lag.LagSurveys;
 import dev.odradek.broker.metrics.text.ClientText;
 import dev.odradek.broker.metrics.text.ClusterText;
 import dev.odradek.broker.metrics.text.MetricsText;
@@ -75,7 +76,7 @@ final class BrokerConsole implements AutoCloseable {
                         node::image,
                         replication.partitions(),
                         coordinators.groups(),
-                        lags);
+                        LagSurveys.of(lags, node.config()));
         return new MetricsText(metrics, cluster, new ClientText(clientMetrics::forEach));
     }
 

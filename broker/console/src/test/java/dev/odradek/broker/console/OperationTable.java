@@ -5,6 +5,7 @@ import dev.odradek.broker.config.NodeEnvironment;
 import dev.odradek.broker.config.file.QuickStart;
 import dev.odradek.broker.console.cluster.ConsoleNode;
 import dev.odradek.broker.dispatch.RequestDispatcher;
+import dev.odradek.broker.metrics.lag.ConsumerLags;
 import dev.odradek.broker.node.NodeContext;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
@@ -44,7 +45,15 @@ public final class OperationTable {
                         queue,
                         null,
                         _ -> {});
-        var node = new ConsoleNode(context, null, null, (_, _) -> {}, null, null, null);
+        var node =
+                new ConsoleNode(
+                        context,
+                        null,
+                        null,
+                        (_, _) -> {},
+                        new ConsumerLags(context, null),
+                        null,
+                        null);
         var access = TestAccess.of(true, clock, queue);
         var workers = tasks.pool("test", 1);
         var dependencies =

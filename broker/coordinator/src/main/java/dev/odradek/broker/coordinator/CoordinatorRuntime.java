@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -255,33 +256,40 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
     /// Runs a read-only query on all local shards. Shards that are loading are omitted. The future
     /// may complete on any thread.
     public <T> CompletableFuture<List<T>> queryAll(Function<S, T> query) {
-        List<CompletableFuture<Optional<T>>> results = queryEach(query);
+        Collection<CompletableFuture<Optional<T>>> results = queryEach(query).values();
         return CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new))
                 .thenApply(_ -> results.stream().flatMap(each -> each.join().stream()).toList());
     }
 
-    /// Like [#queryAll], for callers that do not wait for a blocked shard. Returns one future per
-    /// shard, whose result is empty if the shard is unavailable.
-    public <T> List<CompletableFuture<Optional<T>>> queryEach(Function<S, T> query) {
-        var results = new ArrayList<CompletableFuture<Optional<T>>>();
-        for (ShardDriver<S> driver : shards.values()) {
-            var result = new CompletableFuture<Optional<T>>();
-            var response =
-                    new ResponseFuture<T>() {
-                        @Override
-                        public void complete(T known) {
-                            result.complete(Optional.of(known));
-                        }
-
-                        @Override
-                        public void fail(ErrorCode error) {
-                            result.complete(Optional.empty());
-                        }
-                    };
-            driver.submit(response, (shard, _) -> response.complete(query.apply(shard)));
-            results.add(result);
-        }
+    /// Like [#queryAll], for callers that do not wait for a blocked shard. Returns the result of
+    /// [#query] for each partition.
+    public <T> Map<Integer, CompletableFuture<Optional<T>>> queryEach(Function<S, T> query) {
+        var results = new LinkedHashMap<Integer, CompletableFuture<Optional<T>>>();
+        shards.keySet().forEach(partition -> results.put(partition, query(partition, query)));
         return results;
+    }
+
+    /// Runs a read-only query on one shard. The result is empty if the shard is unavailable.
+    public <T> CompletableFuture<Optional<T>> query(int partition, Function<S, T> query) {
+        ShardDriver<S> driver = shards.get(partition);
+        if (driver == null) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        var result = new CompletableFuture<Optional<T>>();
+        var response =
+                new ResponseFuture<T>() {
+                    @Override
+                    public void complete(T known) {
+                        result.complete(Optional.of(known));
+                    }
+
+                    @Override
+                    public void fail(ErrorCode error) {
+                        result.complete(Optional.empty());
+                    }
+                };
+        driver.submit(response, (shard, _) -> response.complete(query.apply(shard)));
+        return result;
     }
 
     /// Returns the number of shards in the state `LOADING`, `ACTIVE` or `FAILED`.

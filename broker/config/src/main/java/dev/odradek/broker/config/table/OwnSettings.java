@@ -71,6 +71,15 @@ public final class OwnSettings {
                             "Damaged offsets that brokers remove from their logs for good if they"
                                     + " cannot repair them. The log line of a failed repair has the value.");
 
+    public static final Setting<Integer> LAG_OFFSETS_MAX =
+            TABLE.intOf("odradek.lag.offsets.max", 0)
+                    .atLeast(0)
+                    .internal()
+                    .doc(
+                            "The number of offsets up to which a broker exports consumer lag by partition."
+                                    + " Above it, the metrics have sums by group and topic, and the lag in time is"
+                                    + " sampled. With 0, the limit is one offset per 16 KiB of heap, and at most 50000.");
+
     public static final Setting<Integer> OPEN_FILES_MAX =
             TABLE.intOf("odradek.open.files.max", 0)
                     .atLeast(0)

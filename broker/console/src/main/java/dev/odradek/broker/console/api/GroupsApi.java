@@ -31,6 +31,7 @@ import dev.odradek.broker.console.json.Input;
 import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.broker.console.json.Listing;
 import dev.odradek.broker.console.json.SortKeys;
+import dev.odradek.broker.metrics.lag.LagSurveys;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.DeleteGroupsRequest;
 import java.util.ArrayList;
@@ -62,7 +63,9 @@ public final class GroupsApi {
         this.groups = groups;
         var committed = new GroupOffsets(requests, node::image);
         this.resets = new OffsetResets(permissions, topics, offsets, committed);
-        this.lags = new GroupLags(node.lags(), committed, topics);
+        this.lags =
+                new GroupLags(
+                        LagSurveys.of(node.lags(), node.context().config()), committed, topics);
         this.requests = requests;
     }
 
@@ -100,22 +103,18 @@ public final class GroupsApi {
         String sort = String.valueOf(listing.sort());
         var totals = new HashMap<String, TotalLag>();
         var missingOffsets = new TreeSet<Integer>();
-        var members = new HashMap<String, List<Member>>();
+        var members = new HashMap<String, Integer>();
         Consumer<List<Item>> queryLags =
                 items -> {
                     GroupLags.Totals result =
-                            lags.totals(
-                                    user,
-                                    items,
-                                    members,
-                                    name -> topic == null || topic.equals(name));
+                            lags.totals(user, items, name -> topic == null || topic.equals(name));
                     totals.putAll(result.byGroup());
+                    members.putAll(result.members());
                     missingOffsets.addAll(result.missing());
                 };
         boolean needsAllLags = topic != null || sort.equals("lagRecords") || sort.equals("lagMs");
-        boolean needsAllMembers = needsAllLags || sort.equals("members");
-        if (needsAllMembers) {
-            members.putAll(new GroupMembers(requests, user).of(found));
+        if (!needsAllLags && sort.equals("members")) {
+            members.putAll(new GroupMembers(requests, user).counts(found));
         }
         if (needsAllLags) {
             queryLags.accept(found);
@@ -131,13 +130,11 @@ public final class GroupsApi {
                                 .with("state", Item::state)
                                 .with("protocol", Item::protocol)
                                 .with("coordinator", Item::coordinator)
-                                .<Integer>with("members", group -> count(members.get(group.id())))
+                                .<Integer>with("members", group -> members.get(group.id()))
                                 .<Long>with("lagRecords", group -> lag.apply(group).recordsMin())
                                 .<Long>with("lagMs", group -> lag.apply(group).msMin()));
         List<Item> shown = listing.shown(sorted, Item::id);
-        if (!needsAllMembers) {
-            members.putAll(new GroupMembers(requests, user).of(shown));
-        }
+
         if (!needsAllLags) {
             queryLags.accept(shown);
         }
@@ -146,15 +143,11 @@ public final class GroupsApi {
                         Item::id,
                         group ->
                                 summary(group, lag.apply(group))
-                                        .with("members", count(members.get(group.id()))))
+                                        .with("members", members.get(group.id())))
                 .with("missing", all.missing())
                 .with("offlineShards", all.offlineShards())
                 .with("partial", all.isPartial() || !missingOffsets.isEmpty())
                 .with("missingOffsets", List.copyOf(missingOffsets));
-    }
-
-    private static @Nullable Integer count(@Nullable List<Member> members) {
-        return members == null ? null : members.size();
     }
 
     private static JsonObject summary(Item group, TotalLag lag) {
@@ -173,9 +166,9 @@ public final class GroupsApi {
     private JsonObject show(ConsoleUser user, Input input) {
         Item group = groups.find(user, input.text("id"));
         List<Member> members = new GroupMembers(requests, user).of(group);
-        List<GroupLags.PartitionLag> partitions = lags.of(user, group, members);
+        GroupLags.Details details = lags.of(user, group, members);
         List<JsonObject> list =
-                partitions.stream()
+                details.partitions().stream()
                         .map(each ->
                                 new JsonObject()
                                         .with("topic", each.partition().topic())
@@ -187,9 +180,10 @@ public final class GroupsApi {
                                         .with("lagRecords", each.lag().records())
                                         .with("lagMs", each.lag().ms()))
                         .toList();
-        return summary(group, GroupLags.total(group, partitions))
+        return summary(group, details.total())
                 .with("members", members.stream().map(Member::json).toList())
                 .with("offsets", list)
+                .with("omittedOffsets", details.omitted())
                 .with(
                         "may",
                         new JsonObject()

@@ -1,34 +1,41 @@
 package dev.odradek.broker.console.cluster;
 
+import static java.util.Objects.requireNonNullElse;
+
 import dev.odradek.broker.console.cluster.GroupListing.Item;
 import dev.odradek.broker.console.cluster.GroupMembers.Member;
 import dev.odradek.broker.console.cluster.GroupOffsets.Position;
 import dev.odradek.broker.console.cluster.GroupOffsets.Source;
 import dev.odradek.broker.console.json.ConsoleException;
-import dev.odradek.broker.metrics.lag.ConsumerLags;
 import dev.odradek.broker.metrics.lag.Lag;
+import dev.odradek.broker.metrics.lag.LagSum;
+import dev.odradek.broker.metrics.lag.LagSurvey;
+import dev.odradek.broker.metrics.lag.LagSurveys;
 import dev.odradek.groups.GroupProgress;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.wire.TopicPartition;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /// Combines the positions of groups with their lag. A partition that is assigned to a member counts
 /// even without a committed offset, because the member may be failing on its first record.
-///
-/// @param lags shared with the metrics, so that both show the same figures
-public record GroupLags(ConsumerLags lags, GroupOffsets committed, Topics topics) {
+public record GroupLags(LagSurveys surveys, GroupOffsets committed, Topics topics) {
     /// The states in which a classic group reports no assignments. Source: Kafka GroupState.
     private static final Set<String> REBALANCING =
             Set.of("PreparingRebalance", "CompletingRebalance");
+
+    /// An unknown lag may be the largest.
+    private static final Comparator<PartitionLag> BY_LAG =
+            Comparator.comparingLong(
+                    each -> requireNonNullElse(each.lag().records(), Long.MAX_VALUE));
 
     /// The position and lag of one group in one partition.
     ///
@@ -38,63 +45,109 @@ public record GroupLags(ConsumerLags lags, GroupOffsets committed, Topics topics
     /// @param byGroup omits groups that have neither offsets nor assignments in the topics, or
     ///   whose offsets are unavailable
     /// @param missing the coordinators that failed to return the offsets of some groups
-    public record Totals(Map<String, TotalLag> byGroup, Set<Integer> missing) {}
+    /// @param members the number of members of each group that could be described
+    public record Totals(
+            Map<String, TotalLag> byGroup, Set<Integer> missing, Map<String, Integer> members) {}
+
+    /// @param partitions those with the largest lags, if there are more than the surveys' limit
+    /// @param omitted the number of the others, which `total` includes
+    public record Details(TotalLag total, List<PartitionLag> partitions, int omitted) {}
 
     /// Returns the lag of one group for each partition.
-    public List<PartitionLag> of(ConsoleUser user, Item group, List<Member> members) {
+    public Details of(ConsoleUser user, Item group, List<Member> members) {
         SortedMap<TopicPartition, Position> positions = committed.of(user, group);
         addAssigned(user, members, positions);
-        return lagsOf(Map.of(group.id(), positions)).getOrDefault(group.id(), List.of());
+        var shown = new PriorityQueue<>(BY_LAG);
+        LagSurvey survey =
+                surveys.begin((_, position, lag) -> {
+                    shown.add(new PartitionLag(position.partition(), position.offset(), lag));
+                    if (shown.size() > surveys.limit()) {
+                        shown.remove();
+                    }
+                });
+        LagSum sum = add(survey, group.id(), positions);
+        survey.finish();
+        return new Details(
+                total(group, sum),
+                shown.stream()
+                        .sorted(Comparator.comparing(PartitionLag::partition, GroupOffsets.ORDER))
+                        .toList(),
+                positions.size() - shown.size());
     }
 
-    /// Adds up the partitions of a group.
-    public static TotalLag total(Item group, List<PartitionLag> partitions) {
-        TotalLag total = TotalLag.of(partitions.stream().map(PartitionLag::lag).toList());
+    private static TotalLag total(Item group, LagSum sum) {
+        TotalLag total = TotalLag.of(sum);
         return REBALANCING.contains(group.state()) ? total.asLowerBound() : total;
     }
 
-    /// Returns the total lag of each group in some topics. Each coordinator is queried once for
-    /// share groups and once for other groups.
-    ///
-    /// @param members lacks the groups that could not be described
-    public Totals totals(
-            ConsoleUser user,
-            List<Item> groups,
-            Map<String, List<Member>> members,
-            Predicate<String> includesTopic) {
-        var bySource = new HashMap<Source, List<String>>();
+    /// Returns the total lag of each group in some topics. It holds the offsets and the members of
+    /// only a few groups at a time.
+    public Totals totals(ConsoleUser user, List<Item> groups, Predicate<String> includesTopic) {
+        var totals = new Totals(new HashMap<>(), new TreeSet<>(), new HashMap<>());
+        var sums = new HashMap<String, LagSum>();
+        LagSurvey survey = surveys.begin((_, _, _) -> {});
+        Set<Integer> failed =
+                GroupBatches.forEach(
+                        groups,
+                        batch -> {
+                            int largest = 0;
+                            for (var group : positions(user, batch, totals).entrySet()) {
+                                largest =
+                                        Math.max(
+                                                largest,
+                                                group.getValue().size()
+                                                        + totals.members()
+                                                                .getOrDefault(group.getKey(), 0));
+                                group.getValue()
+                                        .keySet()
+                                        .removeIf(partition ->
+                                                !includesTopic.test(partition.topic()));
+                                if (!group.getValue().isEmpty()) {
+                                    sums.put(
+                                            group.getKey(),
+                                            add(survey, group.getKey(), group.getValue()));
+                                }
+                            }
+                            return largest;
+                        });
+        totals.missing().addAll(failed);
+        survey.finish();
         for (Item group : groups) {
-            bySource.computeIfAbsent(Source.of(group), _ -> new ArrayList<>()).add(group.id());
-        }
-        var positions = new HashMap<String, SortedMap<TopicPartition, Position>>();
-        var missing = new HashSet<Integer>();
-        bySource.forEach((source, ids) -> {
-            try {
-                GroupOffsets.Fetched fetched = committed.of(user, source, ids);
-                positions.putAll(fetched.positions());
-                if (fetched.isIncomplete()) {
-                    missing.add(source.coordinator());
-                }
-            } catch (ConsoleException _) {
-                // The group list is still useful without these lags.
-                missing.add(source.coordinator());
-            }
-        });
-        positions.forEach((id, group) -> {
-            addAssigned(user, members.getOrDefault(id, List.of()), group);
-            group.keySet().removeIf(partition -> !includesTopic.test(partition.topic()));
-        });
-        Map<String, List<PartitionLag>> found = lagsOf(positions);
-        var totals = new HashMap<String, TotalLag>();
-        for (Item group : groups) {
-            List<PartitionLag> partitions = found.get(group.id());
-            if (partitions != null) {
-                TotalLag total = total(group, partitions);
-                totals.put(
-                        group.id(), members.containsKey(group.id()) ? total : total.asLowerBound());
+            if (sums.get(group.id()) instanceof LagSum sum) {
+                TotalLag total = total(group, sum);
+                totals.byGroup()
+                        .put(
+                                group.id(),
+                                totals.members().containsKey(group.id())
+                                        ? total
+                                        : total.asLowerBound());
             }
         }
-        return new Totals(totals, missing);
+        return totals;
+    }
+
+    /// Queries a batch of groups, and notes their member counts and errors in `totals`.
+    private Map<String, SortedMap<TopicPartition, Position>> positions(
+            ConsoleUser user, List<Item> batch, Totals totals) {
+        Source source = Source.of(batch.getFirst());
+        GroupOffsets.Fetched fetched =
+                committed.of(user, source, batch.stream().map(Item::id).toList());
+        if (fetched.isIncomplete()) {
+            totals.missing().add(source.coordinator());
+        }
+        try {
+            new GroupMembers(committed.requests(), user)
+                    .of(batch)
+                    .forEach((id, members) -> {
+                        totals.members().put(id, members.size());
+                        if (fetched.positions().containsKey(id)) {
+                            addAssigned(user, members, fetched.of(id));
+                        }
+                    });
+        } catch (ConsoleException _) {
+            // Without their members, the lags of these groups are shown as lower bounds.
+        }
+        return fetched.positions();
     }
 
     /// DescribeGroups does not hide the topics that the user may not describe, so this method does.
@@ -114,32 +167,15 @@ public record GroupLags(ConsumerLags lags, GroupOffsets committed, Topics topics
         }
     }
 
-    /// Looks up all positions at once. Groups without positions are omitted.
-    private Map<String, List<PartitionLag>> lagsOf(
-            Map<String, SortedMap<TopicPartition, Position>> groups) {
-        var all = new ArrayList<GroupProgress.Position>();
-        for (var positions : groups.values()) {
-            positions.forEach((partition, position) ->
-                    all.add(new GroupProgress.Position(partition, position.offset())));
-        }
-        Iterator<Lag> found = lags.of(all).iterator();
-        var byGroup = new HashMap<String, List<PartitionLag>>();
-        groups.forEach((id, positions) ->
-                positions.forEach((partition, position) ->
-                        byGroup.computeIfAbsent(id, _ -> new ArrayList<>())
-                                .add(
-                                        new PartitionLag(
-                                                partition,
-                                                position.offset(),
-                                                withShareLag(found.next(), position)))));
-        return byGroup;
-    }
-
-    /// Prefers the count of a share group's coordinator, which excludes acknowledged records.
-    private static Lag withShareLag(Lag lag, Position position) {
-        Long unfinished = position.lag();
-        return unfinished == null
-                ? lag
-                : new Lag(lag.endOffset(), unfinished, unfinished == 0 ? unfinished : lag.ms());
+    private static LagSum add(
+            LagSurvey survey, String groupId, Map<TopicPartition, Position> positions) {
+        var sum = new LagSum();
+        positions.forEach((partition, position) ->
+                survey.add(
+                        groupId,
+                        new GroupProgress.Position(partition, position.offset()),
+                        sum,
+                        position.lag()));
+        return sum;
     }
 }

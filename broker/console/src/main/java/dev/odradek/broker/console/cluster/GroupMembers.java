@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -63,32 +62,50 @@ public record GroupMembers(NodeRequests requests, ConsoleUser user) {
 
     private record BatchKey(int coordinator, String type) {}
 
-    /// Returns the members of each group, omitting groups that could not be described. Each
-    /// coordinator is queried once per group type.
-    public Map<String, List<Member>> of(List<Item> groups) {
+    /// Returns the number of members of each group that could be described.
+    public Map<String, Integer> counts(List<Item> groups) {
+        var counts = new HashMap<String, Integer>();
+        var _ =
+                GroupBatches.forEach(
+                        groups,
+                        batch -> {
+                            Map<String, List<Member>> members = of(batch);
+                            members.forEach((id, own) -> counts.put(id, own.size()));
+                            return members.values().stream()
+                                    .mapToInt(GroupMembers::entries)
+                                    .max()
+                                    .orElse(0);
+                        });
+        return counts;
+    }
+
+    private static int entries(List<Member> members) {
+        return members.stream().mapToInt(member -> 1 + member.assignment().size()).sum();
+    }
+
+    /// Returns the members of one of the [GroupBatches], omitting groups that have an error.
+    ///
+    /// @throws ConsoleException if the coordinator does not respond
+    Map<String, List<Member>> of(List<Item> batch) {
         var members = new HashMap<String, List<Member>>();
-        var batches = new LinkedHashMap<BatchKey, List<String>>();
-        for (Item group : groups) {
+        var active = new ArrayList<String>();
+        for (Item group : batch) {
             if (group.state().equals(EMPTY)) {
                 members.put(group.id(), List.of());
             } else {
-                batches.computeIfAbsent(
-                                new BatchKey(group.coordinator(), group.type()),
-                                _ -> new ArrayList<>())
-                        .add(group.id());
+                active.add(group.id());
             }
         }
-        batches.forEach((key, ids) -> {
-            try {
-                for (Described each : describe(key, ids)) {
-                    if (each.errorCode() == ErrorCode.NONE.code()) {
-                        members.put(each.groupId(), each.members());
-                    }
+        if (!active.isEmpty()) {
+            for (Described each :
+                    describe(
+                            new BatchKey(batch.getFirst().coordinator(), batch.getFirst().type()),
+                            active)) {
+                if (each.errorCode() == ErrorCode.NONE.code()) {
+                    members.put(each.groupId(), each.members());
                 }
-            } catch (ConsoleException _) {
-                // The group list is still useful without these members.
             }
-        });
+        }
         return members;
     }
 

@@ -36,7 +36,7 @@ public record GroupOffsets(NodeRequests requests, Supplier<ClusterImage> image) 
     private static final int NO_GENERATION = -1;
     private static final int NO_EPOCH = -1;
 
-    private static final Comparator<TopicPartition> ORDER =
+    static final Comparator<TopicPartition> ORDER =
             Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
 
     /// The position of a group in a partition.

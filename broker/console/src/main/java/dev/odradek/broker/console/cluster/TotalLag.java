@@ -1,8 +1,6 @@
 package dev.odradek.broker.console.cluster;
 
-import dev.odradek.broker.metrics.lag.Lag;
-import java.util.List;
-import java.util.Objects;
+import dev.odradek.broker.metrics.lag.LagSum;
 import org.jspecify.annotations.Nullable;
 
 /// The lag of a group over several partitions. If the lag of a partition is unknown, so is the
@@ -19,16 +17,12 @@ public record TotalLag(
         @Nullable Long msMin) {
     public static final TotalLag UNKNOWN = new TotalLag(null, null, null, null);
 
-    static TotalLag of(List<Lag> lags) {
-        List<Long> records = lags.stream().map(Lag::records).filter(Objects::nonNull).toList();
-        List<Long> ages = lags.stream().map(Lag::ms).filter(Objects::nonNull).toList();
-        Long recordsMin = records.stream().reduce(Long::sum).orElse(null);
-        Long msMin = ages.stream().reduce(Math::max).orElse(null);
+    static TotalLag of(LagSum sum) {
         return new TotalLag(
-                records.size() == lags.size() ? recordsMin : null,
-                ages.size() == lags.size() ? msMin : null,
-                recordsMin,
-                msMin);
+                sum.unknownRecords() == 0 ? sum.records() : null,
+                sum.unknownAges() == 0 ? sum.ms() : null,
+                sum.records(),
+                sum.ms());
     }
 
     /// Returns this total for a group that may read further partitions.

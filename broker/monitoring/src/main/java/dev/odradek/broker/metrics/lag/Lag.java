@@ -11,4 +11,17 @@ import org.jspecify.annotations.Nullable;
 ///   its timestamp is in the future
 public record Lag(@Nullable Long endOffset, @Nullable Long records, @Nullable Long ms) {
     public static final Lag UNKNOWN = new Lag(null, null, null);
+
+    /// Given that this is the lag of a position without an offset, returns what that implies for
+    /// `offset` in the same partition.
+    Lag at(long offset) {
+        if (offset < 0 || endOffset == null) {
+            return this;
+        }
+        boolean isEmpty = records != null;
+        return new Lag(
+                endOffset,
+                Math.max(0, endOffset - offset),
+                isEmpty || offset >= endOffset ? (Long) 0L : null);
+    }
 }

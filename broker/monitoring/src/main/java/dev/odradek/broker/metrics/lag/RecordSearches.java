@@ -5,7 +5,7 @@ import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
 import dev.odradek.wire.codec.Uuid;
 import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.SequencedMap;
 
 /// Caches searches by offset. It holds at most twice as many as the largest lookup has positions,
 /// because moving groups leave their old offsets behind, and none once the lookups have stopped.
@@ -22,7 +22,7 @@ final class RecordSearches {
 
     private final TaskQueue owner;
     private final Clock clock;
-    private Map<Key, RecordSearch> byLastUse = newMap();
+    private SequencedMap<Key, RecordSearch> byLastUse = newMap();
     private int capacity = CAPACITY_MIN;
     private boolean isExpiryScheduled;
 
@@ -31,7 +31,7 @@ final class RecordSearches {
         this.clock = clock;
     }
 
-    private static Map<Key, RecordSearch> newMap() {
+    private static SequencedMap<Key, RecordSearch> newMap() {
         return new LinkedHashMap<>(16, 0.75f, true);
     }
 
@@ -46,7 +46,11 @@ final class RecordSearches {
         RecordSearch search =
                 byLastUse.computeIfAbsent(key, _ -> new RecordSearch(route, range, offset, nowMs));
         if (byLastUse.size() > capacity) {
-            byLastUse.remove(byLastUse.keySet().iterator().next());
+            RecordSearch evicted = byLastUse.pollFirstEntry().getValue();
+            if (evicted.queue != null) {
+                // Otherwise the queue of a slow source would grow with every lookup.
+                evicted.queue.remove(evicted);
+            }
         }
         scheduleExpiry();
         return search;

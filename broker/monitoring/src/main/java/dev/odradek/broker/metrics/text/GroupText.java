@@ -1,191 +1,199 @@
 package dev.odradek.broker.metrics.text;
 
 import dev.odradek.broker.metrics.lag.Lag;
+import dev.odradek.broker.metrics.lag.LagSum;
+import dev.odradek.broker.metrics.lag.LagSurvey;
+import dev.odradek.broker.metrics.lag.LagSurveys;
 import dev.odradek.groups.GroupProgress;
+import dev.odradek.groups.GroupProgress.Position;
+import dev.odradek.wire.TopicPartition;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
-import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /// Writes consumer lag under the names of kafka_exporter, for the groups that this broker
 /// coordinates.
+///
+/// Above the limit of its [LagSurveys], the series of a topic's partitions are replaced by one with
+/// an empty `partition` label, so that queries which aggregate them keep working. If there are also
+/// too many of those, the remaining groups have an empty `topic` label as well.
 final class GroupText {
-    private static final long UNKNOWN = -1;
+    /// A sum takes a fraction of the memory of a position whose lag in time is searched.
+    private static final long SUMS_PER_POSITION = 4;
+
+    private static final String ALL = "";
     private static final double MS = 1e3;
 
-    /// A group's offset and lag in one partition.
-    ///
-    /// @param lag in records; [#UNKNOWN] if the end offset is unknown
-    /// @param lagMs the age of the next record to read; [#UNKNOWN] if it was not found
-    private record PartitionLag(
-            String groupId, String topic, String partition, long offset, long lag, long lagMs) {}
+    private record Group(String id, int memberCount) {}
 
-    /// A group's totals over all partitions of a topic.
-    ///
-    /// @param lag [#UNKNOWN] if the lag of any partition is unknown
-    private record TopicLag(String groupId, String topic, long offset, long lag) {
-        /// A lower bound of 0 is omitted, because it would show a stuck group as caught up.
-        TopicLag asLowerBound() {
-            return lag == 0 ? new TopicLag(groupId, topic, offset, UNKNOWN) : this;
+    private record PartitionLag(String groupId, Position position, Lag lag) {}
+
+    private record TopicLag(Group group, String topic, LagSum sum) {
+        int uncommitted() {
+            return group.memberCount() > 0 ? sum.uncommitted() : 0;
+        }
+
+        /// Returns the lag in the partitions where it is known.
+        @Nullable Long records() {
+            return sum.unavailable() + uncommitted() == 0 ? sum.records() : positive(sum.records());
+        }
+
+        @Nullable Long ms() {
+            return sum.unknownAges() == 0 ? sum.ms() : positive(sum.ms());
         }
     }
 
-    private GroupText() {}
+    private final TextWriter out;
+    private final int limit;
+    private final List<Group> groups = new ArrayList<>();
+    private final List<TopicLag> topics = new ArrayList<>();
+    private final List<PartitionLag> partitions = new ArrayList<>();
+    private final LagSurvey survey;
+    private long positions;
+    private int groupsWithoutTopics;
 
-    /// @param lookup returns the lag of each position
-    static void write(
-            List<GroupProgress> groups,
-            Function<List<GroupProgress.Position>, List<Lag>> lookup,
-            TextWriter out) {
-        Iterator<Lag> lags =
-                lookup.apply(groups.stream().flatMap(group -> group.positions().stream()).toList())
-                        .iterator();
-        var partitionLags = new ArrayList<PartitionLag>();
-        var totals = new ArrayList<TopicLag>();
-        var uncommitted = new LinkedHashMap<String, Map<String, Integer>>();
-        for (GroupProgress group : groups) {
-            var withoutPosition = new HashMap<String, Integer>();
-            var byTopic = new HashMap<String, TopicLag>();
-            for (GroupProgress.Position position : group.positions()) {
-                Lag lag = lags.next();
-                PartitionLag partitionLag = partitionLag(group.groupId(), position, lag);
-                partitionLags.add(partitionLag);
-                if (position.offset() < 0) {
-                    if (group.memberCount() > 0
-                            && lag.endOffset() != null
-                            && lag.records() == null) {
-                        withoutPosition.merge(partitionLag.topic(), 1, Integer::sum);
+    GroupText(LagSurveys surveys, TextWriter out) {
+        this.out = out;
+        this.limit = surveys.limit();
+        this.survey =
+                surveys.begin((groupId, position, lag) -> {
+                    if (positions <= limit) {
+                        partitions.add(new PartitionLag(groupId, position, lag));
                     }
-                    // The group has no position here, which must not hide the sums of the others.
-                    continue;
-                }
-                byTopic.merge(
-                        partitionLag.topic(),
-                        new TopicLag(
-                                partitionLag.groupId(),
-                                partitionLag.topic(),
-                                partitionLag.offset(),
-                                partitionLag.lag()),
-                        GroupText::sum);
-            }
-            byTopic.forEach((topic, total) ->
-                    totals.add(withoutPosition.containsKey(topic) ? total.asLowerBound() : total));
-            uncommitted.put(group.groupId(), withoutPosition);
+                });
+    }
+
+    /// A lower bound of 0 is omitted, because it would show a stuck group as caught up.
+    private static @Nullable Long positive(@Nullable Long value) {
+        return value == null || value == 0 ? null : value;
+    }
+
+    void add(GroupProgress progress) {
+        var group = new Group(progress.groupId(), progress.memberCount());
+        groups.add(group);
+        positions += progress.positions().size();
+        boolean byTopic = topics.size() < SUMS_PER_POSITION * limit;
+        groupsWithoutTopics += byTopic ? 0 : 1;
+        var sums = new LinkedHashMap<String, LagSum>();
+        for (Position position : progress.positions()) {
+            LagSum sum =
+                    sums.computeIfAbsent(
+                            byTopic ? position.partition().topic() : ALL, _ -> new LagSum());
+            survey.add(group.id(), position, sum, null);
         }
-        writeUncommitted(out, uncommitted);
-        var members = family(out, "members", "Number of members in the group", "consumergroup");
-        groups.forEach(group -> members.add(group.memberCount(), group.groupId()));
-        each(
-                out,
-                partitionLags,
+        sums.forEach((topic, sum) -> topics.add(new TopicLag(group, topic, sum)));
+    }
+
+    /// @param unavailableShards the number of partitions of the offsets topic whose groups are
+    ///   missing
+    void write(int unavailableShards) {
+        survey.finish();
+        byTopic(
+                "uncommitted_partitions",
+                "Number of partitions with records in which the active group has no offset",
+                each -> positive((long) each.uncommitted()));
+        var members = family("members", "Number of members in the group", "consumergroup");
+        groups.forEach(group -> members.add(group.memberCount(), group.id()));
+        byPartition(
                 "current_offset",
                 "Committed offset of the group in the partition",
-                PartitionLag::offset);
-        each(
-                out,
-                partitionLags,
+                each -> each.position().offset() == -1 ? null : (Long) each.position().offset(),
+                each -> each.sum().offsets());
+        byPartition(
                 "lag",
                 "Number of records in the partition that the group has not consumed",
-                PartitionLag::lag);
-        writeLagSeconds(out, partitionLags);
-        writeSums(
-                out,
-                totals,
+                each -> each.lag().records(),
+                TopicLag::records);
+        byPartition(
+                "lag_seconds",
+                "Age in seconds of the first record that the group has yet to read",
+                each -> seconds(each.lag().ms()),
+                each -> seconds(each.ms()));
+        byTopic(
                 "current_offset_sum",
                 "Sum of the group's committed offsets in the topic",
-                TopicLag::offset);
-        writeSums(
-                out,
-                totals,
+                each -> each.sum().offsets());
+        byTopic(
                 "lag_sum",
                 "Number of records in the topic that the group has not consumed",
-                TopicLag::lag);
+                each ->
+                        each.sum().offsets() == null || each.sum().unavailable() > 0
+                                ? null
+                                : each.records());
+        writeCoverage(unavailableShards);
     }
 
-    private static PartitionLag partitionLag(
-            String groupId, GroupProgress.Position position, Lag lag) {
-        return new PartitionLag(
-                groupId,
-                position.partition().topic(),
-                Integer.toString(position.partition().partition()),
-                position.offset(),
-                lag.records() == null ? UNKNOWN : lag.records(),
-                lag.ms() == null ? UNKNOWN : lag.ms());
+    private void writeCoverage(int unavailableShards) {
+        gauge("offsets", "Number of offsets whose lag this broker reports", positions);
+        gauge("offsets_max", "Number of offsets up to which lag is reported by partition", limit);
+        gauge(
+                "summed",
+                "1 if the lag is summed by group and topic, because there are too many offsets",
+                survey.isAboveLimit() ? 1 : 0);
+        gauge(
+                "groups_without_topics",
+                "Number of groups whose lag is summed over all their topics",
+                groupsWithoutTopics);
+        gauge(
+                "unknown_records",
+                "Number of offsets whose lag in records is unknown",
+                topics.stream().mapToLong(each -> each.sum().unknownRecords()).sum());
+        gauge(
+                "unknown_times",
+                "Number of offsets whose lag in time is unknown or was not sampled",
+                topics.stream().mapToLong(each -> each.sum().unknownAges()).sum());
+        gauge(
+                "unavailable_shards",
+                "Number of partitions of __consumer_offsets whose groups are missing",
+                unavailableShards);
     }
 
-    private static TopicLag sum(TopicLag one, TopicLag other) {
-        boolean isKnown = one.lag() != UNKNOWN && other.lag() != UNKNOWN;
-        return new TopicLag(
-                one.groupId(),
-                one.topic(),
-                one.offset() + other.offset(),
-                isKnown ? one.lag() + other.lag() : UNKNOWN);
+    private static @Nullable Double seconds(@Nullable Long ms) {
+        return ms == null ? null : (Double) (ms / MS);
     }
 
-    private static void each(
-            TextWriter out,
-            List<PartitionLag> partitionLags,
+    private void byPartition(
             String name,
             String help,
-            ToLongFunction<PartitionLag> value) {
-        var family = family(out, name, help, "consumergroup", "topic", "partition");
-        for (PartitionLag each : partitionLags) {
-            long number = value.applyAsLong(each);
-            if (number != UNKNOWN) {
-                family.add(number, each.groupId(), each.topic(), each.partition());
-            }
+            Function<PartitionLag, @Nullable Number> value,
+            Function<TopicLag, @Nullable Number> summed) {
+        var family = family(name, help, "consumergroup", "topic", "partition");
+        if (survey.isAboveLimit()) {
+            topics.forEach(each ->
+                    addKnown(family, summed.apply(each), each.group().id(), each.topic(), ALL));
+        }
+        for (PartitionLag each : partitions) {
+            TopicPartition id = each.position().partition();
+            addKnown(
+                    family,
+                    value.apply(each),
+                    each.groupId(),
+                    id.topic(),
+                    Integer.toString(id.partition()));
         }
     }
 
-    private static void writeLagSeconds(TextWriter out, List<PartitionLag> partitionLags) {
-        var family =
-                family(
-                        out,
-                        "lag_seconds",
-                        "Age in seconds of the first record that the group has yet to read",
-                        "consumergroup",
-                        "topic",
-                        "partition");
-        for (PartitionLag each : partitionLags) {
-            if (each.lagMs() != UNKNOWN) {
-                family.add(each.lagMs() / MS, each.groupId(), each.topic(), each.partition());
-            }
+    private void byTopic(String name, String help, Function<TopicLag, @Nullable Number> value) {
+        var family = family(name, help, "consumergroup", "topic");
+        topics.forEach(
+                each -> addKnown(family, value.apply(each), each.group().id(), each.topic()));
+    }
+
+    private static void addKnown(MetricFamily family, @Nullable Number value, String... labels) {
+        if (value instanceof Double fraction) {
+            family.add(fraction.doubleValue(), labels);
+        } else if (value != null) {
+            family.add(value.longValue(), labels);
         }
     }
 
-    /// @param counts the number of partitions by group and topic
-    private static void writeUncommitted(TextWriter out, Map<String, Map<String, Integer>> counts) {
-        var family =
-                family(
-                        out,
-                        "uncommitted_partitions",
-                        "Number of partitions with records in which the active group has no offset",
-                        "consumergroup",
-                        "topic");
-        counts.forEach((groupId, byTopic) ->
-                byTopic.forEach((topic, count) -> family.add(count, groupId, topic)));
-    }
-
-    private static void writeSums(
-            TextWriter out,
-            List<TopicLag> totals,
-            String name,
-            String help,
-            ToLongFunction<TopicLag> value) {
-        var family = family(out, name, help, "consumergroup", "topic");
-        for (TopicLag each : totals) {
-            long number = value.applyAsLong(each);
-            if (number != UNKNOWN) {
-                family.add(number, each.groupId(), each.topic());
-            }
-        }
-    }
-
-    private static MetricFamily family(TextWriter out, String name, String help, String... labels) {
+    private MetricFamily family(String name, String help, String... labels) {
         return new MetricFamily(out, "kafka_consumergroup_" + name, SeriesType.GAUGE, help, labels);
+    }
+
+    private void gauge(String name, String help, long value) {
+        new MetricFamily(out, "odradek_lag_" + name, SeriesType.GAUGE, help).add(value);
     }
 }

@@ -9,6 +9,7 @@ import dev.odradek.base.measure.Metrics;
 import dev.odradek.base.measure.Timer;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.metrics.lag.Lag;
+import dev.odradek.broker.metrics.lag.LagSurveys;
 import dev.odradek.broker.metrics.text.MetricsText.Part;
 import dev.odradek.broker.partition.metrics.PartitionSources;
 import dev.odradek.groups.GroupProgress;
@@ -180,7 +181,7 @@ class MetricsTextTest {
         var groups = List.of(new GroupProgress("g", 0, positions));
         var lags = List.of(new Lag(15L, 5L, 0L), new Lag(6L, null, null));
 
-        assertThat(text(out -> GroupText.write(groups, _ -> lags, out)))
+        assertThat(lagText(groups, lags))
                 .contains("_lag_sum{consumergroup=\"g\",topic=\"t\"} 5\n")
                 .contains("_current_offset_sum{consumergroup=\"g\",topic=\"t\"} 10\n");
     }
@@ -201,7 +202,7 @@ class MetricsTextTest {
 
         var lags = List.of(new Lag(15L, 5L, 1_500L), new Lag(6L, 0L, null), Lag.UNKNOWN);
 
-        String output = text(out -> GroupText.write(List.of(group), _ -> lags, out));
+        String output = lagText(List.of(group), lags);
 
         assertThat(output)
                 .contains("kafka_consumergroup_members{consumergroup=\"g\"} 2\n")
@@ -263,5 +264,59 @@ class MetricsTextTest {
             }
         }
         return null;
+    }
+
+    @Test
+    void sumsLagByTopicAndThenByGroupAboveTheLimit() {
+        var positions =
+                List.of(
+                        new GroupProgress.Position(new TopicPartition("t", 0), 10),
+                        new GroupProgress.Position(new TopicPartition("t", 1), 12),
+                        new GroupProgress.Position(new TopicPartition("u", 0), 14));
+        var surveys =
+                new LagSurveys(
+                        some ->
+                                some.stream()
+                                        .map(each ->
+                                                each.offset() < 0
+                                                        ? new Lag(15L, null, null)
+                                                        : new Lag(15L, 15 - each.offset(), 2_000L))
+                                        .toList(),
+                        1);
+
+        String output =
+                text(out -> {
+                    var text = new GroupText(surveys, out);
+                    List.of("a", "b", "c")
+                            .forEach(id -> text.add(new GroupProgress(id, 0, positions)));
+                    text.write(2);
+                });
+
+        assertThat(output.replace('"', '\'').lines())
+                .contains(
+                        "kafka_consumergroup_lag{consumergroup='a',topic='t',partition=''} 8",
+                        "kafka_consumergroup_lag_seconds{consumergroup='a',topic='t',partition=''} 2",
+                        "kafka_consumergroup_lag_sum{consumergroup='b',topic='u'} 1",
+                        "kafka_consumergroup_lag_sum{consumergroup='c',topic=''} 9",
+                        "odradek_lag_summed 1",
+                        "odradek_lag_groups_without_topics 1",
+                        "odradek_lag_unavailable_shards 2")
+                .noneMatch(line -> line.contains("partition='0'"));
+    }
+
+    @Test
+    void collectsOldGarbageOnceBeforeTheHeapCountsAsFull() {
+        assertThat(HeapOccupancy.mayBeGarbage(0.7, 0.1)).isFalse();
+        assertThat(HeapOccupancy.mayBeGarbage(0.82, 0.1)).isTrue();
+        assertThat(HeapOccupancy.mayBeGarbage(0.82, 0.79)).isFalse();
+        assertThat(HeapOccupancy.mayBeGarbage(0.99, 0.81)).isFalse();
+    }
+
+    private static String lagText(List<GroupProgress> groups, List<Lag> lags) {
+        return text(out -> {
+            var text = new GroupText(new LagSurveys(_ -> lags, 100), out);
+            groups.forEach(text::add);
+            text.write(0);
+        });
     }
 }

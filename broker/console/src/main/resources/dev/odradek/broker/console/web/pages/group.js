@@ -56,6 +56,8 @@ function Offsets({ group, reload }) {
       may.delete && h(DialogButton, { label: 'Delete', kind: 'danger' }, onClose => h(Delete, { id, onClose }))
     ),
     h(LagGaps, { key: 'gaps', offsets }),
+    group.omittedOffsets > 0 &&
+      h('p', { key: 'omitted' }, `The table omits ${pluralize(group.omittedOffsets, 'partition')} with less lag.`),
     offsets.length === 0
       ? h(Empty, { key: 'none' }, 'This group has no committed offsets.')
       : h(OffsetTable, { key: 'table', group })

@@ -1,0 +1,113 @@
+package dev.odradek.broker.metrics.lag;
+
+import dev.odradek.broker.metrics.lag.LagSurvey.Item;
+import dev.odradek.groups.GroupProgress.Position;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+
+/// Chooses the positions whose lag in time is read when there are too many to read all. A [LagSum]
+/// shows the maximum, so the sample has the positions that are likely to be the oldest:
+///
+/// - the largest lag in records of each sum, which finds a slow consumer;
+/// - the oldest position of each sum in the previous survey, if it has not moved;
+/// - the others in turn, which finds a consumer that is stuck in a quiet partition.
+final class AgeSample {
+    /// What a survey leaves for the next one.
+    ///
+    /// @param cursor the hash from which on positions have their turn
+    record Hints(Set<Position> oldest, int cursor) {
+        static final Hints NONE = new Hints(Set.of(), 0);
+    }
+
+    private static final long FIRST_TURN = -1;
+    private static final Comparator<Scored> HIGHEST_FIRST =
+            Comparator.comparingLong(Scored::score).reversed();
+
+    private record Scored(Item item, long score) {
+        Scored higher(Scored other) {
+            return other.score > score ? other : this;
+        }
+    }
+
+    private final int limit;
+    private final Hints hints;
+
+    /// The positions with the earliest turns.
+    private final PriorityQueue<Scored> inTurn = new PriorityQueue<>(HIGHEST_FIRST);
+
+    private final Map<LagSum, Scored> largest = new LinkedHashMap<>();
+    private int remembered;
+
+    AgeSample(int limit, Hints hints) {
+        this.limit = limit;
+        this.hints = hints;
+    }
+
+    /// Considers a position that has unread records.
+    void offer(Item item, long records) {
+        largest.merge(item.sum(), new Scored(item, records), Scored::higher);
+        long turn = Integer.toUnsignedLong(hash(item.position()) - hints.cursor());
+        if (remembered < limit / 2 && hints.oldest().contains(item.position())) {
+            remembered++;
+            turn = FIRST_TURN;
+        }
+        if (inTurn.size() == limit && turn < inTurn.element().score()) {
+            inTurn.remove();
+        }
+        if (inTurn.size() < limit) {
+            inTurn.add(new Scored(item, turn));
+        }
+    }
+
+    /// Keeps the positions of a partition together, because one read can serve several.
+    private static int hash(Position position) {
+        return position.partition().hashCode() * 0x9E3779B9 + (int) (position.offset() & 0xFFFF);
+    }
+
+    /// Adds the lag in time of the sample to its sums, with at most three lookups.
+    Hints measure(Function<List<Position>, List<Lag>> lookup) {
+        var oldest = new LinkedHashMap<LagSum, Scored>();
+        Stream.concat(highest(largest, 2L * limit), inTurn.stream().map(Scored::item))
+                .distinct()
+                .gather(Gatherers.windowFixed(limit))
+                .forEach(items -> {
+                    Iterator<Lag> lags =
+                            lookup.apply(items.stream().map(Item::position).toList()).iterator();
+                    for (Item item : items) {
+                        if (lags.next().ms() instanceof Long ageMs) {
+                            item.sum().addAge(ageMs);
+                            oldest.merge(item.sum(), new Scored(item, ageMs), Scored::higher);
+                        }
+                    }
+                });
+        return new Hints(
+                highest(oldest, limit / 2).map(Item::position).collect(Collectors.toSet()),
+                nextCursor());
+    }
+
+    private static Stream<Item> highest(Map<LagSum, Scored> bySum, long count) {
+        return bySum.values().stream().sorted(HIGHEST_FIRST).limit(count).map(Scored::item);
+    }
+
+    /// Gives each position two turns in a row, because a read may end after its lookup.
+    private int nextCursor() {
+        long[] turns =
+                inTurn.stream()
+                        .mapToLong(Scored::score)
+                        .filter(turn -> turn != FIRST_TURN)
+                        .sorted()
+                        .toArray();
+        return turns.length == 0
+                ? hints.cursor()
+                : hints.cursor() + (int) turns[turns.length / 2] + 1;
+    }
+}
