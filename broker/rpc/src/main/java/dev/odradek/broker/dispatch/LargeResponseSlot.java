@@ -1,6 +1,7 @@
 package dev.odradek.broker.dispatch;
 
 import dev.odradek.base.task.TaskQueue;
+import java.util.function.Consumer;
 
 /// The [ResponseSlot] of a response that [LargeResponses] is building. Encodes the response before
 /// it reaches the event loop, and lets the next build begin once the event loop has taken the
@@ -8,19 +9,20 @@ import dev.odradek.base.task.TaskQueue;
 final class LargeResponseSlot implements ResponseSlot {
     private final ResponseSlot slot;
     private final TaskQueue loop;
-    private final LargeResponses builds;
-    private final long startedNanos;
+    private final BuildQueue.Turn turn;
+    private final Consumer<Runnable> encoder;
 
-    LargeResponseSlot(ResponseSlot slot, TaskQueue loop, LargeResponses builds) {
+    /// @param encoder runs a task on a thread that may spend a long time on it
+    LargeResponseSlot(
+            ResponseSlot slot, TaskQueue loop, BuildQueue.Turn turn, Consumer<Runnable> encoder) {
         this.slot = slot;
         this.loop = loop;
-        this.builds = builds;
-        this.startedNanos = builds.nanoTime();
+        this.turn = turn;
+        this.encoder = encoder;
     }
 
-    /// The time since the build began.
-    long elapsedNanos() {
-        return builds.nanoTime() - startedNanos;
+    long workNanos() {
+        return turn.workNanos();
     }
 
     @Override
@@ -35,9 +37,19 @@ final class LargeResponseSlot implements ResponseSlot {
 
     @Override
     public void respond(OutgoingResponse response) {
-        response.encodeAhead();
-        slot.respond(response);
-        finish();
+        encoder.accept(() -> {
+            if (response.encodeAhead(LargeResponses.BYTES_MAX)) {
+                slot.respond(response);
+                finish();
+            } else {
+                close(
+                        CloseReason.MEMORY,
+                        "a %s would exceed %d bytes, a sixth of the heap. Request fewer items at a time, or raise -Xmx"
+                                .formatted(
+                                        response.body().getClass().getSimpleName(),
+                                        LargeResponses.BYTES_MAX));
+            }
+        });
     }
 
     @Override
@@ -54,8 +66,8 @@ final class LargeResponseSlot implements ResponseSlot {
 
     /// Ends the build in an event loop task, which runs after the task that delivers the response.
     private void finish() {
-        if (!loop.tryExecute(builds::finished)) {
-            builds.finished();
+        if (!loop.tryExecute(turn::end)) {
+            turn.end();
         }
     }
 }

@@ -1,20 +1,20 @@
 package dev.odradek.broker.dispatch;
 
+import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.Tasks;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
-import java.util.PriorityQueue;
+import dev.odradek.wire.ApiKey;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
 /// Builds and encodes large responses on workers, a bounded number at a time. Further requests wait
 /// in a queue, where they take little memory because their responses do not exist yet. See
-/// [Responder#build].
+/// [Responder#build] and [Responder#collect].
 ///
-/// A smaller response may overtake a larger one, unless the larger one has been waiting for ten
-/// seconds.
-///
-/// Thread-safe: the queue is guarded by this object's monitor, and no other lock is acquired while
-/// it is held.
+/// Thread-safe.
 public final class LargeResponses implements AutoCloseable {
     /// A response with more entries would block an event loop for more than a fraction of a
     /// millisecond.
@@ -23,67 +23,52 @@ public final class LargeResponses implements AutoCloseable {
     /// Metadata for 100,000 partitions takes about 20 MiB while it is built and encoded.
     private static final long HEAP_BYTES_PER_BUILD = 128L * 1024 * 1024;
 
-    private static final int ENTRIES_PER_MS_OF_YIELDING = 10;
-    private static final long YIELDING_MS_MAX = 10_000;
+    /// At 200 bytes each, the entries of all builds take an eighth of the heap.
+    private static final long HEAP_BYTES_PER_ENTRY = 8 * 200;
 
-    private record Waiting(long rankMs, long number, Runnable build)
-            implements Comparable<Waiting> {
-        @Override
-        public int compareTo(Waiting other) {
-            return rankMs != other.rankMs
-                    ? Long.compare(rankMs, other.rankMs)
-                    : Long.compare(number, other.number);
-        }
-    }
+    /// A consumer names one key, and must never wait for the request of a tool that names all.
+    static final int KEYS_AT_ONCE_MAX = 8;
+
+    /// A collection that takes longer is waiting for a stalled disk, and lets the next begin.
+    private static final long COLLECTION_MS_MAX = 20_000;
+
+    /// The limit for one encoded response, whose buffer exists twice while it grows.
+    static final int BYTES_MAX =
+            Math.clamp(Runtime.getRuntime().maxMemory() / 6, 0, Integer.MAX_VALUE);
 
     private final WorkerPool workers;
-    private final IntSupplier buildsMax;
     private final Clock clock;
-    private final PriorityQueue<Waiting> waiting = new PriorityQueue<>();
-    private long submitted;
-    private int builds;
+    private final BuildQueue builds;
+    private final Map<ApiKey, BuildQueue> collections = new ConcurrentHashMap<>();
 
     /// @param threads the maximum number of concurrent builds; reduced if the heap is too small
     public LargeResponses(Tasks tasks, IntSupplier threads, Clock clock) {
-        long affordable = Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_BUILD;
-        this.buildsMax = () -> Math.clamp(affordable, 1, threads.getAsInt());
+        long heapBytes = Runtime.getRuntime().maxMemory();
+        IntSupplier buildsMax =
+                () -> Math.clamp(heapBytes / HEAP_BYTES_PER_BUILD, 1, threads.getAsInt());
         this.workers = tasks.pool("large-response", buildsMax);
         this.clock = clock;
+        this.builds = new BuildQueue(workers, buildsMax, heapBytes / HEAP_BYTES_PER_ENTRY, clock);
     }
 
-    long nanoTime() {
-        return clock.nanoTime();
+    void build(long entries, Consumer<BuildQueue.Turn> build) {
+        builds.submit(entries, build);
     }
 
-    /// Runs `build` on a worker. The build counts toward the concurrency limit until [#finished] is
-    /// called.
-    void submit(long entries, Runnable build) {
-        long yieldingMs = Math.min(entries / ENTRIES_PER_MS_OF_YIELDING, YIELDING_MS_MAX);
-        synchronized (this) {
-            waiting.add(new Waiting(clock.monotonicMs() + yieldingMs, submitted++, build));
-        }
-        startNext();
+    void collect(ApiKey api, int keys, TaskQueue timers, Consumer<BuildQueue.Turn> start) {
+        collections
+                .computeIfAbsent(api, _ -> new BuildQueue(workers, () -> 1, 0, clock))
+                .submit(
+                        keys,
+                        turn -> {
+                            timers.schedule(COLLECTION_MS_MAX, turn::end);
+                            start.accept(turn);
+                        });
     }
 
-    /// Ends a build. Called once the event loop has taken over the response, or when there will be
-    /// no response.
-    void finished() {
-        synchronized (this) {
-            builds--;
-        }
-        startNext();
-    }
-
-    private void startNext() {
-        Waiting next;
-        synchronized (this) {
-            if (builds >= buildsMax.getAsInt() || waiting.isEmpty()) {
-                return;
-            }
-            builds++;
-            next = waiting.remove();
-        }
-        workers.tryExecute(next.build());
+    /// Runs a task on a worker, unless the node is shutting down.
+    void execute(Runnable task) {
+        workers.tryExecute(task);
     }
 
     /// Drops the requests that are still queued. Called after the connections are closed.

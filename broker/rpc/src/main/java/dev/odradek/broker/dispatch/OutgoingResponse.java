@@ -106,12 +106,17 @@ public final class OutgoingResponse {
     }
 
     /// Encodes the response to the heap now, so that [#encode] costs nothing.
-    void encodeAhead() {
+    ///
+    /// @return false if it exceeds `bytesMax`
+    boolean encodeAhead(int bytesMax) {
         try {
-            encodedAhead = encodeTo(Unpooled.buffer(INITIAL_BYTES));
+            encodedAhead = encodeTo(Unpooled.buffer(INITIAL_BYTES, bytesMax));
+        } catch (IndexOutOfBoundsException _) {
+            return false;
         } catch (RuntimeException | LinkageError | VirtualMachineError _) {
             // encode() tries again, and its caller reports the failure.
         }
+        return true;
     }
 
     private List<FramePart> encodeTo(ByteBuf buffer) {

@@ -1,6 +1,8 @@
 package dev.odradek.broker.dispatch;
 
 import dev.odradek.wire.codec.Message;
+import java.util.List;
+import java.util.function.Consumer;
 
 /// Completes one request. Exactly one of the completing methods is called, once, from any thread,
 /// whether or not the connection is still open.
@@ -50,5 +52,15 @@ public interface Responder<R extends Message> {
     /// @param work must not block
     default void build(long entries, Runnable work) {
         work.run();
+    }
+
+    /// Like [#build], for a response whose parts come from other threads, so that its size is not
+    /// known in advance. The node collects only one response with many keys at a time for each API.
+    /// Of those keys, it drops the duplicates, each of which would multiply a part.
+    ///
+    /// @param keys the groups, partitions or the like that the request names
+    /// @param work starts collecting for the given keys, and must not block
+    default <K> void collect(List<K> keys, Consumer<List<K>> work) {
+        work.accept(keys);
     }
 }

@@ -2,7 +2,9 @@ package dev.odradek.broker.dispatch;
 
 import dev.odradek.base.check.Invariant;
 import dev.odradek.wire.codec.Message;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 /// The [Responder] passed to a handler. Turns the response into an [OutgoingResponse] and ensures
 /// that the request is completed exactly once.
@@ -67,12 +69,38 @@ final class SingleUseResponder<R extends Message> implements Responder<R>, Frame
         if (large == null || entries <= LargeResponses.ENTRIES_ON_LOOP_MAX) {
             work.run();
         } else {
-            slot.whenNext(() -> large.submit(entries, () -> buildLarge(large, work)));
+            slot.whenNext(() ->
+                    large.build(
+                            entries,
+                            turn ->
+                                    runLarge(
+                                            new LargeResponseSlot(
+                                                    slot, context.loop(), turn, Runnable::run),
+                                            work)));
         }
     }
 
-    private void buildLarge(LargeResponses large, Runnable work) {
-        slot = new LargeResponseSlot(slot, context.loop(), large);
+    @Override
+    public <K> void collect(List<K> keys, Consumer<List<K>> work) {
+        LargeResponses large = route.largeResponses();
+        if (large == null || keys.size() <= LargeResponses.KEYS_AT_ONCE_MAX) {
+            work.accept(keys);
+            return;
+        }
+        slot.whenNext(() ->
+                large.collect(
+                        route.key(),
+                        keys.size(),
+                        context.loop(),
+                        turn ->
+                                runLarge(
+                                        new LargeResponseSlot(
+                                                slot, context.loop(), turn, large::execute),
+                                        () -> work.accept(keys.stream().distinct().toList()))));
+    }
+
+    private void runLarge(LargeResponseSlot large, Runnable work) {
+        slot = large;
         try {
             if (context.connection().isOpen()) {
                 work.run();
@@ -90,7 +118,7 @@ final class SingleUseResponder<R extends Message> implements Responder<R>, Frame
     private OutgoingResponse prepare(R response) {
         claim();
         if (slot instanceof LargeResponseSlot large) {
-            charge.recordWork(large.elapsedNanos());
+            charge.recordWork(large.workNanos());
         }
         // The controller may have throttled the client already.
         int throttleTimeMs = Math.max(response.throttleTimeMs(), charge.completed(response));

@@ -59,7 +59,10 @@ public final class DescribeTopicPartitionsHandler
 
     private static long entries(ClusterImage image, DescribeTopicPartitionsRequest request) {
         if (request.topics().isEmpty()) {
-            return PartitionCounts.ofAll(image);
+            int limit = request.responsePartitionLimit();
+            return limit <= LargeResponses.ENTRIES_ON_LOOP_MAX
+                    ? limit
+                    : Math.min(limit, PartitionCounts.ofAll(image));
         }
         return request.topics().stream()
                 .limit(LargeResponses.ENTRIES_ON_LOOP_MAX + 1)
@@ -109,10 +112,7 @@ public final class DescribeTopicPartitionsHandler
             response.topics().add(topicResponse);
             int from = name.equals(firstTopic) ? firstPartition : 0;
             for (Map.Entry<Integer, PartitionRegistration> partition :
-                    topic.partitions().entrySet()) {
-                if (partition.getKey() < from) {
-                    continue;
-                }
+                    topic.partitions().tailMap(from).entrySet()) {
                 if (left == 0) {
                     next(response, name, partition.getKey());
                     reply.send(response);
@@ -135,7 +135,7 @@ public final class DescribeTopicPartitionsHandler
     private static SortedSet<String> requestedTopics(
             ClusterImage image, DescribeTopicPartitionsRequest request) {
         if (request.topics().isEmpty()) {
-            return new TreeSet<>(image.topics().byName().keySet());
+            return image.topics().byName().navigableKeySet();
         }
         var names = new TreeSet<String>();
         for (TopicRequest topic : request.topics()) {

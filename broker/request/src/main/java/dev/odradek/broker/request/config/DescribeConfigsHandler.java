@@ -21,9 +21,13 @@ import dev.odradek.wire.message.DescribeConfigsResponse;
 import dev.odradek.wire.message.DescribeConfigsResponse.DescribeConfigsResourceResult;
 import dev.odradek.wire.message.DescribeConfigsResponse.DescribeConfigsResult;
 import dev.odradek.wire.message.DescribeConfigsResponse.DescribeConfigsSynonym;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// Handles DescribeConfigs: returns the effective values, and their sources, for topics, this node
@@ -73,29 +77,52 @@ public final class DescribeConfigsHandler
 
     private DescribeConfigsResponse describeAll(DescribeConfigsRequest request) {
         var response = new DescribeConfigsResponse();
+        // Most topics have mostly the same settings, so their results share the objects.
+        var results = new HashMap<ConfigEntry, DescribeConfigsResourceResult>();
+        var byQuery = new HashMap<Query, List<DescribeConfigsResourceResult>>();
+        Function<Query, List<DescribeConfigsResourceResult>> configs =
+                query ->
+                        entries(query).stream()
+                                .filter(entry ->
+                                        query.keys().isEmpty()
+                                                || query.keys().contains(entry.name()))
+                                .map(entry ->
+                                        results.computeIfAbsent(
+                                                entry, _ -> entryResult(entry, request)))
+                                .toList();
         for (DescribeConfigsResource resource : request.resources()) {
-            response.results().add(describe(resource, request));
+            var result =
+                    new DescribeConfigsResult()
+                            .resourceType(resource.resourceType())
+                            .resourceName(resource.resourceName());
+            ApiError error = check(resource);
+            response.results()
+                    .add(
+                            error.isFailure()
+                                    ? result.errorCode(error.code().code())
+                                            .errorMessage(error.message())
+                                    : result.configs(
+                                            byQuery.computeIfAbsent(query(resource), configs)));
         }
         return response;
     }
 
-    private DescribeConfigsResult describe(
-            DescribeConfigsResource resource, DescribeConfigsRequest request) {
-        var result =
-                new DescribeConfigsResult()
-                        .resourceType(resource.resourceType())
-                        .resourceName(resource.resourceName());
-        ApiError error = check(resource);
-        if (error.isFailure()) {
-            return result.errorCode(error.code().code()).errorMessage(error.message());
-        }
-        List<String> keys = resource.configurationKeys();
-        for (ConfigEntry entry : entries(resource)) {
-            if (keys == null || keys.isEmpty() || keys.contains(entry.name())) {
-                result.configs().add(entryResult(entry, request));
-            }
-        }
-        return result;
+    /// All that the configs of a resource depend on.
+    private record Query(
+            ConfigResource.Type type,
+            boolean isDefault,
+            Map<String, String> overrides,
+            List<String> keys) {}
+
+    private Query query(DescribeConfigsResource resource) {
+        var id =
+                new ConfigResource(
+                        ConfigResource.Type.of(resource.resourceType()), resource.resourceName());
+        return new Query(
+                id.type(),
+                id.name().isEmpty(),
+                image.get().configs().of(id),
+                Objects.requireNonNullElse(resource.configurationKeys(), List.of()));
     }
 
     private static ApiError invalid(String message) {
@@ -142,15 +169,13 @@ public final class DescribeConfigsHandler
         }
     }
 
-    private List<ConfigEntry> entries(DescribeConfigsResource resource) {
+    private List<ConfigEntry> entries(Query query) {
         var config = node.get();
-        String name = resource.resourceName();
-        var type = ConfigResource.Type.of(resource.resourceType());
-        var overrides = image.get().configs().of(new ConfigResource(type, name));
-        return switch (type) {
+        var overrides = query.overrides();
+        return switch (query.type()) {
             case TOPIC -> ConfigEntries.ofTopic(config, overrides);
             case BROKER ->
-                    name.isEmpty()
+                    query.isDefault()
                             ? ConfigEntries.ofClusterDefault(config)
                             : ConfigEntries.ofBroker(config);
             case CLIENT_METRICS -> ConfigEntries.ofClientMetrics(config, overrides);

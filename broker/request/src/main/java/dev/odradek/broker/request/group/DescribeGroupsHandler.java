@@ -30,6 +30,13 @@ public final class DescribeGroupsHandler
             RequestContext context,
             DescribeGroupsRequest request,
             Responder<DescribeGroupsResponse> reply) {
+        reply.collect(request.groups(), ids -> describe(context, request.groups(ids), reply));
+    }
+
+    private void describe(
+            RequestContext context,
+            DescribeGroupsRequest request,
+            Responder<DescribeGroupsResponse> reply) {
         var parts =
                 groups.byShard(request.groups()).stream()
                         .map(ids -> new DescribeGroupsRequest().groups(ids))

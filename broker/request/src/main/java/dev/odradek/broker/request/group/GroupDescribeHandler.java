@@ -44,8 +44,13 @@ public final class GroupDescribeHandler<Q extends Message, R extends Message, G>
                     api().errorReply(request, context.apiVersion(), ErrorCode.UNSUPPORTED_VERSION));
             return;
         }
+        reply.collect(
+                describeApi.ids().apply(request),
+                ids -> describe(context, request, new ArrayList<>(ids), reply));
+    }
+
+    private void describe(RequestContext context, Q request, List<String> ids, Responder<R> reply) {
         List<G> described = new ArrayList<>();
-        var ids = new ArrayList<>(describeApi.ids().apply(request));
         if (ids.removeIf(String::isEmpty)) {
             described.add(describeApi.errorGroup().apply(ErrorCode.INVALID_GROUP_ID.code()));
         }

@@ -43,6 +43,13 @@ public final class OffsetFetchHandler
             RequestContext context,
             OffsetFetchRequest request,
             Responder<OffsetFetchResponse> reply) {
+        reply.collect(request.groups(), named -> fetch(context, request.groups(named), reply));
+    }
+
+    private void fetch(
+            RequestContext context,
+            OffsetFetchRequest request,
+            Responder<OffsetFetchResponse> reply) {
         int version = context.apiVersion();
         boolean byId = version >= TOPIC_IDS_SINCE;
         OffsetFetchRequest multiGroup =

@@ -10,6 +10,7 @@ import dev.odradek.log.ActiveProducer;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicNames;
+import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.DescribeProducersRequest;
@@ -18,6 +19,10 @@ import dev.odradek.wire.message.DescribeProducersResponse;
 import dev.odradek.wire.message.DescribeProducersResponse.PartitionResponse;
 import dev.odradek.wire.message.DescribeProducersResponse.ProducerState;
 import dev.odradek.wire.message.DescribeProducersResponse.TopicResponse;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /// Handles DescribeProducers, which reports the active producers of partitions (KIP-664).
@@ -39,15 +44,29 @@ public final class DescribeProducersHandler
             RequestContext context,
             DescribeProducersRequest request,
             Responder<DescribeProducersResponse> reply) {
-        var batch = new DirectoryJobs();
-        var response = new DescribeProducersResponse();
+        var requested = new ArrayList<TopicPartition>();
         for (TopicRequest topic : request.topics()) {
-            var result = new TopicResponse().name(topic.name());
-            response.topics().add(result);
-            for (int index : topic.partitionIndexes()) {
-                result.partitions().add(describe(topic.name(), index, batch));
-            }
+            topic.partitionIndexes()
+                    .forEach(index -> requested.add(new TopicPartition(topic.name(), index)));
         }
+        reply.collect(requested, partitions -> describe(context, request, partitions, reply));
+    }
+
+    private void describe(
+            RequestContext context,
+            DescribeProducersRequest request,
+            List<TopicPartition> partitions,
+            Responder<DescribeProducersResponse> reply) {
+        var batch = new DirectoryJobs();
+        var topics = new LinkedHashMap<String, TopicResponse>();
+        request.topics()
+                .forEach(topic -> topics.put(topic.name(), new TopicResponse().name(topic.name())));
+        for (TopicPartition each : partitions) {
+            Objects.requireNonNull(topics.get(each.topic()))
+                    .partitions()
+                    .add(describe(each.topic(), each.partition(), batch));
+        }
+        var response = new DescribeProducersResponse().topics(new ArrayList<>(topics.values()));
         batch.start(bug -> {
             if (bug == null) {
                 reply.send(response);

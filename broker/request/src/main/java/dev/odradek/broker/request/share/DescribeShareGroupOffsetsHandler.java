@@ -82,7 +82,13 @@ public final class DescribeShareGroupOffsetsHandler
                     api().errorReply(request, context.apiVersion(), ErrorCode.UNSUPPORTED_VERSION));
             return;
         }
-        List<DescribeShareGroupOffsetsRequestGroup> requested = request.groups();
+        reply.collect(request.groups(), requested -> describe(context, requested, reply));
+    }
+
+    private void describe(
+            RequestContext context,
+            List<DescribeShareGroupOffsetsRequestGroup> requested,
+            Responder<DescribeShareGroupOffsetsResponse> reply) {
         var described = new DescribeShareGroupOffsetsResponseGroup[requested.size()];
         var missing = new AtomicInteger(requested.size());
         if (requested.isEmpty()) {

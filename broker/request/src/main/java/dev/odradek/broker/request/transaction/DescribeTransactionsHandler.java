@@ -29,6 +29,15 @@ public final class DescribeTransactionsHandler
             RequestContext context,
             DescribeTransactionsRequest request,
             Responder<DescribeTransactionsResponse> reply) {
+        reply.collect(
+                request.transactionalIds(),
+                ids -> describe(context, request.transactionalIds(ids), reply));
+    }
+
+    private void describe(
+            RequestContext context,
+            DescribeTransactionsRequest request,
+            Responder<DescribeTransactionsResponse> reply) {
         var parts =
                 request.transactionalIds().stream()
                         .map(id ->

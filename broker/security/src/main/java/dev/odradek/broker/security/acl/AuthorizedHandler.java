@@ -8,7 +8,9 @@ import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.wire.codec.MalformedMessageException;
 import dev.odradek.wire.codec.Message;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.slf4j.LoggerFactory;
 
 /// Passes the authorized part of a request to the handler, and responds to the rest with
@@ -129,6 +131,11 @@ record AuthorizedHandler<Q extends Message, R extends Message>(
             @Override
             public void build(long entries, Runnable work) {
                 reply.build(entries, work);
+            }
+
+            @Override
+            public <K> void collect(List<K> keys, Consumer<List<K>> work) {
+                reply.collect(keys, work);
             }
 
             @Override
