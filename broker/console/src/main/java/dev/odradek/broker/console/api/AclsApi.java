@@ -59,7 +59,8 @@ public record AclsApi(NodeRequests requests) {
                 post("acls/delete", this::delete, to(ALTER, CLUSTER)));
     }
 
-    private JsonObject list(ConsoleUser user, Input input) {
+    /// One at a time, because it holds a copy of all ACLs. A custom authorizer can only list all.
+    private synchronized JsonObject list(ConsoleUser user, Input input) {
         Listing listing = Listing.of(input);
         var response =
                 requests.call(

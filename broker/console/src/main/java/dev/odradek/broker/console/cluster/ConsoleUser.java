@@ -5,6 +5,7 @@ import dev.odradek.broker.access.Identity;
 import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.peer.ChannelNames;
+import java.lang.ref.SoftReference;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -22,10 +23,11 @@ public final class ConsoleUser {
     private volatile long throttledUntilNanos;
 
     /// The user's most recent group listing, which records when it was taken.
-    private volatile @Nullable GroupListing groups;
+    // These grow with the cluster, and a node keeps up to a thousand sessions.
+    private volatile SoftReference<@Nullable GroupListing> groups = new SoftReference<>(null);
 
     /// The cached topics that the user may describe.
-    private volatile Topics.@Nullable Visible topics;
+    private volatile SoftReference<Topics.@Nullable Visible> topics = new SoftReference<>(null);
 
     /// Creates a user who sent neither a password nor a token.
     public ConsoleUser(ConnectionState connection, Clock clock) {
@@ -77,19 +79,19 @@ public final class ConsoleUser {
     }
 
     @Nullable GroupListing groups() {
-        return groups;
+        return groups.get();
     }
 
     void groups(@Nullable GroupListing listed) {
-        groups = listed;
+        groups = new SoftReference<>(listed);
     }
 
     Topics.@Nullable Visible topics() {
-        return topics;
+        return topics.get();
     }
 
     void topics(Topics.Visible visible) {
-        topics = visible;
+        topics = new SoftReference<>(visible);
     }
 
     /// Closes the user's connection when the session ends.

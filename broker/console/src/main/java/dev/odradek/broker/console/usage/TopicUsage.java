@@ -23,6 +23,11 @@ public final class TopicUsage {
     public static final TopicUsage UNKNOWN =
             new TopicUsage(new BrokerCache.Results<>(Map.of(), Map.of()));
 
+    /// Above this many, the totals of small topics are not worth their memory.
+    private static final int TOTALS_MAX = 20_000;
+
+    private static final int PARTITIONS_SUMMED_AGAIN = 4;
+
     private final BrokerCache.Results<BrokerReplicas> brokers;
     private final Map<String, Total> totals = new ConcurrentHashMap<>();
 
@@ -53,7 +58,9 @@ public final class TopicUsage {
         Total known = totals.get(topic.name());
         if (known == null || known.of() != topic) {
             known = new Total(topic, withoutPredecessorOf(topic).sum(topic));
-            totals.put(topic.name(), known);
+            if (totals.size() < TOTALS_MAX || topic.partitions().size() > PARTITIONS_SUMMED_AGAIN) {
+                totals.put(topic.name(), known);
+            }
         }
         return known.usage();
     }

@@ -119,7 +119,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         stopWaiting();
         var responder =
                 new HttpResponder(
-                        context.channel(), request, () -> await(context, NEXT_REQUEST_TIMEOUT_MS));
+                        context.channel(),
+                        request,
+                        connections.unsentBytes(),
+                        () -> await(context, NEXT_REQUEST_TIMEOUT_MS));
         if (request.decoderResult().isFailure()) {
             reject(context, responder, 400, "Invalid HTTP request");
             return;

@@ -3,6 +3,7 @@ package dev.odradek.broker.net.http;
 import io.netty.channel.Channel;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /// Limits the number of connections on the HTTP port. A new connection is never rejected, because
@@ -24,6 +25,7 @@ final class HttpConnections {
     private final SequencedSet<Channel> busy = new LinkedHashSet<>();
 
     private final int limit;
+    private final AtomicLong unsentBytes = new AtomicLong();
 
     HttpConnections(int limit) {
         this.limit = limit;
@@ -39,6 +41,11 @@ final class HttpConnections {
                     waiting.remove(channel);
                     busy.remove(channel);
                 });
+    }
+
+    /// Returns the size of the large responses that are being sent. Any thread may change it.
+    AtomicLong unsentBytes() {
+        return unsentBytes;
     }
 
     void closeAll() {

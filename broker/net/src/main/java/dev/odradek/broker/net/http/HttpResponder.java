@@ -1,5 +1,6 @@
 package dev.odradek.broker.net.http;
 
+import dev.odradek.broker.net.frame.DirectMemory;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -26,6 +27,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,6 +47,12 @@ final class HttpResponder implements HttpPages.Responder {
 
     private static final int NOT_MODIFIED = 304;
 
+    /// Larger responses count toward [#unsentBytes].
+    private static final int SMALL_BYTES_MAX = 16 * 1024;
+
+    /// The direct memory that the clients of a port hold by not reading their responses.
+    private final AtomicLong unsentBytes;
+
     private final Channel channel;
     private final Runnable onResponded;
     private final boolean isHead;
@@ -53,7 +61,9 @@ final class HttpResponder implements HttpPages.Responder {
     private boolean keepsAlive;
 
     /// @param onResponded called on the event loop when the next request may be read
-    HttpResponder(Channel channel, HttpRequest request, Runnable onResponded) {
+    HttpResponder(
+            Channel channel, HttpRequest request, AtomicLong unsentBytes, Runnable onResponded) {
+        this.unsentBytes = unsentBytes;
         this.channel = channel;
         this.onResponded = onResponded;
         isHead = request.method().equals(HttpMethod.HEAD);
@@ -130,7 +140,15 @@ final class HttpResponder implements HttpPages.Responder {
         if (isCompressed) {
             response.headers().set(HttpHeaderNames.CONTENT_ENCODING, HttpHeaderValues.GZIP);
         }
-        send(response);
+        int sizeBytes = response.content().readableBytes();
+        if (sizeBytes <= SMALL_BYTES_MAX) {
+            send(response);
+        } else if (unsentBytes.getAndAdd(sizeBytes) < DirectMemory.responseBytes()) {
+            continueAfter(sendEnd(response).addListener(_ -> unsentBytes.addAndGet(-sizeBytes)));
+        } else {
+            unsentBytes.addAndGet(-sizeBytes);
+            text(503, "Too many large responses have not been read yet; try again");
+        }
     }
 
     private static byte[] compressed(byte[] content) {
@@ -177,7 +195,10 @@ final class HttpResponder implements HttpPages.Responder {
     }
 
     private void send(Object last) {
-        ChannelFuture sent = sendEnd(last);
+        continueAfter(sendEnd(last));
+    }
+
+    private void continueAfter(ChannelFuture sent) {
         if (keepsAlive) {
             sent.addListener(done -> {
                 if (done.isSuccess()) {

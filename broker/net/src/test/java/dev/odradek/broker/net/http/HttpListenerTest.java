@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.base.task.ThreadTasks;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.net.TestNode;
+import dev.odradek.broker.net.frame.DirectMemory;
+import dev.odradek.broker.net.http.HttpPages.Request;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -92,6 +95,7 @@ class HttpListenerTest {
                                         out.write(new byte[10]);
                                         throw new IllegalStateException("a bug");
                                     }));
+            case "/large" -> reply.send(200, Map.of(), new byte[LONG_BYTES]);
             case "/never" -> pendingRequests.release();
             case "/post" -> reply.send(200, Map.of("X-Y", "z"), request.body());
             default -> reply.text(200, request.path() + " " + request.query());
@@ -109,6 +113,29 @@ class HttpListenerTest {
         try (Socket socket = connect()) {
             socket.getOutputStream().write(request.getBytes(StandardCharsets.ISO_8859_1));
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    @Test
+    void rejectsLargeResponsesWhileTooManyAreUnread() throws IOException {
+        var unread = new ArrayList<Socket>();
+        try {
+            while ((long) unread.size() * LONG_BYTES < DirectMemory.responseBytes()) {
+                unread.add(connect());
+                unread.getLast()
+                        .getOutputStream()
+                        .write("GET /large HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.ISO_8859_1));
+                assertThat(unread.getLast().getInputStream().read()).isEqualTo('H');
+            }
+            assertThat(exchange("GET /large HTTP/1.0\r\n\r\n").substring(0, 12)).endsWith("503");
+            assertThat(isServed()).isTrue();
+
+            unread.getLast().getInputStream().readAllBytes();
+            assertThat(exchange("GET /large HTTP/1.0\r\n\r\n").substring(0, 12)).endsWith("200");
+        } finally {
+            for (Socket each : unread) {
+                each.close();
+            }
         }
     }
 

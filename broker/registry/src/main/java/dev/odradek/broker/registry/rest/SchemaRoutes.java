@@ -24,6 +24,9 @@ import java.util.stream.Stream;
 record SchemaRoutes(Responses responses, long listCharsMax) {
     private static final String ALL_CONTEXTS = ":*:";
 
+    /// What a version takes in a list besides its schema, in memory and as text.
+    private static final int CHARS_PER_VERSION = 200;
+
     List<Route> routes() {
         return List.of(
                 new Route("GET", "", _ -> Responses.constant(Map.of())),
@@ -215,7 +218,8 @@ record SchemaRoutes(Responses responses, long listCharsMax) {
                                                     : 0);
                         });
         List<Version> page = call.page(versions);
-        if (page.stream().mapToLong(each -> each.schema().text().length()).sum() > listCharsMax) {
+        if (page.stream().mapToLong(each -> CHARS_PER_VERSION + each.schema().text().length()).sum()
+                > listCharsMax) {
             throw Code.TOO_LARGE.because(
                     "The schemas exceed %d characters. Request them in pages, with offset and limit",
                     listCharsMax);
@@ -231,7 +235,9 @@ record SchemaRoutes(Responses responses, long listCharsMax) {
                 Subject.parse(
                         isAnyContext ? text.substring(ALL_CONTEXTS.length()) : text,
                         call.context());
-        return state.versions().subjects().stream()
+        String first = isAnyContext ? "" : prefix.toString();
+        return state.versions().subjects().tailSet(first).stream()
+                .takeWhile(each -> each.startsWith(first))
                 .filter(each -> {
                     Subject subject = Subject.parse(each);
                     return (isAnyContext || subject.context().equals(prefix.context()))
