@@ -1,11 +1,11 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2034,SC2154 # variables are shared with the script that sources this one
-# Sourced by odradek-node.sh: selects the garbage collector and the young generation size from the heap size and the processor
+# Sourced by odradek-node.sh: selects the heap size, the garbage collector and its options from the memory and the processor
 # count. Both are determined as the JVM does, but on Linux without starting a process, which would slow down startup. See
 # docs/operating/sizing.md.
 #
 #   odradek_count_processors               sets `processors`
-#   odradek_default_heap                   sets `heap` to the default sizes for `processors`
+#   odradek_default_heap                   sets `heap` to the default sizes for `processors` and the memory
 #   odradek_select_collector <option>...   sets `collector` to the options for `processors` and the heap; the arguments are
 #                                          the default sizes, if they apply
 
@@ -112,10 +112,18 @@ odradek_scale_young() {
   young_mb=$((young_mb < $2 ? $2 : young_mb > $3 ? $3 : young_mb))
 }
 
-# The whole young generation becomes resident sooner or later, so it starts small. More processors fill it faster.
+# The limit is at least Kafka's 1 GiB, unless that leaves too little for the rest of the process. The heap takes memory only as it
+# grows. The whole young generation becomes resident sooner or later, so it starts small. More processors fill it faster.
 odradek_default_heap() {
+  local memory_mb least_mb max_mb=$((processors > 16 ? 4096 : 256 * processors))
+  odradek_measure_memory
+  memory_mb=$((memory_bytes >> 20))
+  least_mb=$((memory_mb < 1280 ? 512 : memory_mb < 1792 ? memory_mb - 768 : 1024))
+  max_mb=$((max_mb > memory_mb / 4 ? memory_mb / 4 : max_mb))
+  max_mb=$((max_mb < least_mb ? least_mb : max_mb))
   odradek_scale_young 3 12 64
-  heap="-Xms$((young_mb + 52))m -Xmx512m -XX:NewSize=${young_mb}m -XX:MaxDirectMemorySize=512m"
+  heap="-Xms$((young_mb + 52))m -Xmx${max_mb}m -XX:NewSize=${young_mb}m"
+  heap+=" -XX:MaxDirectMemorySize=$((max_mb > 1024 ? max_mb / 2 : 512))m"
 }
 
 # Whether the kernel gives huge pages only to processes that ask. They save address translations after each context switch.

@@ -43,7 +43,7 @@ brokers:
   resources:
     requests: {cpu: 500m, memory: 2Gi}
     limits: {memory: 2Gi}
-  # KAFKA_HEAP_OPTS. The default is 512 MiB each of heap and direct memory, or less in a small container.
+  # KAFKA_HEAP_OPTS. The default follows the limits: with 2Gi, it is 1 GiB of heap and 512 MiB of direct memory.
   heapOptions: ""
   storage:
     # The number of volumes for log directories, and the size of each.

@@ -74,7 +74,10 @@ class JvmOptionsIT {
                     """)
     void optionReplacesConflictingDefaults(String options, String expected) {
         for (String program : List.of(NODE, TOOL)) {
-            assertThat(flags(program, Map.of("KAFKA_OPTS", options)))
+            assertThat(
+                            flags(
+                                    program,
+                                    Map.of("KAFKA_OPTS", "-XX:ActiveProcessorCount=2 " + options)))
                     .as(program)
                     .contains(expected);
         }
@@ -110,9 +113,14 @@ class JvmOptionsIT {
     /// give it precedence.
     @Test
     void flagInJavaToolOptionsOverridesOnlyItsOwnDefault() {
-        assertThat(flags(NODE, Map.of("JAVA_TOOL_OPTIONS", "-XX:-ExitOnOutOfMemoryError")))
+        assertThat(
+                        flags(
+                                NODE,
+                                Map.of(
+                                        "JAVA_TOOL_OPTIONS",
+                                        "-XX:-ExitOnOutOfMemoryError -XX:ActiveProcessorCount=2")))
                 .contains("-XX:-ExitOnOutOfMemoryError")
-                .contains("-XX:+UseSerialGC", "-XX:MaxHeapSize=" + (512 << 20));
+                .contains("-XX:+UseSerialGC", "-XX:MaxHeapSize=" + (1 << 30));
     }
 
     @Tag("long")

@@ -26,8 +26,6 @@ class SizingIT {
             system_root=$root
             odradek_user_options "$@"
             odradek_count_processors
-            odradek_select_collector
-            echo "$processors $heap_mb $collector"
             """;
 
     @TempDir private Path root = Path.of("");
@@ -87,7 +85,39 @@ class SizingIT {
         assertThat(sizing("-XX:MaxRAMPercentage=50")).startsWith("2 4096 -XX:+UseSerialGC");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "64, 65536, 4096, 2048, G1",
+        "8, 65536, 2048, 1024, G1",
+        "64, 6144, 1536, 768, G1",
+        "4, 65536, 1024, 512, Serial",
+        "64, 2048, 1024, 512, Serial",
+        "1, 1536, 768, 512, Serial",
+        "1, 1024, 512, 512, Serial"
+    })
+    void derivesTheDefaultsFromTheContainer(
+            int processors, long memoryMb, int heapMb, int directMb, String collector)
+            throws IOException {
+        write("proc/self/cgroup", "0::/\n");
+        write("sys/fs/cgroup/memory.max", (memoryMb << 20) + "\n");
+
+        String defaults =
+                run(
+                        "odradek_default_heap; odradek_select_collector $heap; echo $heap $collector",
+                        "-XX:ActiveProcessorCount=" + processors);
+
+        assertThat(defaults)
+                .contains(
+                        "-Xmx" + heapMb + "m",
+                        "-XX:MaxDirectMemorySize=" + directMb + "m",
+                        "-XX:+Use" + collector + "GC");
+    }
+
     private String sizing(String options) {
+        return run("odradek_select_collector; echo $processors $heap_mb $collector", options);
+    }
+
+    private String run(String commands, String options) {
         Child.Ended ended =
                 Child.run(
                         root,
@@ -95,7 +125,7 @@ class SizingIT {
                         List.of(
                                 "bash",
                                 "-c",
-                                "set -- \"$@\" $OPTIONS\n" + SCRIPT,
+                                "set -- \"$@\" $OPTIONS\n" + SCRIPT + commands,
                                 "bash",
                                 Home.checkout().resolve("bin").toString(),
                                 root.toString()));
