@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The file `.odradek-<checkpoint>-journal`, with the entries that were raised since an
@@ -37,6 +38,7 @@ public final class CheckpointJournal {
     private int sizeBytes = CLOSED;
     private @Nullable FileStamp stamp;
     private boolean exists;
+    private Set<TopicPartition> inDoubt = Set.of();
 
     /// @param fileNames those in the directory
     public CheckpointJournal(
@@ -53,9 +55,9 @@ public final class CheckpointJournal {
         return exists;
     }
 
-    /// Whether the file may have the entries of a failed append.
-    public boolean isInDoubt() {
-        return exists && sizeBytes == CLOSED;
+    /// Returns the partitions of failed appends, whose entries the file may have nevertheless.
+    public Set<TopicPartition> inDoubt() {
+        return inDoubt;
     }
 
     /// Adds the valid entries to those of the checkpoint.
@@ -96,6 +98,7 @@ public final class CheckpointJournal {
         }
         stamp = current;
         exists = true;
+        inDoubt = Set.copyOf(raised.keySet());
         byte[] content = OffsetCheckpoint.encode(raised);
         ByteBuffer bytes =
                 ByteBuffer.allocate(HEADER_BYTES + content.length)
@@ -110,6 +113,7 @@ public final class CheckpointJournal {
             disk.syncDirectory(directory);
         }
         sizeBytes = position + bytes.capacity();
+        inDoubt = Set.of();
         return true;
     }
 
@@ -127,5 +131,6 @@ public final class CheckpointJournal {
             exists = false;
         }
         sizeBytes = 0;
+        inDoubt = Set.of();
     }
 }

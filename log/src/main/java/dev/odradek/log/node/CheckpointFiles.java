@@ -81,6 +81,14 @@ final class CheckpointFiles {
         }
     }
 
+    /// Rewrites a checkpoint that has a journal. On a full disk, both stay valid as they are.
+    void mergeJournal(OffsetCheckpoint checkpoint, Map<TopicPartition, Long> offsets)
+            throws IOException {
+        if (journal(checkpoint).exists()) {
+            unlessFull(() -> write(checkpoint, offsets));
+        }
+    }
+
     /// Rewrites a checkpoint if the device does not have `offsets`, and renews a lost copy.
     ///
     /// @return the number of repaired files
@@ -95,7 +103,7 @@ final class CheckpointFiles {
     private int repair(OffsetCheckpoint checkpoint, Map<TopicPartition, Long> offsets)
             throws IOException {
         if (journal(checkpoint).exists()) {
-            write(checkpoint, offsets);
+            mergeJournal(checkpoint, offsets);
             return 0;
         }
         Path file = path(checkpoint);
@@ -116,7 +124,7 @@ final class CheckpointFiles {
             if (!DiskFailureKind.of(e).isTransient()) {
                 throw e;
             }
-            log.debug("Could not protect the log start offsets of {}: {}", directory, e.toString());
+            log.debug("Could not renew a checkpoint of {}: {}", directory, e.toString());
         }
     }
 

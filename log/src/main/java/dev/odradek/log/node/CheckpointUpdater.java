@@ -57,7 +57,7 @@ final class CheckpointUpdater {
     void update(TopicPartition partition) throws IOException {
         waiting.add(partition);
         synchronized (directory) {
-            if (!directory.isInDoubt(kind)
+            if (!directory.isInDoubt(kind, partition)
                     && Objects.equals(entries.of(partition), directory.entry(kind, partition))) {
                 waiting.remove(partition);
                 return;

@@ -109,7 +109,8 @@ final class LogCheckpoints {
             writeRecoveryPoints(directory);
             writeHighWatermarks(directory);
         }
-        if (directory.wasCleaned(partition) || directory.isInDoubt(OffsetCheckpoint.CLEANER)) {
+        if (directory.wasCleaned(partition)
+                || directory.isInDoubt(OffsetCheckpoint.CLEANER, partition)) {
             write(directory, OffsetCheckpoint.CLEANER, () -> cleanerOffsets.copyOf(directory));
         }
     }

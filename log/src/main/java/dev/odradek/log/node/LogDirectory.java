@@ -342,8 +342,9 @@ final class LogDirectory implements PartitionLog.Checkpoints {
     /// Whether any checkpoint file may have an entry for the partition.
     synchronized boolean hasCheckpointEntry(TopicPartition partition) {
         return written.entrySet().stream()
-                .anyMatch(
-                        each -> each.getValue().containsKey(partition) || isInDoubt(each.getKey()));
+                .anyMatch(each ->
+                        each.getValue().containsKey(partition)
+                                || isInDoubt(each.getKey(), partition));
     }
 
     /// Returns the partition's entry in a checkpoint file, or null if it has none.
@@ -359,11 +360,14 @@ final class LogDirectory implements PartitionLog.Checkpoints {
     /// Replaces a checkpoint file if anything in it has changed.
     synchronized void write(OffsetCheckpoint checkpoint, Map<TopicPartition, Long> offsets)
             throws IOException {
-        if (hasJournal(checkpoint) || !offsets.equals(written.get(checkpoint))) {
+        if (!files.journal(checkpoint).inDoubt().isEmpty()
+                || !offsets.equals(written.get(checkpoint))) {
             files.write(checkpoint, offsets);
             // Use a HashMap rather than an immutable map, whose iteration order differs between JVM
             // runs and would make the file content differ too.
             written.put(checkpoint, new HashMap<>(offsets));
+        } else {
+            files.mergeJournal(checkpoint, offsets);
         }
     }
 
@@ -375,9 +379,9 @@ final class LogDirectory implements PartitionLog.Checkpoints {
         write(checkpoint, offsets.get());
     }
 
-    /// See [CheckpointJournal#isInDoubt].
-    synchronized boolean isInDoubt(OffsetCheckpoint checkpoint) {
-        return files.journal(checkpoint).isInDoubt();
+    /// See [CheckpointJournal#inDoubt].
+    synchronized boolean isInDoubt(OffsetCheckpoint checkpoint, TopicPartition partition) {
+        return files.journal(checkpoint).inDoubt().contains(partition);
     }
 
     synchronized boolean hasJournal(OffsetCheckpoint checkpoint) {
@@ -450,7 +454,7 @@ final class LogDirectory implements PartitionLog.Checkpoints {
     private synchronized void lower(OffsetCheckpoint kind, TopicPartition partition, long offset)
             throws IOException {
         Map<TopicPartition, Long> offsets = written.getOrDefault(kind, Map.of());
-        if (offsets.getOrDefault(partition, 0L) > offset || isInDoubt(kind)) {
+        if (offsets.getOrDefault(partition, 0L) > offset || isInDoubt(kind, partition)) {
             var lowered = new HashMap<>(offsets);
             lowered.computeIfPresent(partition, (_, before) -> Math.min(before, offset));
             write(kind, lowered);

@@ -175,7 +175,18 @@ final class CheckpointSchedule {
             node.disk.kill();
         }
         journalsRecovered += node.disk.peek(JOURNAL) == null ? 0 : 1;
+        if (random.nextBoolean()) {
+            // The journal cannot be merged, which must not prevent the startup.
+            for (int nth = 1; nth <= 2; nth++) {
+                node.disk.fail(
+                        DiskCall.WRITE,
+                        path -> path.toString().contains("log-start-offset"),
+                        nth,
+                        DiskError.NO_SPACE);
+            }
+        }
         node.boot();
+        node.disk.cancelFailures();
         for (int i = 0; i < BUSY_LOGS; i++) {
             check(i, log(i).logStartOffset());
         }
