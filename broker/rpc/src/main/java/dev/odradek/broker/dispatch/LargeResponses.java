@@ -30,7 +30,7 @@ public final class LargeResponses implements AutoCloseable {
     static final int KEYS_AT_ONCE_MAX = 8;
 
     /// A collection that takes longer is waiting for a stalled disk, and lets the next begin.
-    private static final long COLLECTION_MS_MAX = 20_000;
+    private static final long COLLECTION_MS_MAX = 10_000;
 
     /// The limit for one encoded response, whose buffer exists twice while it grows.
     static final int BYTES_MAX =

@@ -42,7 +42,7 @@ class BuildQueueTest {
         large.collect(ApiKey.DESCRIBE_GROUPS, 9, timers, started::add);
         large.build(5_000, started::add);
 
-        assertThat(startedAfter(19_000)).isEqualTo(3);
+        assertThat(startedAfter(9_000)).isEqualTo(3);
         assertThat(startedAfter(2_000)).isEqualTo(4);
     }
 

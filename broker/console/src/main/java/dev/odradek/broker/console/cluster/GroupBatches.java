@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /// Divides groups into requests whose responses have a limited size. No API reports the size of a
-/// group in advance, so batches start small, and follow the largest group so far.
+/// group in advance, so batches start small, and follow the largest recent group.
 final class GroupBatches {
     private static final int GROUPS_MAX = 32;
     private static final int ENTRIES_MAX = 10_000;
@@ -53,7 +53,7 @@ final class GroupBatches {
         while (from < groups.size()) {
             int count = Math.clamp(Math.min(from, ENTRIES_MAX / largest), 1, GROUPS_MAX);
             int until = Math.min(groups.size(), from + count);
-            largest = Math.max(largest, query.run(groups.subList(from, until)));
+            largest = Math.max(Math.ceilDiv(largest, 2), query.run(groups.subList(from, until)));
             from = until;
         }
     }

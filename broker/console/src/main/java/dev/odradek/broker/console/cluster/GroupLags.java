@@ -13,6 +13,7 @@ import dev.odradek.broker.metrics.lag.LagSurvey;
 import dev.odradek.broker.metrics.lag.LagSurveys;
 import dev.odradek.groups.GroupProgress;
 import dev.odradek.metadata.TopicImage;
+import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -144,8 +145,13 @@ public record GroupLags(LagSurveys surveys, GroupOffsets committed, Topics topic
                             addAssigned(user, members, fetched.of(id));
                         }
                     });
-        } catch (ConsoleException _) {
-            // Without their members, the lags of these groups are shown as lower bounds.
+        } catch (ConsoleException e) {
+            // Without their members, the lags of these groups are shown as lower bounds. A
+            // coordinator
+            // that has stopped responding must not delay each further batch.
+            if (e.is(ErrorCode.REQUEST_TIMED_OUT) || e.is(ErrorCode.BROKER_NOT_AVAILABLE)) {
+                throw e;
+            }
         }
         return fetched.positions();
     }

@@ -56,7 +56,7 @@ final class AgeSample {
     void offer(Item item, long records) {
         largest.merge(item.sum(), new Scored(item, records), Scored::higher);
         long turn = Integer.toUnsignedLong(hash(item.position()) - hints.cursor());
-        if (remembered < limit / 2 && hints.oldest().contains(item.position())) {
+        if (remembered < limit / 4 && hints.oldest().contains(item.position())) {
             remembered++;
             turn = FIRST_TURN;
         }
@@ -73,11 +73,19 @@ final class AgeSample {
         return position.partition().hashCode() * 0x9E3779B9 + (int) (position.offset() & 0xFFFF);
     }
 
-    /// Adds the lag in time of the sample to its sums, with at most three lookups.
+    /// Adds the lag in time of the sample to its sums, with at most two lookups, whose searches all
+    /// fit into the cache. Each position has two turns in a row, because a read may end after its
+    /// lookup.
     Hints measure(Function<List<Position>, List<Lag>> lookup) {
         var oldest = new LinkedHashMap<LagSum, Scored>();
-        Stream.concat(highest(largest, 2L * limit), inTurn.stream().map(Scored::item))
+        List<Scored> turns = inTurn.stream().sorted(HIGHEST_FIRST.reversed()).toList();
+        int ending = Math.ceilDiv(remembered + turns.size(), 2);
+        // In the order in which they get the read budget.
+        Stream.of(turns.subList(0, ending), highest(largest), turns.subList(ending, turns.size()))
+                .flatMap(List::stream)
+                .map(Scored::item)
                 .distinct()
+                .limit(2L * limit)
                 .gather(Gatherers.windowFixed(limit))
                 .forEach(items -> {
                     Iterator<Lag> lags =
@@ -90,24 +98,14 @@ final class AgeSample {
                     }
                 });
         return new Hints(
-                highest(oldest, limit / 2).map(Item::position).collect(Collectors.toSet()),
-                nextCursor());
+                highest(oldest).stream()
+                        .limit(limit / 4)
+                        .map(each -> each.item().position())
+                        .collect(Collectors.toSet()),
+                hints.cursor() + (ending == 0 ? 0 : (int) turns.get(ending - 1).score() + 1));
     }
 
-    private static Stream<Item> highest(Map<LagSum, Scored> bySum, long count) {
-        return bySum.values().stream().sorted(HIGHEST_FIRST).limit(count).map(Scored::item);
-    }
-
-    /// Gives each position two turns in a row, because a read may end after its lookup.
-    private int nextCursor() {
-        long[] turns =
-                inTurn.stream()
-                        .mapToLong(Scored::score)
-                        .filter(turn -> turn != FIRST_TURN)
-                        .sorted()
-                        .toArray();
-        return turns.length == 0
-                ? hints.cursor()
-                : hints.cursor() + (int) turns[turns.length / 2] + 1;
+    private static List<Scored> highest(Map<LagSum, Scored> bySum) {
+        return bySum.values().stream().sorted(HIGHEST_FIRST).toList();
     }
 }

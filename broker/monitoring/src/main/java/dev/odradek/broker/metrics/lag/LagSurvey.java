@@ -21,6 +21,12 @@ public final class LagSurvey {
     /// Few enough for a busy leader to respond before a lookup stops waiting.
     private static final int PARTITIONS_PER_LOOKUP = 2_000;
 
+    /// An end takes a fraction of the memory of a position whose lag in time is searched.
+    private static final long ENDS_PER_POSITION = 4;
+
+    /// Few enough to be garbage before a collection moves them to the old generation.
+    private static final int POSITIONS_PER_STEP = 5_000;
+
     private final LagSurveys surveys;
     private final Observer observer;
     private final List<Item> pending = new ArrayList<>();
@@ -49,7 +55,8 @@ public final class LagSurvey {
     /// Adds a position, whose lag is part of `sum` after [#finish]. See [Item] for the parameters.
     public void add(String groupId, Position position, LagSum sum, @Nullable Long unfinished) {
         pending.add(new Item(groupId, position, sum, unfinished));
-        if (pending.size() > surveys.limit()) {
+        if (pending.size() > surveys.limit()
+                || (sample != null && pending.size() == POSITIONS_PER_STEP)) {
             if (sample == null) {
                 sample = new AgeSample(surveys.limit(), surveys.hints());
             }
@@ -90,7 +97,7 @@ public final class LagSurvey {
     }
 
     private void findEnds() {
-        if (ends.size() > surveys.limit()) {
+        if (ends.size() > ENDS_PER_POSITION * surveys.limit()) {
             ends.clear();
         }
         pending.stream()
