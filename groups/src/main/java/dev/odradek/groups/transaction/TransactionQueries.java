@@ -11,6 +11,7 @@ import dev.odradek.wire.message.DescribeTransactionsResponse.TopicData;
 import dev.odradek.wire.message.ListTransactionsRequest;
 import dev.odradek.wire.message.ListTransactionsResponse;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -43,12 +44,16 @@ final class TransactionQueries {
         try {
             Pattern ids =
                     idPattern == null || idPattern.isEmpty() ? null : Pattern.compile(idPattern);
+            var producerIds = new HashSet<>(request.producerIdFilters());
             var matcher = new BoundedRegexMatcher();
             transactions
                     .all()
                     .forEach((transactionalId, known) -> {
                         if ((request.stateFilters().isEmpty() || states.contains(known.state()))
-                                && matchesFilters(request, known, nowMs)
+                                && (producerIds.isEmpty()
+                                        || producerIds.contains(known.producerId()))
+                                && (request.durationFilter() < 0
+                                        || nowMs - known.startedAtMs() > request.durationFilter())
                                 && (ids == null || matcher.matches(ids, transactionalId))) {
                             response.transactionStates()
                                     .add(
@@ -63,14 +68,6 @@ final class TransactionQueries {
             return new ListTransactionsResponse()
                     .errorCode(ErrorCode.INVALID_REGULAR_EXPRESSION.code());
         }
-    }
-
-    private static boolean matchesFilters(
-            ListTransactionsRequest request, TransactionMetadata known, long nowMs) {
-        return (request.producerIdFilters().isEmpty()
-                        || request.producerIdFilters().contains(known.producerId()))
-                && (request.durationFilter() < 0
-                        || nowMs - known.startedAtMs() > request.durationFilter());
     }
 
     /// @param request a request for a single transactional ID
