@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /// Several combined broker and controller nodes in this process, which form one quorum.
-final class RunningCluster implements AutoCloseable {
+public final class RunningCluster implements AutoCloseable {
     private final TreeMap<Integer, RunningNode> nodes = new TreeMap<>();
 
     /// Configures nodes 1 to `count` without starting them.
@@ -60,12 +60,12 @@ final class RunningCluster implements AutoCloseable {
     }
 
     /// A condition to wait for.
-    interface Condition {
+    public interface Condition {
         boolean holds() throws Exception;
     }
 
     /// Polls the condition until it holds, for at most one minute.
-    static void await(String description, Condition condition) throws Exception {
+    public static void await(String description, Condition condition) throws Exception {
         long deadlineNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
         while (!condition.holds()) {
             if (System.nanoTime() > deadlineNanos) {

@@ -42,6 +42,10 @@ public final class RestApi {
                         .toList();
     }
 
+    List<Route> routes() {
+        return routes;
+    }
+
     /// May parse schemas and query the authorizer, so it must not run on an event loop. The future
     /// never completes exceptionally.
     public CompletableFuture<RestResponse> handle(RestRequest request, Permissions permissions) {

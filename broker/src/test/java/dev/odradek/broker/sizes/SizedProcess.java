@@ -1,0 +1,90 @@
+package dev.odradek.broker.sizes;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.broker.RunningNode;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+
+/// A node in a JVM of its own, whose heap can be measured.
+final class SizedProcess implements AutoCloseable {
+    private static final Path JDK = Path.of(System.getProperty("java.home"), "bin");
+
+    private final Path root;
+    private final Process process;
+
+    /// Formats the node's directories, and runs a command with its properties file.
+    SizedProcess(Site site, ProcessBuilder command) throws IOException {
+        root = site.root();
+        site.node().format();
+        command.command().add(root.resolve("server.properties").toString());
+        process =
+                command.redirectErrorStream(true)
+                        .redirectOutput(root.resolve("output").toFile())
+                        .start();
+    }
+
+    /// Runs the classes under test with the options of the start script.
+    static SizedProcess withHeap(Site site, int heapMb) throws IOException {
+        return new SizedProcess(
+                site,
+                new ProcessBuilder(
+                        JDK.resolve("java").toString(),
+                        "-Xmx" + heapMb + "m",
+                        "-XX:MaxNewSize=24m",
+                        "-XX:+UseSerialGC",
+                        "-XX:+UseCompactObjectHeaders",
+                        "-XX:+ExitOnOutOfMemoryError",
+                        "-XX:TieredStopAtLevel=1",
+                        "--enable-native-access=ALL-UNNAMED",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        SizedProcess.class.getName()));
+    }
+
+    /// Runs a node until its parent exits.
+    public static void main(String[] arguments) throws Exception {
+        Path file = Path.of(arguments[0]);
+        var node = new RunningNode(requireNonNull(file.getParent()));
+        Files.readAllLines(file).stream()
+                .map(line -> line.split("=", 2))
+                .forEach(setting -> node.with(setting[0], setting[1]));
+        node.start();
+        System.in.transferTo(OutputStream.nullOutputStream());
+        System.exit(0);
+    }
+
+    /// Returns the size of the reachable objects.
+    long liveBytes() throws Exception {
+        Path histogram = root.resolve("histogram");
+        Process jcmd =
+                new ProcessBuilder(
+                                JDK.resolve("jcmd").toString(),
+                                Long.toString(process.pid()),
+                                "GC.class_histogram")
+                        .redirectOutput(histogram.toFile())
+                        .start();
+        assertThat(jcmd.waitFor(Calls.TIMEOUT_MS, TimeUnit.MILLISECONDS)).isTrue();
+        // The collector leaves some dead space, as arrays of fillers.
+        return Files.readAllLines(histogram).stream()
+                .filter(line -> line.matches(" *\\d+: .*") && !line.contains("Filler"))
+                .mapToLong(line -> Long.parseLong(line.strip().split(" +", -1)[2]))
+                .sum();
+    }
+
+    /// Fails if the node has run out of memory, or has exited for another reason.
+    @Override
+    public void close() throws IOException {
+        boolean wasAlive = process.isAlive();
+        process.destroyForcibly().onExit().join();
+        assertThat(
+                        Files.readAllLines(root.resolve("output")).stream()
+                                .filter(line -> line.contains("OutOfMemory")))
+                .isEmpty();
+        assertThat(wasAlive).as("the node is running").isTrue();
+    }
+}

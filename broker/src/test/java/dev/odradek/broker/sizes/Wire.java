@@ -1,0 +1,112 @@
+package dev.odradek.broker.sizes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.broker.RunningCluster;
+import dev.odradek.wire.Api;
+import dev.odradek.wire.RequestFrames;
+import dev.odradek.wire.ResponseFrames;
+import dev.odradek.wire.codec.FramePart;
+import dev.odradek.wire.codec.Message;
+import dev.odradek.wire.codec.MessageReader;
+import dev.odradek.wire.codec.MessageWriter;
+import dev.odradek.wire.message.RequestHeader;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.util.ArrayDeque;
+import java.util.function.IntFunction;
+
+/// A blocking connection that is patient enough for a node under load.
+final class Wire implements AutoCloseable {
+    private static final int TIMEOUT_MS = 300_000;
+    private static final int IN_FLIGHT = 20;
+
+    private final Socket socket;
+    private final DataInputStream in;
+
+    record Call<R extends Message>(Api<?, R> api, int version, Message request, String clientId) {
+        Call(Api<?, R> api, int version, Message request) {
+            this(api, version, request, "sizes");
+        }
+    }
+
+    Wire(int port) throws IOException {
+        socket = new Socket(InetAddress.getLoopbackAddress(), port);
+        socket.setSoTimeout(TIMEOUT_MS);
+        socket.setTcpNoDelay(true);
+        in = new DataInputStream(socket.getInputStream());
+    }
+
+    /// Returns the response, which must not have any error code.
+    <R extends Message> R call(Call<R> call) throws IOException {
+        send(call);
+        return checked(call, receive(call));
+    }
+
+    /// Makes the calls for a range of numbers, with several in flight.
+    void callAll(int from, int until, IntFunction<Call<?>> calls) throws IOException {
+        var sent = new ArrayDeque<Call<?>>();
+        for (int number = from; number < until; number++) {
+            sent.add(calls.apply(number));
+            send(sent.getLast());
+            while (sent.size() >= (number + 1 < until ? IN_FLIGHT : 1)) {
+                Call<?> first = sent.remove();
+                checked(first, receive(first));
+            }
+        }
+    }
+
+    /// Repeats a call until it succeeds, for example because its coordinator has loaded.
+    void await(Call<?> call) throws Exception {
+        RunningCluster.await(
+                call.api() + " succeeds",
+                () -> {
+                    send(call);
+                    return failures(call, receive(call)).length == 0;
+                });
+    }
+
+    private void send(Call<?> call) throws IOException {
+        var header =
+                new RequestHeader()
+                        .requestApiKey(call.api().key().id())
+                        .requestApiVersion((short) call.version())
+                        .clientId(call.clientId());
+        ByteBuf frame = Unpooled.buffer();
+        for (FramePart part : RequestFrames.write(Unpooled.buffer(), header, call.request())) {
+            if (part instanceof FramePart.Bytes(ByteBuf bytes)) {
+                frame.writeBytes(bytes);
+            }
+        }
+        frame.readBytes(socket.getOutputStream(), frame.readableBytes());
+    }
+
+    private <R extends Message> R receive(Call<R> call) throws IOException {
+        byte[] frame = new byte[in.readInt()];
+        in.readFully(frame);
+        var reader = new MessageReader(Unpooled.wrappedBuffer(frame));
+        var _ = ResponseFrames.readHeader(reader, call.api(), (short) call.version());
+        return call.api().readResponse(reader, (short) call.version());
+    }
+
+    private static <R extends Message> R checked(Call<?> call, R response) {
+        int[] failures = failures(call, response);
+        assertThat(failures).as(() -> "error codes in %.600s".formatted(response)).isEmpty();
+        return response;
+    }
+
+    private static int[] failures(Call<?> call, Message response) {
+        var writer = new MessageWriter(Unpooled.buffer());
+        response.write(writer, (short) call.version());
+        return writer.failures();
+    }
+
+    @Override
+    public void close() throws IOException {
+        socket.close();
+    }
+}
