@@ -34,7 +34,7 @@ class HalfFullHeapTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"TOPICS", "ACLS", "OFFSETS", "MEMBERS", "PRODUCERS"})
+    @EnumSource(names = {"TOPICS", "ACLS", "OFFSETS", "MEMBERS", "PRODUCERS", "TRANSACTIONAL_IDS"})
     void survivesWithOnly(Dimension dimension) throws Exception {
         survives(List.of(dimension));
     }

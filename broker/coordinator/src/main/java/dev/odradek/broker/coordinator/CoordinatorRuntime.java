@@ -292,6 +292,11 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
         return result;
     }
 
+    /// Returns the partitions of the local shards.
+    public List<Integer> partitions() {
+        return List.copyOf(shards.keySet());
+    }
+
     /// Returns the number of shards in the state `LOADING`, `ACTIVE` or `FAILED`.
     public int count(ShardState state) {
         return (int) shards.values().stream().filter(each -> each.state() == state).count();

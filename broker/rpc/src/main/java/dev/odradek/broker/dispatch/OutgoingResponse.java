@@ -110,7 +110,9 @@ public final class OutgoingResponse {
     /// @return false if it exceeds `bytesMax`
     boolean encodeAhead(int bytesMax) {
         try {
-            encodedAhead = encodeTo(Unpooled.buffer(INITIAL_BYTES, bytesMax));
+            if (encodedAhead == null) {
+                encodedAhead = encodeTo(Unpooled.buffer(INITIAL_BYTES, bytesMax));
+            }
         } catch (IndexOutOfBoundsException _) {
             return false;
         } catch (RuntimeException | LinkageError | VirtualMachineError _) {

@@ -30,6 +30,13 @@ public final class ListTransactionsHandler
             RequestContext context,
             ListTransactionsRequest request,
             Responder<ListTransactionsResponse> reply) {
+        reply.collect(transactions.partitions(), _ -> list(context, request, reply));
+    }
+
+    private void list(
+            RequestContext context,
+            ListTransactionsRequest request,
+            Responder<ListTransactionsResponse> reply) {
         transactions.submitToAll(
                 api(),
                 context,
