@@ -1,7 +1,6 @@
 package dev.odradek.log.node;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.odradek.log.checkpoint.CheckpointJournal;
 import dev.odradek.log.checkpoint.OffsetCheckpoint;
 import dev.odradek.wire.TopicPartition;
 import java.io.IOException;
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Kafka reads only the checkpoint itself, so that is rewritten as long as this is cheap. Once the
 /// rewrites of a period have visited [#ENTRIES_PER_PERIOD], raised offsets go to the
-/// [CheckpointJournal] until the period ends. A lowered offset always causes a rewrite, because
+/// `CheckpointJournal` until the period ends. A lowered offset always causes a rewrite, because
 /// Kafka must not see the higher one.
 ///
 /// Thread-safe, through the directory's monitor.

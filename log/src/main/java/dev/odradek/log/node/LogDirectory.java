@@ -8,7 +8,6 @@ import dev.odradek.base.disk.FileSystemFlush;
 import dev.odradek.log.DirectoryHealth;
 import dev.odradek.log.DirectoryIo;
 import dev.odradek.log.PartitionLog;
-import dev.odradek.log.checkpoint.CheckpointJournal;
 import dev.odradek.log.checkpoint.CleanShutdownMarker;
 import dev.odradek.log.checkpoint.CorruptCheckpointException;
 import dev.odradek.log.checkpoint.MetaProperties;
@@ -379,7 +378,7 @@ final class LogDirectory implements PartitionLog.Checkpoints {
         write(checkpoint, offsets.get());
     }
 
-    /// See [CheckpointJournal#inDoubt].
+    /// Whether a failed append to the journal may have left an entry for the partition.
     synchronized boolean isInDoubt(OffsetCheckpoint checkpoint, TopicPartition partition) {
         return files.journal(checkpoint).inDoubt().contains(partition);
     }

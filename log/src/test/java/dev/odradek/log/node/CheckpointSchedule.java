@@ -4,7 +4,6 @@ import static dev.odradek.log.Batches.batch;
 
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.PartitionLog;
-import dev.odradek.log.checkpoint.CheckpointJournal;
 import dev.odradek.log.checkpoint.OffsetCheckpoint;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.sim.DiskCall;
@@ -23,7 +22,7 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 
 /// A random schedule of DeleteRecords, truncations, new logs and crashes in a directory that has
-/// enough logs for their start offsets to go through the [CheckpointJournal].
+/// enough logs for their start offsets to go through the `CheckpointJournal`.
 final class CheckpointSchedule {
     private static final int LOGS = CheckpointUpdater.ENTRIES_PER_PERIOD / 8;
     private static final int BUSY_LOGS = 4;

@@ -1,7 +1,6 @@
 package dev.odradek.broker.console.cluster;
 
 import dev.odradek.broker.console.cluster.GroupListing.Item;
-import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.groups.consumer.EmbeddedProtocol;
 import dev.odradek.wire.ErrorCode;
