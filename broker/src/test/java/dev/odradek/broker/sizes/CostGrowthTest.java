@@ -82,7 +82,7 @@ class CostGrowthTest {
 
         /// Returns the most that `factor` times the work may cost.
         Cost times(int factor) {
-            return with(NOISE, (count, noise) -> TOLERANCE * factor * count + noise);
+            return with(NOISE, (count, noise) -> factor * (TOLERANCE * count + noise));
         }
 
         Cost with(Cost other, LongBinaryOperator each) {
