@@ -121,7 +121,7 @@ class AlertsIT {
         private void fullHeap() {
             cluster.node(4)
                     .node()
-                    .environment("KAFKA_HEAP_OPTS", "-XX:+UseSerialGC -Xms256m -Xmx256m -Xmn244m");
+                    .environment("KAFKA_HEAP_OPTS", "-XX:+UseSerialGC -Xms256m -Xmx256m -Xmn252m");
             cluster.node(4).stop().start();
             cluster.node(4).node().environment("KAFKA_HEAP_OPTS", "");
             Vitals.of(cluster.node(4).pid()).jcmd("GC.run");
