@@ -14,6 +14,7 @@
   <dependencies>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-cluster</artifactId></dependency>
     <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-common</artifactId></dependency>
 
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-rpc</artifactId><type>test-jar</type></dependency>
   </dependencies>

@@ -17,6 +17,7 @@ public record ThreadCounts(BrokerConfig config, int processors) {
     /// switches.
     private static final int PROCESSORS_FOR_REPLICATION_LOOPS = 4;
 
+    private static final int PROCESSORS_FOR_MORE_FETCHERS = 8;
     private static final int BLOCKING_THREADS_MIN = 4;
 
     /// The number of event loops for client connections. They do the work of Kafka's network
@@ -70,6 +71,13 @@ public record ThreadCounts(BrokerConfig config, int processors) {
         int kafkaThreads =
                 Math.max(ioThreads(), config.get(ReplicationSettings.NUM_REPLICA_FETCHERS));
         return withinMachine(Math.max(kafkaThreads, processors / 2));
+    }
+
+    /// The replica fetchers for all leaders together, if `num.replica.fetchers` is not set. Each
+    /// leader gets at least one. More fetchers send more and smaller requests, which a small
+    /// machine cannot afford.
+    public int replicaFetchers() {
+        return processors < PROCESSORS_FOR_MORE_FETCHERS ? 1 : processors / 2;
     }
 
     /// Threads for computation that Kafka does on the network threads of one listener: TLS

@@ -5,7 +5,7 @@ import dev.odradek.base.retry.ExponentialBackoff;
 /// The settings of this broker's replica fetchers.
 ///
 /// @param brokerId the ID of this node
-/// @param fetchers the initial number of connections to each leader (`num.replica.fetchers`)
+/// @param fetchers the initial limit on connections to leaders (`num.replica.fetchers`)
 /// @param waitMsMax how long a leader may wait for records (`replica.fetch.wait.max.ms`)
 /// @param bytesMin the number of bytes that the leader waits for (`replica.fetch.min.bytes`)
 /// @param responseBytesMax the size limit of a response (`replica.fetch.response.max.bytes`)
@@ -15,7 +15,7 @@ import dev.odradek.base.retry.ExponentialBackoff;
 /// @param timeoutMs the request timeout (`replica.socket.timeout.ms`)
 public record FetcherSettings(
         int brokerId,
-        int fetchers,
+        FetcherCount fetchers,
         int waitMsMax,
         int bytesMin,
         int responseBytesMax,

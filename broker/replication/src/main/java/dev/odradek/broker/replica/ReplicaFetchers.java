@@ -13,6 +13,7 @@ import dev.odradek.broker.peer.PeerChannel;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.wire.TopicPartition;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,9 +26,8 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Assigns the partitions that this broker follows to replica fetchers. Each leader gets
-/// `num.replica.fetchers` fetchers, and its partitions are spread across them. Paced replicas get
-/// one more; see [FetchPacer].
+/// Assigns the partitions that this broker follows to replica fetchers. Each leader gets a fetcher
+/// per partition, up to the [FetcherCount]. Paced replicas get one more; see [FetchPacer].
 @OwnedBy("the metadata queue")
 public final class ReplicaFetchers implements Replicator {
     private final FetcherSettings settings;
@@ -43,7 +43,9 @@ public final class ReplicaFetchers implements Replicator {
     private final Map<FetcherId, FetcherMeters> meters = new ConcurrentHashMap<>();
     private final RateLimitedLog remoteFailures = RemoteStarts.newFailureLog();
     private final PartnerDeadlines deadlines;
-    private int perLeader;
+    private final Map<Integer, FetcherPlacement> placements = new HashMap<>();
+    private FetcherCount count;
+    private int brokerCount;
 
     /// Opens a dedicated channel for a fetcher.
     @FunctionalInterface
@@ -103,7 +105,7 @@ public final class ReplicaFetchers implements Replicator {
             Clock clock,
             Executor metadataQueue) {
         this.settings = settings;
-        this.perLeader = settings.fetchers();
+        this.count = settings.fetchers();
         this.channels = channels;
         this.addresses = addresses;
         this.throttle = throttle;
@@ -133,7 +135,10 @@ public final class ReplicaFetchers implements Replicator {
             return;
         }
         remove(id);
-        int number = isPaced ? FetcherId.PACED : Math.floorMod(id.hashCode(), perLeader);
+        int number =
+                isPaced
+                        ? FetcherId.PACED
+                        : placement(leadership.leaderId()).add(id.topic(), perLeader());
         var now =
                 new Followed(
                         new FetcherId(leadership.leaderId(), number),
@@ -157,6 +162,10 @@ public final class ReplicaFetchers implements Replicator {
         if (before != null && assignment != null) {
             before.partition().retire();
             assignment.partitions.remove(id);
+            if (!before.fetcher().isPaced()) {
+                placement(before.fetcher().leaderId())
+                        .remove(id.topic(), before.fetcher().number());
+            }
             boolean isFetched = assignment.added.remove(id) == null;
             if (isFetched && assignment.fetcher != null) {
                 assignment.fetcher.remove(before.partition().key());
@@ -271,18 +280,41 @@ public final class ReplicaFetchers implements Replicator {
         return known == null ? null : known.lag();
     }
 
-    /// Changes the number of fetchers per leader and redistributes the partitions.
-    void resize(int fetchersPerLeader) {
-        if (fetchersPerLeader == perLeader) {
-            return;
+    /// Applies a new setting, and redistributes the partitions if it changes the limit.
+    void resize(FetcherCount newCount) {
+        int before = perLeader();
+        count = newCount;
+        if (perLeader() != before) {
+            reassignFrom(0);
         }
-        perLeader = fetchersPerLeader;
-        for (Followed each : List.copyOf(followed.values())) {
-            Partition partition = each.partition().partition();
-            remove(partition.topicPartition());
-            follow(partition);
+    }
+
+    /// Applies a new number of registered brokers. Only the partitions of surplus fetchers move.
+    void onBrokerCount(int registered) {
+        int before = perLeader();
+        brokerCount = registered;
+        if (perLeader() < before) {
+            reassignFrom(perLeader());
         }
+    }
+
+    private void reassignFrom(int firstFetcher) {
+        List<Partition> moving =
+                followed.values().stream()
+                        .filter(each -> each.fetcher().number() >= firstFetcher)
+                        .map(each -> each.partition().partition())
+                        .toList();
+        moving.forEach(partition -> remove(partition.topicPartition()));
+        moving.forEach(this::follow);
         apply();
+    }
+
+    private int perLeader() {
+        return count.perLeader(brokerCount);
+    }
+
+    private FetcherPlacement placement(int leaderId) {
+        return placements.computeIfAbsent(leaderId, _ -> new FetcherPlacement());
     }
 
     /// Stops all fetchers.
@@ -290,6 +322,7 @@ public final class ReplicaFetchers implements Replicator {
         followed.values().forEach(each -> each.partition().retire());
         assignments.values().forEach(FetcherAssignment::closeFetcher);
         assignments.clear();
+        placements.clear();
         meters.clear();
         followed.clear();
     }

@@ -129,6 +129,7 @@ public final class Replication implements AutoCloseable {
         throttled.onImage(delta, image);
         leaderThrottle.pace().onImage(image, balancer.get());
         followerThrottle.pace().onImage(image, balancer.get());
+        fetchers.onBrokerCount(image.brokers().size());
         if (!delta.configs().isEmpty() && followerThrottle.pace().isActive()) {
             fetchers.reviewPacing();
         }
@@ -141,8 +142,8 @@ public final class Replication implements AutoCloseable {
     }
 
     /// Changes the number of fetchers per leader (`num.replica.fetchers`).
-    public void fetchers(int perLeader) {
-        fetchers.resize(perLeader);
+    public void fetchers(FetcherCount count) {
+        fetchers.resize(count);
     }
 
     private void scheduleFollowerCheck() {

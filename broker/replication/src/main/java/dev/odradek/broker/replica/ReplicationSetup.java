@@ -11,6 +11,7 @@ import dev.odradek.broker.partition.Partitions;
 import dev.odradek.broker.partition.RemoteTier;
 import dev.odradek.broker.peer.ChannelNames;
 import dev.odradek.broker.peer.VersionCap;
+import io.netty.util.internal.PlatformDependent;
 
 /// Sets up replication from a broker's configuration, including dynamic updates.
 final class ReplicationSetup {
@@ -28,7 +29,7 @@ final class ReplicationSetup {
         BrokerConfig config = live.current();
         var replication =
                 new Replication(
-                        fetchers(config),
+                        fetchers(node, config),
                         limits(live),
                         node.clock(),
                         queue,
@@ -44,15 +45,19 @@ final class ReplicationSetup {
                         membership.controller()::alterPartitions,
                         membership::brokerEpoch,
                         remote);
-        live.onChange(changed ->
-                replication.fetchers(changed.get(ReplicationSettings.NUM_REPLICA_FETCHERS)));
+        live.onChange(changed -> replication.fetchers(fetcherCount(node, changed)));
         return replication;
     }
 
-    private static FetcherSettings fetchers(BrokerConfig config) {
+    private static FetcherCount fetcherCount(NodeContext node, BrokerConfig config) {
+        return FetcherCount.of(
+                node.environment().threads(config), PlatformDependent.maxDirectMemory());
+    }
+
+    private static FetcherSettings fetchers(NodeContext node, BrokerConfig config) {
         return new FetcherSettings(
                 config.nodeId(),
-                config.get(ReplicationSettings.NUM_REPLICA_FETCHERS),
+                fetcherCount(node, config),
                 config.get(ReplicationSettings.REPLICA_FETCH_WAIT_MAX_MS),
                 config.get(ReplicationSettings.REPLICA_FETCH_MIN_BYTES),
                 config.get(ReplicationSettings.REPLICA_FETCH_RESPONSE_MAX_BYTES),

@@ -75,7 +75,15 @@ final class ReplicaNode {
         logs = openLogs(DATA);
         replication =
                 new Replication(
-                        new FetcherSettings(id, 1, 500, 1, 10_000_000, 1_000_000, 1_000, 30_000),
+                        new FetcherSettings(
+                                id,
+                                FetcherCount.fixed(1),
+                                500,
+                                1,
+                                10_000_000,
+                                1_000_000,
+                                1_000,
+                                30_000),
                         new ReplicaLimits(
                                 () -> LAG_MS,
                                 () -> leaderBytesPerSecond,

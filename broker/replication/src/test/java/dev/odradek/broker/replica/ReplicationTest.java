@@ -112,7 +112,8 @@ class ReplicationTest {
         }
         var follower = cluster.node(2);
         for (int fetchers : new int[] {1, partitions, 2}) {
-            follower.metadata.execute(() -> follower.replication.fetchers(fetchers));
+            follower.metadata.execute(
+                    () -> follower.replication.fetchers(FetcherCount.fixed(fetchers)));
             cluster.tasks.runForMs(100);
 
             assertThat(cluster.connections(2)).isEqualTo(fetchers);

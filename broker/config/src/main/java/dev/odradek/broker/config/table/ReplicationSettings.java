@@ -85,7 +85,8 @@ public final class ReplicationSettings {
                     .high()
                     .doc(
                             "The number of fetchers that replicate in parallel from each source"
-                                    + " broker.");
+                                    + " broker. If not set, a broker with at least 8 processors"
+                                    + " chooses the number.");
 
     public static final Setting<Long> REPLICA_HIGH_WATERMARK_CHECKPOINT_INTERVAL_MS =
             TABLE.longOf("replica.high.watermark.checkpoint.interval.ms", 5000)
