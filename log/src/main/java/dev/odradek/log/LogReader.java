@@ -163,9 +163,11 @@ final class LogReader {
                                             bytes,
                                             Math.min(end.offset(), decidedOffset))
                                     : List.of();
-                    if (bytes == available
-                            && segment.equals(until.segment())
-                            && !segment.isDamaged()) {
+                    boolean reachesBound =
+                            bytes == available
+                                    && segment.equals(until.segment())
+                                    && !segment.isDamaged();
+                    if (reachesBound) {
                         recent.add(until);
                     }
                     if (!isAtTail) {
@@ -179,6 +181,9 @@ final class LogReader {
                             lease,
                             first.position(),
                             bytes,
+                            reachesBound && bound == ReadBound.LOG_END
+                                    ? untilOffset
+                                    : LogSlice.UNKNOWN_OFFSET,
                             segment,
                             offsets,
                             aborted,

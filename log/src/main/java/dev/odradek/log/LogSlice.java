@@ -4,6 +4,7 @@ import dev.odradek.base.check.Invariant;
 import dev.odradek.base.disk.FileLease;
 import dev.odradek.log.index.AbortedTransaction;
 import dev.odradek.log.segment.BatchFileScan;
+import dev.odradek.log.segment.BatchPosition;
 import dev.odradek.log.segment.Segment;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
@@ -17,9 +18,12 @@ import org.jspecify.annotations.Nullable;
 /// before the requested offset and the last may be incomplete. The slice holds the file open; the
 /// receiver must call [#release] exactly once.
 public final class LogSlice implements LogRead, FileRecords {
+    public static final long UNKNOWN_OFFSET = -1;
+
     private final @Nullable FileLease lease;
     private final int position;
     private final int sizeBytes;
+    private final long nextOffset;
     private final @Nullable Segment segment;
     private final LogOffsets offsets;
     private final List<AbortedTransaction> abortedTransactions;
@@ -30,6 +34,7 @@ public final class LogSlice implements LogRead, FileRecords {
             @Nullable FileLease lease,
             int position,
             int sizeBytes,
+            long nextOffset,
             @Nullable Segment segment,
             LogOffsets offsets,
             List<AbortedTransaction> abortedTransactions,
@@ -38,6 +43,7 @@ public final class LogSlice implements LogRead, FileRecords {
         this.lease = lease;
         this.position = position;
         this.sizeBytes = sizeBytes;
+        this.nextOffset = nextOffset;
         this.segment = segment;
         this.offsets = offsets;
         this.abortedTransactions = abortedTransactions;
@@ -46,7 +52,16 @@ public final class LogSlice implements LogRead, FileRecords {
     }
 
     static LogSlice empty(LogOffsets offsets, boolean firstBatchTooLarge) {
-        return new LogSlice(null, 0, 0, null, offsets, List.of(), firstBatchTooLarge, () -> false);
+        return new LogSlice(
+                null,
+                0,
+                0,
+                UNKNOWN_OFFSET,
+                null,
+                offsets,
+                List.of(),
+                firstBatchTooLarge,
+                () -> false);
     }
 
     @Override
@@ -62,6 +77,12 @@ public final class LogSlice implements LogRead, FileRecords {
     @Override
     public int position() {
         return position;
+    }
+
+    /// Returns the offset at which the next read continues, or [#UNKNOWN_OFFSET] if finding it
+    /// takes [#wholeBatches].
+    public long nextOffset() {
+        return nextOffset;
     }
 
     /// Returns the base offset of the segment, or -1 if the slice is empty.
@@ -110,24 +131,25 @@ public final class LogSlice implements LogRead, FileRecords {
                 .scan(lease(), position, position + sizeBytes, chunkBytes);
     }
 
-    /// Returns the slice without an incomplete last batch. The result replaces this slice, which
-    /// must not be empty, and is released in its place.
+    /// Returns the slice without an incomplete last batch, and with its [#nextOffset] unless its
+    /// first header is damaged. The result replaces this slice, and is released in its place.
     public LogSlice wholeBatches() throws IOException {
-        int end = position + sizeBytes;
-        try (BatchFileScan scan = scan(BatchFileScan.LOOKUP_CHUNK_BYTES)) {
-            while (scan.next()) {
-                end = scan.nextPosition();
-            }
+        if (segment == null || nextOffset != UNKNOWN_OFFSET) {
+            return this;
         }
-        return new LogSlice(
-                lease,
-                position,
-                end - position,
-                segment,
-                offsets,
-                abortedTransactions,
-                false,
-                isTruncated);
+        BatchPosition last = segment.findLast(lease(), position, position + sizeBytes);
+        return last == null
+                ? this
+                : new LogSlice(
+                        lease,
+                        position,
+                        last.position() + last.sizeBytes() - position,
+                        last.lastOffset() + 1,
+                        segment,
+                        offsets,
+                        abortedTransactions,
+                        false,
+                        isTruncated);
     }
 
     /// Copies the slice to `target` at its writer index, and advances that index. Leaves the index

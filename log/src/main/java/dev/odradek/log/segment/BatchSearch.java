@@ -65,16 +65,48 @@ final class BatchSearch {
     private static @Nullable BatchPosition find(BatchFileScan scan, long offset, boolean mayBeEnd)
             throws IOException {
         do {
-            RecordBatchView batch = scan.batch();
-            if (batch.lastOffset() >= offset) {
-                return new BatchPosition(
-                        scan.position(), batch.sizeBytes(), batch.baseOffset(), batch.lastOffset());
+            if (scan.batch().lastOffset() >= offset) {
+                return current(scan);
             }
         } while (scan.next());
         if (!mayBeEnd) {
             scan.verifyGapAtEnd();
         }
         return null;
+    }
+
+    /// See [Segment#findLast].
+    static @Nullable BatchPosition findLast(Segment segment, FileLease lease, int from, int until)
+            throws IOException {
+        OffsetIndex index = segment.offsetIndex();
+        long beyond = index.offsetAtOrAfterPosition(until);
+        // The last indexed batch in the range may be incomplete, so start at the entry before it.
+        OffsetIndex.Entry entry =
+                index.floor(index.floor(beyond < 0 ? Long.MAX_VALUE : beyond - 1).offset() - 1);
+        if (entry.position() > from && entry.position() < until) {
+            try (var scan = scan(segment, lease, entry.position(), until)) {
+                if (scan.next() && scan.batch().lastOffset() <= entry.offset()) {
+                    return last(scan);
+                }
+            }
+        }
+        try (var scan = scan(segment, lease, from, until)) {
+            return scan.next() ? last(scan) : null;
+        }
+    }
+
+    private static BatchPosition last(BatchFileScan scan) throws IOException {
+        BatchPosition last;
+        do {
+            last = current(scan);
+        } while (scan.next());
+        return last;
+    }
+
+    private static BatchPosition current(BatchFileScan scan) {
+        RecordBatchView batch = scan.batch();
+        return new BatchPosition(
+                scan.position(), batch.sizeBytes(), batch.baseOffset(), batch.lastOffset());
     }
 
     /// See [Segment#verifyHeaders].

@@ -261,6 +261,15 @@ public final class Segment {
         return BatchSearch.find(this, lease, offset, until, /* mayBeEnd= */ false);
     }
 
+    /// Finds the last batch that is completely within a range of the file.
+    ///
+    /// @param from the position of a batch
+    /// @return null if the first batch is incomplete or has an invalid header
+    public @Nullable BatchPosition findLast(FileLease lease, int from, int until)
+            throws IOException {
+        return BatchSearch.findLast(this, lease, from, until);
+    }
+
     /// Verifies the headers of the batches that start within `bytes` after the position `from`.
     ///
     /// @param endOffset the base offset of the next segment, or the log end offset
