@@ -725,7 +725,18 @@ final class KnownFaults {
                             tested(
                                     135,
                                     "earlier releases of Odradek: an outdated ISR proposal replaces a newer one, and the ISR stops changing",
-                                    "ReplicaScheduleTest.completeFollowersAndNoOthersJoinTheIsr")));
+                                    "ReplicaScheduleTest.completeFollowersAndNoOthersJoinTheIsr")),
+                    section(
+                            "Responses in flight",
+                            tested(
+                                    136,
+                                    "earlier releases of Odradek: a late fetch response is appended after a truncation",
+                                    "ReplicaScheduleTest.responsesInFlightSurviveFaults"),
+                            tested(
+                                    137,
+                                    "Kafka and earlier releases of Odradek: a partition replicates one fetch size per round trip",
+                                    "PipeliningTest.commitsInOneRoundTrip",
+                                    "PipeliningTest.onePartitionMovesManyFetchSizesPerRoundTrip")));
 
     private KnownFaults() {}
 

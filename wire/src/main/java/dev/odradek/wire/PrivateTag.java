@@ -37,9 +37,10 @@ public enum PrivateTag {
     DAMAGE(0x4F52),
     /// DescribeTransactions: present if a producer gets a new epoch with each transaction.
     EPOCH_BUMPS(0x4F53),
-
     /// DescribeLogDirs and DescribeQuorum: the version and the problems of a node, for the console.
-    NODE_REPORT(0x4F54);
+    NODE_REPORT(0x4F54),
+    /// Fetch: lets a leader send records before the follower has acknowledged earlier ones.
+    PIPELINE(0x4F55);
 
     private final int number;
 

@@ -195,7 +195,8 @@ final class ClusterNode {
 
     /// Shows the frames of each later connection to a filter from `filters`.
     void observe(Function<ListenerRole, FrameFilter> filters) {
-        observers = filters;
+        Function<ListenerRole, FrameFilter> earlier = observers;
+        observers = role -> earlier.apply(role).andThen(filters.apply(role));
     }
 
     /// Returns the release of the node's latest process.

@@ -1,10 +1,12 @@
 package dev.odradek.broker.simulation;
 
-/// The paths of quotas and partial responses that [EventCounts] counts.
+/// The paths of quotas, partial responses and pipelined fetches that [EventCounts] counts.
 enum PipelineEvent {
     PRODUCE_THROTTLED,
     FETCH_THROTTLED,
     REQUEST_THROTTLED,
     MUTATION_THROTTLED,
-    LEADER_DEPOSED_UNNOTICED
+    LEADER_DEPOSED_UNNOTICED,
+    FETCH_PIPELINED,
+    FETCH_NOT_PIPELINED
 }

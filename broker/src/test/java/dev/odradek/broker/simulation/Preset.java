@@ -35,6 +35,8 @@ enum Preset {
             Map.ofEntries(
                     entry(Trait.QUOTAS, 70),
                     entry(Trait.STALE_FOLLOWERS, 70),
+                    entry(Trait.DISTANT_BROKERS, 35),
+                    entry(Trait.UNPIPELINED_BROKERS, 25),
                     entry(Trait.TWO_REPLICAS, 5),
                     entry(Trait.SHORT_TIMEOUTS, 70),
                     entry(Trait.ONE_CONTROLLER, 100),
@@ -116,6 +118,8 @@ enum Preset {
                     entry(Trait.SCRUB, 50),
                     entry(Trait.QUOTAS, 20),
                     entry(Trait.STALE_FOLLOWERS, 25),
+                    entry(Trait.DISTANT_BROKERS, 35),
+                    entry(Trait.UNPIPELINED_BROKERS, 25),
                     entry(Trait.SLOWDOWN, 4),
                     entry(Trait.IMPAIRMENT, 4),
                     entry(Trait.SHORT_TIMEOUTS, 45),

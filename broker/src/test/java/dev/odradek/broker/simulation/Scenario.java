@@ -74,6 +74,9 @@ record Scenario(Set<Trait> traits, ClusterPlan layout, Preset preset) {
         set(traits, Trait.TWO_REPLICAS, replicas == 2);
         set(traits, Trait.MIN_ISR_ONE, minIsr == 1 && replicas > 1);
         set(traits, Trait.MIN_ISR_ALL, minIsr == replicas);
+        if (traits.contains(Trait.CALM)) {
+            traits.remove(Trait.DISTANT_BROKERS);
+        }
         return new Scenario(traits, layout, preset);
     }
 
@@ -173,6 +176,10 @@ record Scenario(Set<Trait> traits, ClusterPlan layout, Preset preset) {
                 case TIERING -> workloads.add(TierWorkload.plan(this, setup, random.split()));
                 case REGISTRY -> workloads.add(RegistryWorkload.plan(setup));
                 case SCRUB -> workloads.add(ScrubWorkload.plan(this, setup, random.split()));
+                case DISTANT_BROKERS ->
+                        workloads.add(ReplicaLinks.planDistant(setup, random.split()));
+                case UNPIPELINED_BROKERS ->
+                        workloads.add(ReplicaLinks.planUnpipelined(setup, random.split()));
                 case SLOWDOWN -> workloads.add(SlowWorkload.plan(this, setup, random.split()));
                 case IMPAIRMENT -> workloads.add(ImpairmentWorkload.plan(setup, random.split()));
                 default -> {}

@@ -54,6 +54,11 @@ enum Trait {
     /// Brokers scrub their logs, mostly every few seconds, and verify repeated fetches. Segments
     /// are also damaged while their broker runs.
     SCRUB(0),
+    /// Nodes are up to 60 ms apart while the faults last, and fetch in small steps, so that many
+    /// responses are in flight.
+    DISTANT_BROKERS(0),
+    /// Some brokers have pipelined replication turned off.
+    UNPIPELINED_BROKERS(0),
     /// A slow disk, follower or client in an otherwise undisturbed cluster.
     SLOWDOWN(0),
     /// One lasting fault that the balancer must handle in time, in an otherwise undisturbed
@@ -102,6 +107,8 @@ enum Trait {
                             UPGRADE,
                             BALANCER,
                             TIERING,
+                            DISTANT_BROKERS,
+                            UNPIPELINED_BROKERS,
                             SLOWDOWN);
             // Its bounds on latency hold only while no leader changes.
             case SLOWDOWN ->

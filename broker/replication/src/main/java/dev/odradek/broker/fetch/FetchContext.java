@@ -1,6 +1,7 @@
 package dev.odradek.broker.fetch;
 
 import dev.odradek.broker.dispatch.FetchKey;
+import dev.odradek.broker.fetch.PipelineTags.Grant;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionListener;
 import dev.odradek.broker.partition.RemoteRead;
@@ -32,9 +33,11 @@ sealed interface FetchContext {
     ///
     /// @param permissionChanges the current
     ///   [dev.odradek.broker.dispatch.FetchAuthorization#changeCount]
+    /// @param offered the pipeline of a new session, or null
     static FetchContext open(
             FetchSessions sessions,
             FetchRequest request,
+            @Nullable FetchPipeline offered,
             boolean byTopicId,
             boolean follower,
             long permissionChanges,
@@ -51,7 +54,7 @@ sealed interface FetchContext {
                             .toList();
             return epoch == FetchSession.FINAL_EPOCH
                     ? new Sessionless(partitions)
-                    : new Full(sessions, partitions, follower, byTopicId, nowMs);
+                    : new Full(sessions, partitions, offered, follower, byTopicId, nowMs);
         }
         FetchSession session = sessions.get(id);
         if (session == null) {
@@ -68,6 +71,10 @@ sealed interface FetchContext {
             sessions.remove(id);
             return new Sessionless(List.of());
         }
+        if (session.pipeline() instanceof FetchPipeline pipeline
+                && Grant.find(request) instanceof Grant grant) {
+            pipeline.onGrant(grant);
+        }
         return new Incremental(session, FetchSession.nextEpoch(epoch));
     }
 
@@ -77,6 +84,11 @@ sealed interface FetchContext {
 
     /// The number of partitions in the fetch, including those that [#partitions] omits.
     int size();
+
+    /// The queue in which the request takes its turn, or null if the session is not pipelined.
+    default @Nullable FetchPipeline pipeline() {
+        return null;
+    }
 
     /// Whether a later request of the session has superseded this one.
     default boolean isSuperseded() {
@@ -208,6 +220,7 @@ sealed interface FetchContext {
     record Full(
             FetchSessions sessions,
             List<SessionPartition> all,
+            @Nullable FetchPipeline pipeline,
             boolean follower,
             boolean byTopicId,
             long nowMs)
@@ -217,7 +230,7 @@ sealed interface FetchContext {
             var response = new FetchResponse().responses(grouped(reads));
             FetchSession session = sessions.create(follower, byTopicId, all.size(), nowMs);
             if (session != null) {
-                session.begin(all);
+                session.begin(all, pipeline);
                 reads.forEach(read -> read.partition().markSent(read.data()));
                 response.sessionId(session.id());
             }
@@ -237,6 +250,11 @@ sealed interface FetchContext {
         @Override
         public int size() {
             return session.size();
+        }
+
+        @Override
+        public @Nullable FetchPipeline pipeline() {
+            return session.pipeline();
         }
 
         @Override
@@ -277,12 +295,7 @@ sealed interface FetchContext {
             for (FetchRequest.FetchPartition partition : topic.partitions()) {
                 requested.put(
                         new FetchKey(topic.topicId(), topic.topic(), partition.partition()),
-                        new FetchPosition(
-                                partition.fetchOffset(),
-                                partition.partitionMaxBytes(),
-                                partition.currentLeaderEpoch(),
-                                partition.lastFetchedEpoch(),
-                                partition.logStartOffset()));
+                        FetchPosition.of(partition));
             }
         }
         return requested;

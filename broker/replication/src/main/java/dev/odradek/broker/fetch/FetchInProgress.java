@@ -45,6 +45,8 @@ import org.jspecify.annotations.Nullable;
 /// fetch. A fetch that has enough other records does not wait for it; a later fetch gets those
 /// records.
 ///
+/// In a [FetchPipeline], the first read waits for the earlier requests of the session.
+///
 /// Appending threads only count bytes. Once enough have arrived, the fetch is woken up on its event
 /// loop, once.
 @OwnedBy("the event loop of its connection; missingBytes is shared")
@@ -77,6 +79,10 @@ final class FetchInProgress implements PartitionListener {
     private @Nullable ScheduledTask diskTimer;
     private @Nullable ScheduledTask paceTimer;
     private @Nullable RemoteWaits remoteWaits;
+    // Null unless the session is pipelined.
+    private FetchPipeline.@Nullable Turn turn;
+    // The time for which the pipeline allowed no records when the last read began.
+    private long holdMs;
     // Log directories in which a read of this fetch has taken longer than FETCH_WAIT_MS. Also read
     // by worker threads.
     private volatile Set<Path> overdue = Set.of();
@@ -100,8 +106,19 @@ final class FetchInProgress implements PartitionListener {
 
     /// @return whether the fetch has already completed
     boolean start() {
-        read();
+        if (context.pipeline() instanceof FetchPipeline pipeline) {
+            turn = pipeline.enqueue(() -> loop.tryExecute(this::wake));
+        }
+        if (isQueued()) {
+            startTimer(List.of());
+        } else {
+            read();
+        }
         return completed;
+    }
+
+    private boolean isQueued() {
+        return turn != null && !turn.isFirst();
     }
 
     @Override
@@ -137,7 +154,8 @@ final class FetchInProgress implements PartitionListener {
         changesSeen = context.changes();
         List<SessionPartition> wanted = context.partitions(params.bound());
         boolean omitsPartitions = wanted.size() < context.size();
-        read(new PartitionReads(wanted, omitsPartitions, params, reader, this::isSlow));
+        holdMs = turn == null ? 0 : turn.holdMs();
+        read(new PartitionReads(wanted, omitsPartitions, holdMs > 0, params, reader, this::isSlow));
     }
 
     private boolean isSlow(PartitionLog log) {
@@ -264,6 +282,8 @@ final class FetchInProgress implements PartitionListener {
                 isReadOffloaded = false;
                 wake();
             });
+        } else if (holdMs > 0 && !isOverTime() && !context.isSuperseded()) {
+            hold(reads.reads());
         } else if (reads.isDenied()
                 || (reads.isRemote()
                         ? canCompleteRemote(reads)
@@ -289,6 +309,9 @@ final class FetchInProgress implements PartitionListener {
             context.countFetch();
             meters.onResponse(reads.reads(), params.fetcher());
         }
+        if (turn != null && response.sessionId() != 0) {
+            turn.onResponse(reads.bytes()).addTo(response);
+        }
         finish(response);
     }
 
@@ -309,16 +332,34 @@ final class FetchInProgress implements PartitionListener {
             watched = sources(reads);
             watched.forEach(source -> source.watch(this, params.bound()));
         }
+        startTimer(reads);
+        awaitPace(reads);
+        reads.forEach(PartitionRead::release);
+        if (context.changes() != changesSeen || changedSinceRead(reads)) {
+            loop.offer(this::wake);
+        }
+    }
+
+    /// Parks the fetch until its hold ends, or a request brings acknowledgements. Appends do not
+    /// wake it.
+    private void hold(List<PartitionRead> reads) {
+        missingBytes.set(Integer.MAX_VALUE);
+        context.watch(this, reads, params.bound());
+        startTimer(reads);
+        if (holdMs != FetchPipeline.UNTIL_GRANTED) {
+            paceTimer = loop.schedule(holdMs, this::wake);
+        }
+        if (context.changes() != changesSeen) {
+            loop.offer(this::wake);
+        }
+    }
+
+    private void startTimer(List<PartitionRead> reads) {
         if (timer == null && params.waitMsMax() > 0) {
             initiallyUnknown = unknown(reads);
             timer = loop.schedule(params.waitMsMax(), this::onTimeout);
             initialWatchCount = context.size();
             meters.waiting().begin(initialWatchCount);
-        }
-        awaitPace(reads);
-        reads.forEach(PartitionRead::release);
-        if (context.changes() != changesSeen || changedSinceRead(reads)) {
-            loop.offer(this::wake);
         }
     }
 
@@ -365,7 +406,7 @@ final class FetchInProgress implements PartitionListener {
         boolean hasMore =
                 params.bound() == ReadBound.LOG_END
                         ? !read.hasRecords()
-                                && now.logEndOffset() > read.partition().position().fetchOffset()
+                                && now.logEndOffset() > read.partition().position().sendOffset()
                         : now.highWatermark() > read.data().highWatermark()
                                 || now.lastStableOffset() > read.data().lastStableOffset();
         return hasMore
@@ -382,7 +423,7 @@ final class FetchInProgress implements PartitionListener {
     }
 
     private void wake() {
-        if (!completed && !isReadOffloaded) {
+        if (!completed && !isReadOffloaded && !isQueued()) {
             unwatch();
             read();
         }
@@ -463,6 +504,9 @@ final class FetchInProgress implements PartitionListener {
         }
         if (remoteWaits != null) {
             remoteWaits.end();
+        }
+        if (turn != null) {
+            turn.end();
         }
         onResponse.accept(response);
     }

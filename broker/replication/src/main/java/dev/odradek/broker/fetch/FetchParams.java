@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// @param bytesMin the fetch waits while it has fewer bytes than this
 /// @param waitMsMax the maximum wait; 0 for no wait
 /// @param byTopicId whether topics are identified by topic ID
+/// @param isPipelined whether the fetch belongs to a [FetchPipeline]
 /// @param authorization authorizes the partitions for the fetcher
 /// @param admission applies the fetcher's quota
 /// @param selection null unless a custom class selects the preferred read replicas
@@ -22,6 +23,7 @@ record FetchParams(
         int bytesMin,
         long waitMsMax,
         boolean byTopicId,
+        boolean isPipelined,
         FetchAuthorization authorization,
         FetchAdmission admission,
         @Nullable ReplicaSelection selection) {}

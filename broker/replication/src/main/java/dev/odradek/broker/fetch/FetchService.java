@@ -5,6 +5,7 @@ import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.FetchAdmission;
 import dev.odradek.broker.dispatch.FetchAuthorization;
+import dev.odradek.broker.fetch.PipelineTags.Grant;
 import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.broker.partition.ReplicationThrottle;
 import dev.odradek.log.ReadBound;
@@ -37,7 +38,12 @@ public final class FetchService {
     ///
     /// @param responseBytesMax the size limit of one response (`fetch.max.bytes`)
     /// @param waitMsMax longer wait times are capped at this value
-    public record Limits(int responseBytesMax, long waitMsMax) {}
+    /// @param allowsPipelines whether a follower may have several responses in flight
+    public record Limits(int responseBytesMax, long waitMsMax, boolean allowsPipelines) {
+        public Limits(int responseBytesMax, long waitMsMax) {
+            this(responseBytesMax, waitMsMax, true);
+        }
+    }
 
     /// @param selector chooses the preferred read replica for consumers that specify a rack
     /// @param throttle limits the data sent to followers
@@ -113,6 +119,7 @@ public final class FetchService {
                 FetchContext.open(
                         sessions,
                         request,
+                        fetcher.isFollower() ? newPipeline(request) : null,
                         byTopicId,
                         fetcher.isFollower(),
                         authorization.changeCount(),
@@ -127,12 +134,22 @@ public final class FetchService {
                                 Math.min(request.maxBytes(), limits.responseBytesMax())),
                         Math.clamp(request.maxWaitMs(), 0, limits.waitMsMax()),
                         byTopicId,
+                        context.pipeline() != null,
                         authorization,
                         admission,
                         selection);
         var fetch =
                 new FetchInProgress(context, params, reader, coldReads, meters, loop, onResponse);
         return fetch.start() ? null : fetch::cancel;
+    }
+
+    /// Returns null unless the request opens a session that is to be pipelined.
+    private @Nullable FetchPipeline newPipeline(FetchRequest request) {
+        return limits.allowsPipelines()
+                        && request.sessionEpoch() == FetchSession.INITIAL_EPOCH
+                        && Grant.find(request) instanceof Grant grant
+                ? new FetchPipeline(clock, grant)
+                : null;
     }
 
     /// Returns the broker ID of the follower that sent the request, or a negative number for other

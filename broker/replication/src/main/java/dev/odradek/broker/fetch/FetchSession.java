@@ -60,6 +60,7 @@ final class FetchSession {
 
     private final AtomicLong changes = new AtomicLong();
     private volatile @Nullable PartitionListener waiting;
+    private volatile @Nullable FetchPipeline pipeline;
 
     @GuardedBy("this")
     private int epoch = 1;
@@ -93,6 +94,10 @@ final class FetchSession {
 
     @GuardedBy("this")
     private boolean closed;
+
+    // Whether a request has arrived since the last read began, which may have missed its positions.
+    @GuardedBy("this")
+    private boolean hasUnreadRequest;
 
     /// Relays the events of one partition to the waiting fetch, if there is one.
     private final class Watcher implements PartitionListener {
@@ -158,8 +163,16 @@ final class FetchSession {
     }
 
     /// Populates a new session with the partitions of its first request.
-    synchronized void begin(List<SessionPartition> requested) {
+    ///
+    /// @param requests null unless the session is pipelined
+    synchronized void begin(List<SessionPartition> requested, @Nullable FetchPipeline requests) {
         requested.forEach(this::add);
+        pipeline = requests;
+    }
+
+    /// Returns null unless the session is pipelined.
+    @Nullable FetchPipeline pipeline() {
+        return pipeline;
     }
 
     @GuardedBy("this")
@@ -198,6 +211,8 @@ final class FetchSession {
         epoch = nextEpoch(epoch);
         lastUsedMs = nowMs;
         update(requested, forgotten);
+        hasUnreadRequest = true;
+        changes.incrementAndGet();
         fetches++;
         if (nowMs - countedMs >= COUNT_MS) {
             countedMs = nowMs;
@@ -205,7 +220,7 @@ final class FetchSession {
         }
         PartitionListener earlier = waiting;
         if (earlier != null) {
-            // Wake the earlier fetch, because its response must be sent before this one.
+            // The earlier fetch is superseded or, in a pipeline, reads the new positions.
             earlier.onChange();
         }
         return ErrorCode.NONE;
@@ -266,6 +281,7 @@ final class FetchSession {
 
     /// Returns the partitions to read now, in serving order, omitting those known to be unchanged.
     synchronized List<SessionPartition> toRead(ReadBound bound) {
+        hasUnreadRequest = false;
         if (mustCheckAll || bound != checkedBound || lastUsedMs - checkedMs >= CHECK_MS) {
             mustCheckAll = false;
             checkedBound = bound;
@@ -279,12 +295,13 @@ final class FetchSession {
         return changed.toRead(bound);
     }
 
-    /// Whether a request has arrived since the one that set the session epoch to `expectedEpoch`.
+    /// Whether the request that set the session epoch to `expectedEpoch` must make way for later
+    /// ones.
     synchronized boolean isSuperseded(int expectedEpoch) {
-        return expectedEpoch != epoch;
+        return pipeline == null ? expectedEpoch != epoch : pipeline.hasSurplus();
     }
 
-    /// A counter that increases with each event on a watched partition.
+    /// A counter that increases with each request, and each event on a watched partition.
     long changes() {
         return changes.get();
     }
@@ -320,7 +337,7 @@ final class FetchSession {
                 if (!read.partition().isWatching(source)) {
                     read.partition().watch(source, new Watcher(read.partition()), bound);
                 }
-                if (!read.hasRecords()) {
+                if (!read.hasRecords() && !hasUnreadRequest) {
                     read.partition().markQuietIfUnchanged(source, bound);
                 }
             }
@@ -330,6 +347,9 @@ final class FetchSession {
     /// Closes the session and stops watching its partitions.
     synchronized void close() {
         closed = true;
+        if (pipeline != null) {
+            pipeline.close();
+        }
         mustCheckAll = true;
         countFetches();
         partitions.values().forEach(SessionPartition::unwatch);
@@ -340,16 +360,19 @@ final class FetchSession {
     /// no partition.
     ///
     /// @param expectedEpoch the session epoch, unless a later request has arrived
-    /// @return null if a later request has arrived
+    /// @return null if a later request has arrived, and the session is not pipelined
     synchronized @Nullable List<PartitionRead> selectChanges(
             int expectedEpoch, List<PartitionRead> reads, ReadBound bound) {
-        if (expectedEpoch != epoch) {
+        if (expectedEpoch != epoch && pipeline == null) {
             return null;
         }
         List<PartitionRead> included = new ArrayList<>();
         for (PartitionRead read : reads) {
             boolean hasRecords = read.hasRecords();
-            if (read.partition().mustInclude(read.data(), hasRecords)) {
+            if (read.partition().isForgotten()) {
+                // The follower could mistake the result for one that follows its rejoining.
+                read.release();
+            } else if (read.partition().mustInclude(read.data(), hasRecords)) {
                 included.add(read);
                 read.partition().markSent(read.data());
             }

@@ -5,6 +5,7 @@ import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.broker.dispatch.FetchKey;
 import dev.odradek.broker.fetch.FetchContext.PartitionRead;
+import dev.odradek.broker.fetch.PipelineTags.SentRange;
 import dev.odradek.broker.partition.FollowerFetch;
 import dev.odradek.broker.partition.Leadership;
 import dev.odradek.broker.partition.Partition;
@@ -160,6 +161,9 @@ final class PartitionReader {
                 if (replicaError != ErrorCode.NONE) {
                     return failed(requested, replicaError);
                 }
+                if (position.awaitsAcknowledgement()) {
+                    return withheld(requested, partition.log().offsets());
+                }
                 ReassignmentPace.Replica paced =
                         throttle.pace().find(partition, fetcher.replicaId());
                 if (paced != null && !mayDelayProducers(partition, fetcher.replicaId())) {
@@ -182,7 +186,7 @@ final class PartitionReader {
                 }
             }
             return readAt(
-                    position.fetchOffset(),
+                    position.sendOffset(),
                     requested,
                     partition,
                     params,
@@ -253,7 +257,7 @@ final class PartitionReader {
         // A batch may exceed the limit of the pace, but not those of the fetcher.
         PartitionRead read =
                 readAt(
-                        requested.position().fetchOffset(),
+                        requested.position().sendOffset(),
                         requested,
                         partition,
                         params,
@@ -274,8 +278,8 @@ final class PartitionReader {
         return read.paced(0);
     }
 
-    /// Drops an incomplete last batch. The follower would fetch it again, and with small responses
-    /// that waste could exceed what the follower gains on the writes.
+    /// Drops an incomplete last batch. A pipeline continues after the last whole one. A paced
+    /// follower would fetch it again, and that waste could exceed what it gains on the writes.
     private static LogSlice wholeBatches(LogSlice slice) {
         try {
             return slice.wholeBatches();
@@ -304,21 +308,29 @@ final class PartitionReader {
         int limit = Math.max(0, Math.min(requested.position().bytesMax(), bytesMax));
         try {
             return switch (partition.read(
-                    log -> log.read(offset, limit, params.bound(), atLeastOneBatch))) {
+                    log -> readLocal(log, offset, limit, params, atLeastOneBatch))) {
                 case LogSlice slice
                         when (skips && !isResident(slice))
                                 || isThrottled(partition, slice, fetcher) -> {
                     slice.release();
                     yield withheld(requested, slice.offsets());
                 }
-                case LogSlice slice ->
-                        found(
-                                requested,
-                                partition,
-                                slice.offsets(),
-                                slice,
-                                slice.abortedTransactions(),
-                                params);
+                case LogSlice slice -> {
+                    PartitionRead read =
+                            found(
+                                    requested,
+                                    partition,
+                                    slice.offsets(),
+                                    slice,
+                                    slice.abortedTransactions(),
+                                    params);
+                    if (params.isPipelined() && read.hasRecords()) {
+                        // If the next offset is unknown, the follower will ask for it.
+                        new SentRange(offset, Math.max(offset, slice.nextOffset()))
+                                .addTo(read.data());
+                    }
+                    yield read;
+                }
                 case LogRead.OutOfRange _ -> failed(requested, ErrorCode.OFFSET_OUT_OF_RANGE);
                 case LogRead.Remote(LogOffsets offsets) when fetcher.isFollower() ->
                         movedToTieredStorage(requested, offsets);
@@ -359,6 +371,16 @@ final class PartitionReader {
             }
             return withheld(requested, partition.log().offsets());
         }
+    }
+
+    private static LogRead readLocal(
+            PartitionLog local,
+            long offset,
+            int limit,
+            FetchParams params,
+            boolean atLeastOneBatch) {
+        LogRead read = local.read(offset, limit, params.bound(), atLeastOneBatch);
+        return params.isPipelined() && read instanceof LogSlice slice ? wholeBatches(slice) : read;
     }
 
     private int preferredReplica(Partition partition, FetchParams params, long offset) {
@@ -410,7 +432,8 @@ final class PartitionReader {
                 fetcher.brokerEpoch(),
                 position.currentLeaderEpoch(),
                 position.fetchOffset(),
-                position.fetcherLogStartOffset());
+                position.fetcherLogStartOffset(),
+                position.sendOffset());
     }
 
     /// Returns a result that redirects the consumer to a preferred read replica.

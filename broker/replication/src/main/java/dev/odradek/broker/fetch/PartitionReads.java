@@ -24,6 +24,7 @@ final class PartitionReads implements Runnable {
     private final Predicate<PartitionLog> isSlow;
     private final boolean omitsPartitions;
     private final boolean isDenied;
+    private final boolean readsRecords;
     private final List<PartitionRead> reads;
     private int bytes;
     private int misses;
@@ -44,10 +45,12 @@ final class PartitionReads implements Runnable {
     record Step(SessionPartition partition, int bytesMax, boolean atLeastOneBatch) {}
 
     /// @param omitsPartitions whether the fetch has unchanged partitions that are not in the list
+    /// @param isHeld whether the [FetchPipeline] allows no records
     /// @param isSlow whether the directory of a log is slow; thread-safe
     PartitionReads(
             List<SessionPartition> requested,
             boolean omitsPartitions,
+            boolean isHeld,
             FetchParams params,
             PartitionReader reader,
             Predicate<PartitionLog> isSlow) {
@@ -55,6 +58,7 @@ final class PartitionReads implements Runnable {
         this.omitsPartitions = omitsPartitions;
         this.params = params;
         this.isDenied = params.admission().isDenied();
+        this.readsRecords = !isDenied && !isHeld;
         this.reader = reader;
         this.isSlow = isSlow;
         this.reads = new ArrayList<>(requested.size());
@@ -82,11 +86,11 @@ final class PartitionReads implements Runnable {
     }
 
     private int remainingBytes() {
-        return isDenied || misses >= MISSES_MAX ? 0 : params.bytesMax() - bytes;
+        return !readsRecords || misses >= MISSES_MAX ? 0 : params.bytesMax() - bytes;
     }
 
     private boolean needsBatch() {
-        return !isDenied && bytes == 0;
+        return readsRecords && bytes == 0;
     }
 
     /// Whether the pass reads only offsets and errors, because the fetcher's quota is exhausted.
@@ -138,7 +142,7 @@ final class PartitionReads implements Runnable {
         return misses < MISSES_MAX
                 && remainingBytes() < position.bytesMax()
                 && empty.source() instanceof Partition source
-                && position.fetchOffset() < params.bound().offset(source.log().offsets());
+                && position.sendOffset() < params.bound().offset(source.log().offsets());
     }
 
     /// Whether a partition has records from remote storage, or waits for them.

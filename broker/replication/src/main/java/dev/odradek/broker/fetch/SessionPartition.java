@@ -2,6 +2,7 @@ package dev.odradek.broker.fetch;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.broker.dispatch.FetchKey;
+import dev.odradek.broker.fetch.PipelineTags.SentRange;
 import dev.odradek.broker.partition.Leadership;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionListener;
@@ -153,7 +154,7 @@ final class SessionPartition {
     }
 
     void position(FetchPosition requested) {
-        this.position = requested;
+        this.position = position.updatedBy(requested);
         this.quiet = null;
     }
 
@@ -171,6 +172,9 @@ final class SessionPartition {
     /// Records the offsets sent in a response. After an error or a diverging epoch, the next
     /// response includes the partition again, because the fetcher ignores the offsets of those.
     void markSent(PartitionData data) {
+        if (SentRange.find(data) instanceof SentRange sent) {
+            position = position.sentUntil(sent.nextOffset());
+        }
         if (data.errorCode() != 0 || data.divergingEpoch().epoch() >= 0) {
             sentHighWatermark = NEVER_SENT;
             sentLogStartOffset = NEVER_SENT;
@@ -196,7 +200,7 @@ final class SessionPartition {
         FetchPosition requested = position;
         var state = new Quiet(source, leadership, log, offsets, bound);
         boolean isUnchanged =
-                requested.fetchOffset() >= bound.offset(offsets)
+                requested.sendOffset() >= bound.offset(offsets)
                         && offsets.highWatermark() == sentHighWatermark
                         && offsets.logStartOffset() == sentLogStartOffset
                         && source.checkReplica(requested.currentLeaderEpoch(), true)

@@ -7,9 +7,22 @@ package dev.odradek.broker.partition;
 /// @param currentLeaderEpoch the leader epoch known to it; -1 if not provided
 /// @param endOffset its fetch offset; it has all earlier records
 /// @param startOffset its log start offset; -1 if not provided
+/// @param sentOffset the end of the records that are in flight to it; `endOffset` if none are
 public record FollowerFetch(
         int replicaId,
         long brokerEpoch,
         int currentLeaderEpoch,
         long endOffset,
-        long startOffset) {}
+        long startOffset,
+        long sentOffset) {
+
+    /// Creates the state of a follower with no records in flight.
+    public FollowerFetch(
+            int replicaId,
+            long brokerEpoch,
+            int currentLeaderEpoch,
+            long endOffset,
+            long startOffset) {
+        this(replicaId, brokerEpoch, currentLeaderEpoch, endOffset, startOffset, endOffset);
+    }
+}

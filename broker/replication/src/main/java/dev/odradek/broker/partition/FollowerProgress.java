@@ -84,8 +84,16 @@ final class FollowerProgress {
         startOffset = fetch.startOffset();
         brokerEpoch = fetch.brokerEpoch();
         processEpoch = brokerEpoch == BrokerStates.UNKNOWN_EPOCH ? registeredEpoch : brokerEpoch;
-        leaderEndAtFetch = Math.max(leaderEndAtFetch, leaderEnd);
-        fetchMs = nowMs;
+        if (!isEarlierEndInFlight(fetch)) {
+            leaderEndAtFetch = Math.max(leaderEndAtFetch, leaderEnd);
+            fetchMs = nowMs;
+        }
+    }
+
+    /// Whether the log end of an earlier fetch has been sent, but not acknowledged. It then remains
+    /// the offset to reach, because a pipelined follower is always several fetches behind.
+    private boolean isEarlierEndInFlight(FollowerFetch fetch) {
+        return fetch.endOffset() < leaderEndAtFetch && leaderEndAtFetch <= fetch.sentOffset();
     }
 
     /// Called just before the leader's log grows beyond `leaderEnd`.

@@ -48,6 +48,8 @@ final class BusyDirectories {
     Directory begin(DirectoryIo io) {
         Directory directory = busy.computeIfAbsent(io, Directory::new);
         directory.operations++;
+        // A log may have moved into a directory that is already late.
+        needsReview |= directory.isLate;
         return directory;
     }
 
@@ -90,8 +92,8 @@ final class BusyDirectories {
     /// progress takes precedence, because the log may have moved to another directory since the
     /// append was submitted.
     private @Nullable Directory directoryOf(FollowedPartition partition) {
-        Directory appending = partition.state().appendDirectory();
-        return appending != null ? appending : busy.get(partition.io());
+        FetchedAppends.Append append = partition.state().append();
+        return append != null ? append.directory : busy.get(partition.io());
     }
 
     /// A directory with operations in progress.

@@ -3,7 +3,6 @@ package dev.odradek.broker.replica;
 import dev.odradek.base.check.Invariant;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.task.ScheduledTask;
-import dev.odradek.wire.message.FetchResponse.PartitionData;
 import org.jspecify.annotations.Nullable;
 
 /// Whether a fetcher requests a followed partition, and if not, why.
@@ -19,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// partition may be paused from any phase too.
 @OwnedBy("the fetcher's event loop")
 final class FetchState {
+    /// The number of appends for which a partition that was excluded is fetched stepwise.
+    private static final int STEPS = 4;
+
     enum Phase {
         /// Included in fetches.
         FETCHING,
@@ -35,9 +37,8 @@ final class FetchState {
 
     private Phase phase = Phase.PAUSED;
     private @Nullable ScheduledTask backoffTimer;
-    // The directory of the append in progress, and the latest response that arrived during it.
-    private BusyDirectories.@Nullable Directory appendDirectory;
-    private @Nullable PartitionData deferred;
+    private FetchedAppends.@Nullable Append append;
+    private int stepsLeft;
     private boolean isCheckpointing;
 
     Phase phase() {
@@ -58,12 +59,14 @@ final class FetchState {
         // The directory would otherwise resume a partition that waits for something else.
         Invariant.check(isFetching(), "a partition awaits its directory while %s", phase);
         phase = Phase.AWAITING_DIRECTORY;
+        stepsLeft = STEPS;
     }
 
     /// Has no effect on a dropped partition, whose last operation may still fail.
     void becomePaused() {
         if (phase != Phase.DROPPED) {
             phase = Phase.PAUSED;
+            stepsLeft = STEPS;
         }
     }
 
@@ -81,33 +84,32 @@ final class FetchState {
         }
     }
 
-    void beginAppend(BusyDirectories.Directory directory) {
+    /// Whether the partition was excluded recently. If that repeats, as with a slow disk, records
+    /// that the leader sends ahead are dropped each time.
+    boolean isUnsteady() {
+        return stepsLeft > 0;
+    }
+
+    void beginAppend(FetchedAppends.Append begun) {
         Invariant.check(isFetching(), "a response is appended to a partition that is not fetched");
-        Invariant.check(!isAppending(), "two responses are appended to one partition at once");
-        appendDirectory = directory;
+        Invariant.check(!isAppending(), "a partition has two appends at once");
+        append = begun;
     }
 
     boolean isAppending() {
-        return appendDirectory != null;
+        return append != null;
     }
 
-    /// The directory of the append in progress, or null if there is none.
-    BusyDirectories.@Nullable Directory appendDirectory() {
-        return appendDirectory;
+    /// The append in progress, or null if there is none.
+    FetchedAppends.@Nullable Append append() {
+        return append;
     }
 
-    /// Keeps a response until the append in progress ends.
-    void defer(PartitionData response) {
-        Invariant.check(isAppending(), "a response is deferred without an append in progress");
-        deferred = response;
-    }
-
-    /// @return the latest response that arrived during the append, or null
-    @Nullable PartitionData endAppend() {
-        PartitionData response = deferred;
-        appendDirectory = null;
-        deferred = null;
-        return response;
+    void endAppend(boolean hadRecords) {
+        append = null;
+        if (hadRecords && stepsLeft > 0) {
+            stepsLeft--;
+        }
     }
 
     /// Notes that the log start offset is being made durable. Fetching continues meanwhile.

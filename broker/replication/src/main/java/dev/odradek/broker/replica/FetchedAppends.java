@@ -1,5 +1,6 @@
 package dev.odradek.broker.replica;
 
+import dev.odradek.base.check.Invariant;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.disk.WriteLane;
 import dev.odradek.base.task.TaskQueue;
@@ -14,7 +15,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Appends the records of fetch responses, with one write per response and log directory.
+/// Appends the records of fetch responses, with one write per log directory for those that are
+/// processed together.
 @OwnedBy("the fetcher's event loop; a write's entries are owned by its thread while it runs")
 final class FetchedAppends {
     private final TaskQueue loop;
@@ -25,9 +27,7 @@ final class FetchedAppends {
     /// Callbacks that run on the event loop and must not throw.
     interface Fetcher {
         /// Called when an append has finished. Its records are valid until this method returns.
-        ///
-        /// @param deferred the latest response that arrived during the append, or null
-        void onAppended(Append append, @Nullable PartitionData deferred);
+        void onAppended(Append append);
 
         /// Called when the directory's write queue had no room for the append, which did not run.
         void onRejected(FollowedPartition partition);
@@ -36,29 +36,44 @@ final class FetchedAppends {
         void fetch();
     }
 
-    /// One partition's part of a response, and its result.
+    /// One partition's part of a response.
+    record Part(PartitionData data, ByteBuf records) {}
+
+    /// One partition's parts of consecutive responses, and the result of appending them.
     static final class Append {
         final FollowedPartition partition;
-        final PartitionData data;
-        final ByteBuf records;
+        final Directory directory;
         // Whether the response is for an earlier fetch offset. If so, only the leader's high
         // watermark and log start offset are applied.
         final boolean isLate;
+        private final List<Part> parts = new ArrayList<>(1);
+        private boolean isSubmitted;
+        int sizeBytes;
+        // The part that the outcome describes: the first that was not appended, or the last.
+        Part last;
         // Null if the leader epoch has ended or the append failed.
         @Nullable AppendOutcome outcome;
         @Nullable Throwable failure;
 
-        Append(FollowedPartition partition, PartitionData data, ByteBuf records, boolean isLate) {
+        private Append(
+                FollowedPartition partition, Directory directory, Part first, boolean isLate) {
             this.partition = partition;
-            this.data = data;
-            this.records = records;
+            this.directory = directory;
+            this.last = first;
             this.isLate = isLate;
         }
 
         private void run() {
             try {
-                outcome = partition.append(data, records);
+                for (Part part : parts) {
+                    last = part;
+                    outcome = partition.append(part.data(), part.records());
+                    if (!(outcome instanceof AppendOutcome.Appended)) {
+                        return;
+                    }
+                }
             } catch (RuntimeException | LinkageError | VirtualMachineError e) {
+                outcome = null;
                 failure = e;
             }
         }
@@ -70,17 +85,24 @@ final class FetchedAppends {
         this.fetcher = fetcher;
     }
 
-    /// Adds an append to the next [#submit], and retains its records. Its partition must have no
-    /// other append in progress.
-    void add(Append append) {
-        FollowedPartition partition = append.partition;
+    /// Adds a part to the next [#submit], and retains its records. Its partition must have no
+    /// append in progress from an earlier one.
+    void add(FollowedPartition partition, Part part, boolean isLate) {
+        Append append = partition.state().append();
+        Invariant.check(
+                append == null || !append.isSubmitted, "a running append gets more records");
+        DirectoryIo io = append == null ? partition.io() : append.directory.io();
         DirectoryWrite write =
-                gathered.computeIfAbsent(
-                        partition.io(), io -> new DirectoryWrite(directories.begin(io)));
-        partition.state().beginAppend(write.directory);
-        append.records.retain();
-        write.appends.add(append);
-        write.sizeBytes += append.records.readableBytes();
+                gathered.computeIfAbsent(io, _ -> new DirectoryWrite(directories.begin(io)));
+        if (append == null) {
+            append = new Append(partition, write.directory, part, isLate);
+            partition.state().beginAppend(append);
+            write.appends.add(append);
+        }
+        part.records().retain();
+        append.parts.add(part);
+        append.sizeBytes += part.records().readableBytes();
+        write.sizeBytes += part.records().readableBytes();
     }
 
     /// Starts the added appends. They may finish before this method returns.
@@ -88,6 +110,7 @@ final class FetchedAppends {
         if (!gathered.isEmpty()) {
             List<DirectoryWrite> writes = List.copyOf(gathered.values());
             gathered.clear();
+            writes.forEach(write -> write.appends.forEach(append -> append.isSubmitted = true));
             for (DirectoryWrite write : writes) {
                 write.directory.io().writes().submit(loop, write);
             }
@@ -130,16 +153,15 @@ final class FetchedAppends {
 
         private void end(boolean hasRun) {
             for (Append append : appends) {
-                PartitionData deferred = append.partition.state().endAppend();
+                append.partition.state().endAppend(append.sizeBytes > 0);
                 if (hasRun) {
-                    fetcher.onAppended(append, deferred);
+                    fetcher.onAppended(append);
                 } else {
                     fetcher.onRejected(append.partition);
                 }
-                append.records.release();
+                append.parts.forEach(part -> part.records().release());
             }
             directory.end();
-            submit();
             fetcher.fetch();
         }
     }

@@ -13,6 +13,7 @@ import dev.odradek.base.retry.ExponentialBackoff;
 /// @param backoffMsMax the maximum backoff after failures; it starts shorter
 ///   (`replica.fetch.backoff.ms`)
 /// @param timeoutMs the request timeout (`replica.socket.timeout.ms`)
+/// @param pipelineBytesMax the size of the [PipelineBudget]; 0 disables pipelining
 public record FetcherSettings(
         int brokerId,
         FetcherCount fetchers,
@@ -21,7 +22,8 @@ public record FetcherSettings(
         int responseBytesMax,
         int partitionBytesMax,
         int backoffMsMax,
-        int timeoutMs) {
+        int timeoutMs,
+        long pipelineBytesMax) {
     private static final int INITIAL_BACKOFF_MS = 20;
 
     /// Returns the exponential backoff after another failure.

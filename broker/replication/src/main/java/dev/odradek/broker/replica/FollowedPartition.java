@@ -1,6 +1,7 @@
 package dev.odradek.broker.replica;
 
 import dev.odradek.base.check.OwnedBy;
+import dev.odradek.broker.fetch.PipelineTags.SentRange;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.RemoteLookups.LogState;
 import dev.odradek.log.AppendOutcome;
@@ -238,6 +239,9 @@ final class FollowedPartition {
         return change(
                 records.readableBytes(),
                 followed -> {
+                    if (records.isReadable() && isOutOfSequence(data, followed)) {
+                        return NOTHING;
+                    }
                     boolean wasEmpty = followed.logEndOffset() == followed.logStartOffset();
                     AppendOutcome outcome =
                             records.isReadable() ? appendTo(followed, records) : NOTHING;
@@ -246,6 +250,12 @@ final class FollowedPartition {
                     }
                     return outcome;
                 });
+    }
+
+    /// Whether pipelined records would leave a gap, because earlier ones were not all appended.
+    private static boolean isOutOfSequence(PartitionData data, PartitionLog followed) {
+        return SentRange.find(data) instanceof SentRange range
+                && range.fromOffset() != followed.logEndOffset();
     }
 
     private AppendOutcome appendTo(PartitionLog followed, ByteBuf records) {
@@ -265,7 +275,11 @@ final class FollowedPartition {
     /// Whether the leader's high watermark and log start offset in `data` apply to this log, which
     /// requires that the log has not diverged from the leader's.
     boolean canAdoptOffsets(PartitionData data) {
-        return isValidated && data.errorCode() == 0 && data.divergingEpoch().epoch() < 0;
+        return isValidated && isSuccess(data);
+    }
+
+    static boolean isSuccess(PartitionData data) {
+        return data.errorCode() == 0 && data.divergingEpoch().epoch() < 0;
     }
 
     private void onAppended(PartitionLog followed, PartitionData data, boolean wasEmpty) {

@@ -69,7 +69,9 @@ public final class PartitionIoPart implements NodePart {
                         () -> live.current().get(OwnSettings.PRODUCE_RECORDS_CHECKED));
         this.fetchLimits =
                 new FetchService.Limits(
-                        config.get(NetworkSettings.FETCH_MAX_BYTES), FETCH_WAIT_MS_MAX);
+                        config.get(NetworkSettings.FETCH_MAX_BYTES),
+                        FETCH_WAIT_MS_MAX,
+                        config.get(OwnSettings.REPLICA_PIPELINE_MAX_BYTES) > 0);
         Replication replication = replicas.replication();
         this.fetches =
                 new FetchService(

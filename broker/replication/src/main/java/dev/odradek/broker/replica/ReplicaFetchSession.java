@@ -1,11 +1,11 @@
 package dev.odradek.broker.replica;
 
 import dev.odradek.base.check.OwnedBy;
+import dev.odradek.broker.fetch.PipelineTags;
 import dev.odradek.broker.peer.PeerChannel;
 import dev.odradek.broker.replica.FollowedPartition.Position;
 import dev.odradek.wire.PartitionId;
 import dev.odradek.wire.message.FetchRequest;
-import dev.odradek.wire.message.FetchResponse;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -13,6 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /// The follower's side of a fetch session. Requests list only what has changed since the previous
 /// one, so their cost depends on the active partitions. Source: KIP-227.
@@ -22,16 +23,27 @@ final class ReplicaFetchSession {
     private static final int INITIAL_EPOCH = 0;
 
     private final FetcherSettings settings;
+    private final boolean wantsPipeline;
+    private final Predicate<FollowedPartition> isStepwise;
     private final Set<FollowedPartition> changed = new LinkedHashSet<>();
     private final Set<PartitionId> forgotten = new LinkedHashSet<>();
     private int id;
     private int epoch = INITIAL_EPOCH;
     // Whether the leader had no room for a session.
     private boolean sessionDenied;
+    private boolean isPipelined;
     private long requests;
+    // The number of the last request of the previous session.
+    private long resetAfter;
 
-    ReplicaFetchSession(FetcherSettings settings) {
+    /// @param isStepwise see [PipelineTags#markStepwise]
+    ReplicaFetchSession(
+            FetcherSettings settings,
+            boolean wantsPipeline,
+            Predicate<FollowedPartition> isStepwise) {
         this.settings = settings;
+        this.wantsPipeline = wantsPipeline;
+        this.isStepwise = isStepwise;
     }
 
     /// Adds the partition to the next request, because it is new or its position has changed.
@@ -59,6 +71,8 @@ final class ReplicaFetchSession {
     void reset(Collection<FollowedPartition> partitions) {
         id = 0;
         epoch = INITIAL_EPOCH;
+        isPipelined = false;
+        resetAfter = requests;
         forgotten.clear();
         changed.clear();
         for (FollowedPartition partition : partitions) {
@@ -69,15 +83,32 @@ final class ReplicaFetchSession {
         }
     }
 
-    /// Processes a response without a top-level error.
-    void onResponse(FetchResponse response, Collection<FollowedPartition> partitions) {
-        if (response.sessionId() == 0) {
-            sessionDenied = id == 0;
-            reset(partitions);
-        } else if (id == 0) {
-            sessionDenied = false;
-            id = response.sessionId();
+    /// Whether the request with this number belongs to the current session.
+    boolean isCurrent(long request) {
+        return request > resetAfter;
+    }
+
+    /// Processes a response without a top-level error. The first one decides the kind of session.
+    void onResponse(int sessionId, boolean hasReceipt) {
+        if (id == 0) {
+            id = sessionId;
+            sessionDenied = sessionId == 0;
+            isPipelined = hasReceipt;
         }
+    }
+
+    boolean isPipelined() {
+        return isPipelined;
+    }
+
+    /// Whether requests carry the [PipelineTags], which they do until the leader has ignored them.
+    boolean mayBePipelined() {
+        return isPipelined || (wantsPipeline && id == 0);
+    }
+
+    /// Whether the request that was just built removes partitions that the next one adds again.
+    boolean hasRejoiningPartitions() {
+        return !changed.isEmpty();
     }
 
     /// Whether the leader has assigned a session ID. Only then may a second request be sent while
@@ -86,38 +117,27 @@ final class ReplicaFetchSession {
         return id != 0;
     }
 
-    /// Builds the next request.
-    PeerChannel.RequestBuilder<FetchRequest> next(long brokerEpoch) {
-        return next(brokerEpoch, settings.bytesMin(), settings.responseBytesMax());
-    }
-
-    /// Builds the next request of a paced fetcher, which must not wait for more than `bytesMax`.
-    PeerChannel.RequestBuilder<FetchRequest> nextPaced(long brokerEpoch, int bytesMax) {
-        return next(brokerEpoch, 1, Math.min(bytesMax, settings.responseBytesMax()));
-    }
-
-    private PeerChannel.RequestBuilder<FetchRequest> next(
-            long brokerEpoch, int bytesMin, int bytesMax) {
+    /// Builds the next request, which must then be [#signed].
+    FetchRequest next() {
         requests++;
-        int requestEpoch = epoch;
-        int sessionId = id;
+        var request =
+                new FetchRequest()
+                        .minBytes(settings.bytesMin())
+                        .maxBytes(settings.responseBytesMax())
+                        .sessionId(id)
+                        .sessionEpoch(epoch)
+                        .topics(topics())
+                        .forgottenTopicsData(forgottenTopics());
         epoch = epoch == Integer.MAX_VALUE ? 1 : epoch + 1;
-        var topics = topics();
-        var forgottenTopics = forgottenTopics();
         // The leader must not wait if a partition is about to rejoin, or in the first request. Its
         // response carries the session ID, without which no partition can be added during a fetch.
-        boolean isPreparatory = !changed.isEmpty() || (id == 0 && !sessionDenied);
-        int waitMsMax = isPreparatory ? 0 : settings.waitMsMax();
+        boolean isPreparatory = hasRejoiningPartitions() || (id == 0 && !sessionDenied);
+        return request.maxWaitMs(isPreparatory ? 0 : settings.waitMsMax());
+    }
+
+    /// Names this broker as the sender, in the field that the negotiated version has for it.
+    PeerChannel.RequestBuilder<FetchRequest> signed(FetchRequest request, long brokerEpoch) {
         return version -> {
-            var request =
-                    new FetchRequest()
-                            .maxWaitMs(waitMsMax)
-                            .minBytes(bytesMin)
-                            .maxBytes(bytesMax)
-                            .sessionId(sessionId)
-                            .sessionEpoch(requestEpoch)
-                            .topics(topics)
-                            .forgottenTopicsData(forgottenTopics);
             if (version >= FIRST_VERSION_WITH_EPOCH) {
                 request.replicaState().replicaId(settings.brokerId()).replicaEpoch(brokerEpoch);
             } else {
@@ -144,15 +164,18 @@ final class ReplicaFetchSession {
                 last = new FetchRequest.FetchTopic().topicId(partition.key().topicId());
                 topics.add(last);
             }
-            last.partitions()
-                    .add(
-                            new FetchRequest.FetchPartition()
-                                    .partition(partition.key().partition())
-                                    .currentLeaderEpoch(partition.leaderEpoch())
-                                    .fetchOffset(position.fetchOffset())
-                                    .lastFetchedEpoch(position.lastFetchedEpoch())
-                                    .logStartOffset(position.logStartOffset())
-                                    .partitionMaxBytes(partition.bytesMax(settings)));
+            var requested =
+                    new FetchRequest.FetchPartition()
+                            .partition(partition.key().partition())
+                            .currentLeaderEpoch(partition.leaderEpoch())
+                            .fetchOffset(position.fetchOffset())
+                            .lastFetchedEpoch(position.lastFetchedEpoch())
+                            .logStartOffset(position.logStartOffset())
+                            .partitionMaxBytes(partition.bytesMax(settings));
+            if (mayBePipelined() && isStepwise.test(partition)) {
+                PipelineTags.markStepwise(requested);
+            }
+            last.partitions().add(requested);
         }
         return topics;
     }

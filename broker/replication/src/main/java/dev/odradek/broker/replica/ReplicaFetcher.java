@@ -3,34 +3,29 @@ package dev.odradek.broker.replica;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.logging.RateLimitedLog;
-import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.base.task.TaskQueue;
-import dev.odradek.broker.liveness.PartnerDeadlines;
+import dev.odradek.broker.fetch.PipelineTags.SentRange;
 import dev.odradek.broker.partition.BrokerMeters;
 import dev.odradek.broker.partition.CommitWaiter;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.ReplicationThrottle;
 import dev.odradek.broker.partition.Traffic;
 import dev.odradek.broker.peer.PeerChannel;
-import dev.odradek.broker.peer.PeerOutcome;
 import dev.odradek.broker.replica.BusyDirectories.Directory;
 import dev.odradek.broker.replica.FetchedAppends.Append;
+import dev.odradek.broker.replica.FetchedAppends.Part;
 import dev.odradek.log.AppendOutcome;
 import dev.odradek.log.LogFailureException;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.epoch.EpochEndOffset;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.PartitionId;
-import dev.odradek.wire.message.Apis;
-import dev.odradek.wire.message.FetchResponse;
-import dev.odradek.wire.message.FetchResponse.FetchableTopicResponse;
 import dev.odradek.wire.message.FetchResponse.PartitionData;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,17 +39,17 @@ import org.slf4j.LoggerFactory;
 ///                     -> a log directory is slow: its partitions pause ([BusyDirectories])
 /// ```
 ///
-/// The leader parks a fetch until it has something to return. A partition added in the meantime is
-/// sent in a second request, which supersedes the first.
+/// [FetchCycle] sends the requests; this class applies their results to each partition.
 @OwnedBy("the event loop of its channel")
 final class ReplicaFetcher
-        implements PausedPartitions.Fetcher, BusyDirectories.Fetcher, FetchedAppends.Fetcher {
+        implements FetchCycle.Fetcher,
+                PausedPartitions.Fetcher,
+                BusyDirectories.Fetcher,
+                FetchedAppends.Fetcher {
     private static final Logger log = LoggerFactory.getLogger(ReplicaFetcher.class);
     private static final BugLog bugs = new BugLog(log);
     private static final int THROTTLE_BACKOFF_MS = 1_000;
-    private static final int UNREGISTERED_BACKOFF_MS = 20;
     private static final int CHECKPOINT_BACKOFF_MS = 1_000;
-    private static final int MAX_IN_FLIGHT = 2;
 
     private final int leaderId;
     private final PeerChannel channel;
@@ -62,10 +57,9 @@ final class ReplicaFetcher
     private final ReplicationThrottle throttle;
     private final @Nullable FetchPacer pacer;
     private final FetcherSettings settings;
-    private final LongSupplier brokerEpoch;
     private final FetcherMeters meters;
-    private final PartnerDeadlines deadlines;
     private final ReplicaFetchSession session;
+    private final FetchCycle cycle;
     private final LeaderOffsetLookup leader;
     private final PausedPartitions paused;
     private final RemoteStarts remoteStarts;
@@ -74,34 +68,25 @@ final class ReplicaFetcher
     // Partitions in fetch order. Those served most recently come last, because a leader without a
     // session fills its response in order.
     private final SequencedMap<PartitionId, FollowedPartition> partitions = new LinkedHashMap<>();
-    private int inFlight;
-    // Whether the leader's session lacks a partition or its new log start offset.
-    private boolean hasUrgentChanges;
-    private int failures;
-    private @Nullable ScheduledTask backoffTask;
     private boolean closed;
 
     /// @param pacer null for a regular fetcher
     ReplicaFetcher(
-            int leaderId,
-            PeerChannel channel,
+            LeaderLink link,
+            FetchWindow window,
             ReplicationThrottle throttle,
             @Nullable FetchPacer pacer,
             FetcherSettings settings,
-            LongSupplier brokerEpoch,
-            FetcherMeters meters,
-            PartnerDeadlines deadlines,
             RateLimitedLog remoteFailures) {
-        this.leaderId = leaderId;
-        this.channel = channel;
+        this.leaderId = link.leaderId();
+        this.channel = link.channel();
         this.loop = channel.loop();
         this.throttle = throttle;
         this.pacer = pacer;
         this.settings = settings;
-        this.brokerEpoch = brokerEpoch;
-        this.meters = meters;
-        this.deadlines = deadlines;
-        this.session = new ReplicaFetchSession(settings);
+        this.meters = link.meters();
+        this.session = new ReplicaFetchSession(settings, window.wantsPipeline(), this::isStepwise);
+        this.cycle = new FetchCycle(link, settings, session, window, pacer, this);
         this.leader = new LeaderOffsetLookup(channel, settings);
         this.paused = new PausedPartitions(loop, leader, settings, this);
         this.remoteStarts =
@@ -141,9 +126,7 @@ final class ReplicaFetcher
             closed = true;
             partitions.values().forEach(this::drop);
             partitions.clear();
-            if (backoffTask != null) {
-                backoffTask.cancel();
-            }
+            cycle.close();
         });
         channel.close();
     }
@@ -184,148 +167,42 @@ final class ReplicaFetcher
 
     @Override
     public void fetch() {
-        boolean canSend =
-                inFlight == 0
-                        || (hasUrgentChanges
-                                && inFlight < MAX_IN_FLIGHT
-                                && session.isEstablished());
-        if (closed || backoffTask != null || !canSend || !hasActivePartitions()) {
-            return;
-        }
-        long epoch = brokerEpoch.getAsLong();
-        if (epoch < 0) {
-            // Until this process is registered, another process may be running with the same broker
-            // ID, and the leader would credit these fetches to it.
-            fetchAfter(UNREGISTERED_BACKOFF_MS);
-            return;
-        }
-        int paceMs = pacer == null ? 0 : pacer.waitMs();
-        if (paceMs > 0) {
-            fetchAfter(paceMs);
-            return;
-        }
-        if (!directories.prepareFetch(partitions.values())) {
-            return;
-        }
-        hasUrgentChanges = false;
-        inFlight++;
-        meters.requests().mark(1);
-        var request =
-                pacer == null
-                        ? session.next(epoch)
-                        : session.nextPaced(epoch, pacer.responseBytesMax());
-        long number = session.requests();
-        deadlines.expect(leaderId, settings.waitMsMax());
-        channel.send(
-                Apis.FETCH,
-                request,
-                settings.timeoutMs(),
-                outcome -> {
-                    inFlight--;
-                    if (outcome instanceof PeerOutcome.Responded<FetchResponse>) {
-                        deadlines.settle(leaderId);
-                    }
-                    if (!closed) {
-                        process(outcome, number);
-                        leader.send();
-                        appends.submit();
-                        fetch();
-                    }
-                });
+        cycle.advance();
     }
 
-    private boolean hasActivePartitions() {
-        for (FollowedPartition partition : partitions.values()) {
-            if (partition.state().isFetching()) {
-                return true;
-            }
-        }
-        return false;
+    @Override
+    public Collection<FollowedPartition> partitions() {
+        return partitions.values();
     }
 
-    /// Processes the response to a fetch request, or its failure. Fetching continues even if the
-    /// processing throws.
-    private void process(PeerOutcome<FetchResponse> outcome, long request) {
-        try {
-            onOutcome(outcome, request);
-        } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
-            bugs.report("processing a fetch response from broker " + leaderId, bug);
-            onFailure(bug.toString());
-        }
+    @Override
+    public boolean prepareFetch() {
+        return directories.prepareFetch(partitions.values());
     }
 
-    private void onOutcome(PeerOutcome<FetchResponse> outcome, long request) {
-        switch (outcome) {
-            case PeerOutcome.Responded<FetchResponse>(FetchResponse response, _) ->
-                    onResponse(response, request);
-            case PeerOutcome.Failed<FetchResponse> failed -> onFailure(failed.reason());
-            case PeerOutcome.Unsupported<FetchResponse> _ ->
-                    onFailure("the broker supports no usable version of Fetch");
-        }
+    @Override
+    public void submit() {
+        leader.send();
+        appends.submit();
     }
 
-    private void onFailure(String reason) {
-        if (failures == 0) {
-            log.warn("Replica fetch from broker {} failed, retrying: {}", leaderId, reason);
-        }
-        session.reset(partitions.values());
-        if (backoffTask == null) {
-            fetchAfter(settings.backoffMs(failures++));
-        }
+    /// Whether the partition is likely to pause, which would waste the records in flight.
+    private boolean isStepwise(FollowedPartition partition) {
+        return partition.state().isUnsteady()
+                || ((partition.isBehind() || !partition.isValidated())
+                        && throttle.isThrottled(partition.partition().topicPartition()));
     }
 
-    private void fetchAfter(long ms) {
-        backoffTask =
-                loop.schedule(
-                        ms,
-                        () -> {
-                            backoffTask = null;
-                            fetch();
-                        });
-    }
-
-    private void onResponse(FetchResponse response, long request) {
-        ErrorCode error = ErrorCode.of(response.errorCode());
-        switch (error) {
-            case NONE -> {
-                if (failures > 0) {
-                    log.info("Resumed replica fetching from broker {}", leaderId);
-                    failures = 0;
-                }
-                for (FetchableTopicResponse topic : response.responses()) {
-                    for (PartitionData data : topic.partitions()) {
-                        onPartition(topic, data, request);
-                    }
-                }
-                if (request == session.requests()) {
-                    session.onResponse(response, partitions.values());
-                }
-            }
-            case FETCH_SESSION_ID_NOT_FOUND,
-                    INVALID_FETCH_SESSION_EPOCH,
-                    FETCH_SESSION_TOPIC_ID_ERROR -> {
-                // A superseded request also gets one of these errors, so reset the session only for
-                // the latest request.
-                if (request == session.requests()) {
-                    session.reset(partitions.values());
-                }
-            }
-            default -> onFailure(error.toString());
-        }
-    }
-
-    private void onPartition(FetchableTopicResponse topic, PartitionData data, long request) {
-        FollowedPartition partition =
-                partitions.get(new PartitionId(topic.topicId(), data.partitionIndex()));
+    @Override
+    public void onPartition(PartitionId key, PartitionData data, long request) {
+        FollowedPartition partition = partitions.get(key);
         if (partition == null || !partition.state().isFetching()) {
             return;
         }
-        if (partition.state().isAppending()) {
-            partition.state().defer(data);
-            return;
-        }
         try {
-            if (partition.sent().isContinuedBy(request, partition.endOffset())) {
+            if (session.isPipelined()) {
+                onPipelinedResponse(partition, data, request);
+            } else if (partition.sent().isContinuedBy(request, partition.endOffset())) {
                 onPartitionResponse(partition, data);
             } else {
                 onStaleResponse(partition, data);
@@ -333,6 +210,40 @@ final class ReplicaFetcher
         } catch (RuntimeException | LinkageError | VirtualMachineError e) {
             onFailure(partition, e);
         }
+    }
+
+    /// Handles the next result of the partition's stream; see [SentPosition].
+    private void onPipelinedResponse(
+            FollowedPartition partition, PartitionData data, long request) {
+        SentPosition sent = partition.sent();
+        if (sent.isObsolete(request)) {
+            return;
+        }
+        if (partition.state().isAppending()) {
+            // The leader repeats an error until the partition leaves the session.
+            if (FollowedPartition.isSuccess(data)) {
+                process(partition, data);
+            }
+        } else if (sent.isInterruptedAt(partition.endOffset())
+                || (sent.hasAdvanced() && rejectsPosition(data))) {
+            rejoin(partition);
+        } else {
+            onPartitionResponse(partition, data);
+        }
+    }
+
+    /// Whether the result makes a follower truncate or restart its log. It must do so only for the
+    /// position that it still has.
+    private static boolean rejectsPosition(PartitionData data) {
+        return data.divergingEpoch().epoch() >= 0
+                || data.errorCode() == ErrorCode.OFFSET_OUT_OF_RANGE.code()
+                || data.errorCode() == ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE.code();
+    }
+
+    /// Makes the leader start a new stream at the log end offset.
+    private void rejoin(FollowedPartition partition) {
+        exclude(partition);
+        include(partition);
     }
 
     private void onFailure(FollowedPartition partition, Throwable failure) {
@@ -353,7 +264,7 @@ final class ReplicaFetcher
     /// only once.
     private void onStaleResponse(FollowedPartition partition, PartitionData data) {
         if (partition.canAdoptOffsets(data)) {
-            appends.add(new Append(partition, data, Unpooled.EMPTY_BUFFER, true));
+            appends.add(partition, new Part(data, Unpooled.EMPTY_BUFFER), true);
         } else {
             reportPosition(partition);
         }
@@ -365,7 +276,9 @@ final class ReplicaFetcher
     private boolean reportPosition(FollowedPartition partition) {
         checkpointStart(partition);
         boolean hasMoved = partition.hasPositionChanged();
-        if (hasMoved && partition.state().isFetching()) {
+        if (session.isPipelined() && partition.sent().isInterruptedAt(partition.endOffset())) {
+            rejoin(partition);
+        } else if (hasMoved && partition.state().isFetching()) {
             session.include(partition);
         }
         return hasMoved;
@@ -395,7 +308,7 @@ final class ReplicaFetcher
                 && partition.state().isFetching()
                 && !partition.state().isAppending()
                 && reportPosition(partition)) {
-            hasUrgentChanges = true;
+            cycle.onUrgentChange();
             fetch();
         }
     }
@@ -438,11 +351,14 @@ final class ReplicaFetcher
         if (records.isReadable()) {
             partitions.putLast(partition.key(), partition);
         }
-        appends.add(new Append(partition, data, records, false));
+        if (SentRange.find(data) instanceof SentRange range) {
+            partition.sent().onReceived(range);
+        }
+        appends.add(partition, new Part(data, records), false);
     }
 
     @Override
-    public void onAppended(Append append, @Nullable PartitionData deferred) {
+    public void onAppended(Append append) {
         FollowedPartition partition = append.partition;
         if (!isFollowed(partition)) {
             return;
@@ -453,10 +369,7 @@ final class ReplicaFetcher
             } else if (append.isLate) {
                 reportPosition(partition);
             } else {
-                onAppendOutcome(partition, append.data, append.records, append.outcome);
-            }
-            if (deferred != null && partition.state().isFetching()) {
-                onStaleResponse(partition, deferred);
+                onAppendOutcome(partition, append);
             }
         } catch (RuntimeException | LinkageError | VirtualMachineError e) {
             onFailure(partition, e);
@@ -468,18 +381,16 @@ final class ReplicaFetcher
         paused.pause(partition);
     }
 
-    private void onAppendOutcome(
-            FollowedPartition partition,
-            PartitionData data,
-            ByteBuf records,
-            @Nullable AppendOutcome outcome) {
+    private void onAppendOutcome(FollowedPartition partition, Append append) {
+        PartitionData data = append.last.data();
+        AppendOutcome outcome = append.outcome;
         if (outcome == null) {
             // The leader epoch has ended, and the metadata that names the new leader is about to be
             // applied.
             paused.pause(partition);
         } else if (partition.beginsWithinBatch(data, outcome)) {
-            charge(partition, records.readableBytes(), data.highWatermark());
-            ByteBuf copy = Unpooled.copiedBuffer(records);
+            charge(partition, append.sizeBytes, data.highWatermark());
+            ByteBuf copy = Unpooled.copiedBuffer(append.last.records());
             paused.truncateOnWorker(partition, () -> partition.appendFromWithinBatch(data, copy));
         } else if (outcome instanceof AppendOutcome.Rejected rejected) {
             log.error(
@@ -492,7 +403,7 @@ final class ReplicaFetcher
             paused.pause(partition);
         } else {
             partition.onAppendSucceeded();
-            charge(partition, records.readableBytes(), data.highWatermark());
+            charge(partition, append.sizeBytes, data.highWatermark());
             if (reportPosition(partition)) {
                 awaitFlush(partition);
             }
@@ -600,7 +511,7 @@ final class ReplicaFetcher
     public void include(FollowedPartition partition) {
         partition.state().becomeFetching();
         session.include(partition);
-        hasUrgentChanges = true;
+        cycle.onUrgentChange();
         directories.onPartitionAdded();
     }
 

@@ -43,6 +43,7 @@ public final class ReplicaFetchers implements Replicator {
     private final Map<FetcherId, FetcherMeters> meters = new ConcurrentHashMap<>();
     private final RateLimitedLog remoteFailures = RemoteStarts.newFailureLog();
     private final PartnerDeadlines deadlines;
+    private final PipelineBudget pipelineBudget;
     private final Map<Integer, FetcherPlacement> placements = new HashMap<>();
     private FetcherCount count;
     private int brokerCount;
@@ -113,6 +114,7 @@ public final class ReplicaFetchers implements Replicator {
         this.clock = clock;
         this.metadataQueue = metadataQueue;
         this.deadlines = new PartnerDeadlines(clock);
+        this.pipelineBudget = new PipelineBudget(settings.pipelineBytesMax());
     }
 
     @Override
@@ -213,14 +215,17 @@ public final class ReplicaFetchers implements Replicator {
             meters.put(id, fetcherMeters);
             assignment.fetcher =
                     new ReplicaFetcher(
-                            id.leaderId(),
-                            channels.open(address),
+                            new LeaderLink(
+                                    id.leaderId(),
+                                    channels.open(address),
+                                    brokerEpoch,
+                                    fetcherMeters,
+                                    deadlines),
+                            new FetchWindow(
+                                    clock, id.isPaced() ? PipelineBudget.NONE : pipelineBudget),
                             throttle,
                             id.isPaced() ? newPacer() : null,
                             settings,
-                            brokerEpoch,
-                            fetcherMeters,
-                            deadlines,
                             remoteFailures);
         }
         assignment.fetcher.add(List.copyOf(assignment.added.values()));

@@ -3,6 +3,7 @@ package dev.odradek.broker.replica;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.table.EntityQuotaSettings;
+import dev.odradek.broker.config.table.OwnSettings;
 import dev.odradek.broker.config.table.ReplicationSettings;
 import dev.odradek.broker.metadata.LiveConfig;
 import dev.odradek.broker.node.MembershipPart;
@@ -15,6 +16,7 @@ import io.netty.util.internal.PlatformDependent;
 
 /// Sets up replication from a broker's configuration, including dynamic updates.
 final class ReplicationSetup {
+    private static final int PIPELINE_MEMORY_DIVISOR = 16;
 
     private ReplicationSetup() {}
 
@@ -63,7 +65,10 @@ final class ReplicationSetup {
                 config.get(ReplicationSettings.REPLICA_FETCH_RESPONSE_MAX_BYTES),
                 config.get(ReplicationSettings.REPLICA_FETCH_MAX_BYTES),
                 config.get(ReplicationSettings.REPLICA_FETCH_BACKOFF_MS),
-                config.get(ReplicationSettings.REPLICA_SOCKET_TIMEOUT_MS));
+                config.get(ReplicationSettings.REPLICA_SOCKET_TIMEOUT_MS),
+                Math.min(
+                        config.get(OwnSettings.REPLICA_PIPELINE_MAX_BYTES),
+                        PlatformDependent.maxDirectMemory() / PIPELINE_MEMORY_DIVISOR));
     }
 
     private static ReplicaLimits limits(LiveConfig live) {

@@ -40,7 +40,7 @@ class FetchContextTest {
     }
 
     private FetchContext open(FetchRequest request) {
-        return FetchContext.open(sessions, request, false, false, 0, 0);
+        return FetchContext.open(sessions, request, null, false, false, 0, 0);
     }
 
     private FetchResponse respond(FetchRequest request) {
@@ -146,7 +146,7 @@ class FetchContextTest {
         assertThat(error(respond(request(99, 1)))).isEqualTo(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
         int id = respond(request(0, 0, 0)).sessionId();
         assertThat(error(respond(request(id, 2)))).isEqualTo(ErrorCode.INVALID_FETCH_SESSION_EPOCH);
-        var byId = FetchContext.open(sessions, request(id, 1), true, false, 0, 0);
+        var byId = FetchContext.open(sessions, request(id, 1), null, true, false, 0, 0);
         assertThat(error(respond(byId))).isEqualTo(ErrorCode.FETCH_SESSION_TOPIC_ID_ERROR);
         assertThat(error(respond(request(id, 1)))).isEqualTo(ErrorCode.NONE);
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.dispatch.FetchKey;
 import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.message.FetchRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -26,9 +27,9 @@ class FetchSessionsTest {
                 partitions.add(
                         new SessionPartition(
                                 new FetchKey(Uuid.ZERO, "t", i),
-                                new FetchPosition(0, 1, -1, -1, -1)));
+                                FetchPosition.of(new FetchRequest.FetchPartition())));
             }
-            session.begin(partitions);
+            session.begin(partitions, null);
         }
         return session;
     }

@@ -1,5 +1,6 @@
 package dev.odradek.broker.replica;
 
+import dev.odradek.broker.fetch.FetchPosition;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.epoch.EpochEndOffset;
@@ -41,5 +42,21 @@ public final class PlantedReplica {
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    public static long sendOffset(FetchPosition position) {
+        return position.sendOffset();
+    }
+
+    public static FetchPosition requestedAlone(FetchPosition known, FetchPosition requested) {
+        return requested;
+    }
+
+    public static long unlimitedShare(PipelineBudget budget, long heldBytes, long wantedBytes) {
+        return wantedBytes;
+    }
+
+    public static int unlimitedDepth(FetchWindow window) {
+        return Integer.MAX_VALUE;
     }
 }

@@ -2,6 +2,7 @@ package dev.odradek.broker.replica;
 
 import static dev.odradek.sim.planted.CodeEdit.dropCall;
 import static dev.odradek.sim.planted.CodeEdit.dropLoad;
+import static dev.odradek.sim.planted.CodeEdit.replaceCall;
 import static dev.odradek.sim.planted.PlantedBug.Tier.BUILD;
 import static dev.odradek.sim.planted.PlantedBug.Tier.LONG;
 import static dev.odradek.sim.planted.PlantedBug.bug;
@@ -14,6 +15,9 @@ import java.util.List;
 /// Tests that the random schedules of replication find the planted bugs.
 class PlantedReplicaBugsTest extends PlantedBugSuite {
     private static final int SEEDS_MAX = 1_000;
+    private static final String FETCHER = "broker.replica.ReplicaFetcher";
+    private static final String WINDOW = "broker.replica.FetchWindow";
+    private static final String PLANTED = "broker.replica.PlantedReplica#";
 
     private static final List<PlantedBug> IN_ISR =
             List.of(
@@ -51,11 +55,86 @@ class PlantedReplicaBugsTest extends PlantedBugSuite {
                                             "mustRestartCopy"))
                             .foundBy(CompactedCopySchedule.ISR_HAS_LATEST_VALUES, 84, LONG));
 
+    private static final List<PlantedBug> IN_PIPELINES =
+            List.of(
+                    bug(136, "RESPONSE_OF_EARLIER_STREAM_APPLIED")
+                            .describedAs(
+                                    "a response that left before the partition rejoined counts for its new position")
+                            .plantedBy(dropCall(FETCHER, "onPipelinedResponse", "isObsolete"))
+                            .foundBy(PipelineSchedule.COMMITTED_BATCHES_AGREE, 1, LONG),
+                    bug(136, "RECORDS_APPENDED_AFTER_A_GAP")
+                            .describedAs(
+                                    "a response is appended although the one before it was appended only in part")
+                            .plantedBy(
+                                    dropCall(
+                                            "broker.replica.FollowedPartition",
+                                            "appendAndAdvance",
+                                            "isOutOfSequence"))
+                            .foundBy(PipelineSchedule.COMMITTED_BATCHES_AGREE, 1, LONG),
+                    bug(137, "SENT_RECORDS_COMMITTED")
+                            .describedAs("the high watermark follows the send offset")
+                            .plantedBy(
+                                    replaceCall(
+                                            "broker.fetch.PartitionReader",
+                                            "followerFetch",
+                                            "fetchOffset",
+                                            PLANTED + "sendOffset"))
+                            .foundBy(PipelineSchedule.COMMITTED_IS_ACKNOWLEDGED, 1, BUILD),
+                    bug(137, "DROPPED_RECORDS_NEVER_SENT_AGAIN")
+                            .describedAs(
+                                    "a follower stays in a stream that does not continue its log")
+                            .plantedBy(dropCall(FETCHER, "rejoin", "exclude"))
+                            .foundBy(PipelineSchedule.STREAMS_RESUME, 1, LONG),
+                    bug(137, "ACKNOWLEDGEMENT_REWINDS_THE_LEADER")
+                            .describedAs("the records in flight are sent again")
+                            .plantedBy(
+                                    replaceCall(
+                                            "broker.fetch.SessionPartition",
+                                            "position",
+                                            "updatedBy",
+                                            PLANTED + "requestedAlone"))
+                            .foundBy(FetchTraffic.RECORDS_SENT_ONCE, 1, BUILD),
+                    bug(137, "PIPELINE_BUDGET_IGNORED")
+                            .describedAs("each fetcher grants as many bytes as it can use")
+                            .plantedBy(
+                                    replaceCall(
+                                            WINDOW,
+                                            "reserve",
+                                            "resize",
+                                            PLANTED + "unlimitedShare"))
+                            .foundBy(FetchTraffic.BYTES_IN_FLIGHT_BOUNDED, 1, LONG),
+                    bug(137, "PIPELINE_DEPTH_UNLIMITED")
+                            .describedAs("each response with records adds a request")
+                            .plantedBy(
+                                    replaceCall(
+                                            WINDOW,
+                                            "onReceipt",
+                                            "depthMax",
+                                            PLANTED + "unlimitedDepth"))
+                            .foundBy(FetchTraffic.FETCHES_IN_FLIGHT_BOUNDED, 1, LONG),
+                    bug(137, "PIPELINED_FOLLOWER_NEVER_CAUGHT_UP")
+                            .describedAs(
+                                    "a follower must reach the log end of its previous fetch, as in Kafka")
+                            .plantedBy(
+                                    dropCall(
+                                            "broker.partition.FollowerProgress",
+                                            "onFetch",
+                                            "isEarlierEndInFlight"))
+                            .foundBy(PipelineSchedule.STEADY_FOLLOWER_IN_SYNC, 1, LONG),
+                    bug(137, "RESPONSES_NOT_SPACED")
+                            .describedAs("the first records of a round trip use up the requests")
+                            .plantedBy(
+                                    dropCall(
+                                            "broker.fetch.FetchPipeline$Turn",
+                                            "holdMs",
+                                            "spacingMicros"))
+                            .foundBy(PipelineSchedule.COMMITS_IN_ONE_ROUND_TRIP, 1, LONG));
+
     @Override
     protected List<Simulation> simulations() {
         return List.of(
                 new Simulation(seed -> new IsrSchedule(seed).run(), SEEDS_MAX, IN_ISR),
-                new Simulation(
-                        seed -> new CompactedCopySchedule(seed).run(), SEEDS_MAX, IN_COPIES));
+                new Simulation(seed -> new CompactedCopySchedule(seed).run(), SEEDS_MAX, IN_COPIES),
+                new Simulation(seed -> new PipelineSchedule(seed).run(), SEEDS_MAX, IN_PIPELINES));
     }
 }

@@ -64,7 +64,7 @@ final class ReplicaCluster {
     final Set<Integer> unreachable = new HashSet<>();
 
     /// Whether leaders read the next request on a connection only after responding to the previous
-    /// one, as Kafka does.
+    /// one, and ignore private tags, as Kafka does.
     boolean oneRequestAtATime;
 
     /// The highest version of ListOffsets that leaders support.
@@ -75,6 +75,17 @@ final class ReplicaCluster {
 
     /// Corrupts the records that leaders send.
     Consumer<ByteBuf> corruption = _ -> {};
+
+    /// The time that a message takes between two brokers.
+    long delayMs = 1;
+
+    /// Delays the next response once, so that it arrives together with those behind it.
+    long holdsResponsesMs;
+
+    /// The rate at which a connection carries records.
+    long bytesPerMs = Long.MAX_VALUE;
+
+    final FetchTraffic traffic = new FetchTraffic();
 
     private final List<TestChannel> channels = new ArrayList<>();
     private final Map<Integer, Long> epochs = new HashMap<>();
@@ -87,9 +98,17 @@ final class ReplicaCluster {
 
     /// @param tiers returns the tiered storage of a broker
     ReplicaCluster(long seed, IntFunction<RemoteTier> tiers) throws IOException {
+        this(seed, tiers, _ -> ReplicaNode.Fetching.DEFAULTS);
+    }
+
+    ReplicaCluster(
+            long seed, IntFunction<RemoteTier> tiers, IntFunction<ReplicaNode.Fetching> fetching)
+            throws IOException {
         tasks = new SimTasks(clock, new Random(seed));
         for (int id = 1; id <= 3; id++) {
-            nodes.put(id, new ReplicaNode(id, clock, tasks, this, tiers.apply(id)));
+            nodes.put(
+                    id,
+                    new ReplicaNode(id, clock, tasks, this, tiers.apply(id), fetching.apply(id)));
         }
         publish(broker(1), broker(2), broker(3), new TopicRecord().name(TOPIC).topicId(TOPIC_ID));
     }
@@ -139,6 +158,13 @@ final class ReplicaCluster {
         var channel = new TestChannel(this, from, node(address.port()));
         channels.add(channel);
         return channel;
+    }
+
+    /// Resets the connections from a broker, which loses their messages in flight.
+    void disconnect(int broker) {
+        channels.stream()
+                .filter(channel -> channel.isOpenFrom(node(broker)))
+                .forEach(TestChannel::reset);
     }
 
     /// Returns the number of open connections from a broker to other brokers.

@@ -3,8 +3,6 @@ package dev.odradek.broker.replica;
 import static dev.odradek.broker.partition.TestLogs.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.base.net.PeerAddress;
-import dev.odradek.broker.liveness.PartnerDeadlines;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.ReplicationThrottle;
 import dev.odradek.log.compact.CompactionConfig;
@@ -53,25 +51,7 @@ class ReplicaFetcherTest {
         ReplicaNode node = cluster.node(2);
         leader = new ScriptedLeader(node.loop);
         throttle = new ReplicationThrottle(cluster.clock, () -> 1);
-        fetcher =
-                new ReplicaFetcher(
-                        1,
-                        leader,
-                        throttle,
-                        null,
-                        new FetcherSettings(
-                                2,
-                                FetcherCount.fixed(1),
-                                500,
-                                1,
-                                10_000_000,
-                                1_000_000,
-                                1_000,
-                                30_000),
-                        () -> brokerEpoch,
-                        new FetcherMeters("test", new PeerAddress("127.0.0.1", 1), cluster.clock),
-                        new PartnerDeadlines(cluster.clock),
-                        RemoteStarts.newFailureLog());
+        fetcher = leader.newFetcher(cluster.clock, throttle, () -> brokerEpoch);
     }
 
     private void follow(Partition... partitions) {

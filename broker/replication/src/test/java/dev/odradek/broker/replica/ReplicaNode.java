@@ -31,6 +31,7 @@ import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Random;
 
@@ -40,6 +41,7 @@ final class ReplicaNode {
     private static final Path DATA = Path.of("/data");
 
     final int id;
+    final Fetching fetching;
     final SimDisk disk;
     final LogDirectories logs;
     final TaskQueue loop;
@@ -51,18 +53,47 @@ final class ReplicaNode {
     private final SimClock clock;
     private final SimTasks tasks;
     private final ReplicaApplier applier;
+    private final ArrayDeque<Runnable> unappliedImages = new ArrayDeque<>();
     private ClusterImage image = ClusterImage.EMPTY;
 
     long leaderBytesPerSecond = Long.MAX_VALUE;
     long followerBytesPerSecond = Long.MAX_VALUE;
     BalancerSettings balancer = BalancerSettings.DEFAULTS;
 
+    /// The time after which this broker learns of a change.
+    long metadataDelayMs;
+
     /// The config of logs that are created from now on.
     LogConfig config = LogConfig.defaults();
 
-    ReplicaNode(int id, SimClock clock, SimTasks tasks, ReplicaCluster cluster, RemoteTier remote)
+    /// The fetch settings that tests vary.
+    record Fetching(int partitionBytesMax, long pipelineBytesMax, int lagMs) {
+        static final Fetching DEFAULTS = new Fetching(1_000_000, 64_000_000, LAG_MS);
+
+        FetcherSettings settings(int brokerId) {
+            return new FetcherSettings(
+                    brokerId,
+                    FetcherCount.fixed(1),
+                    500,
+                    1,
+                    10 * partitionBytesMax,
+                    partitionBytesMax,
+                    1_000,
+                    30_000,
+                    pipelineBytesMax);
+        }
+    }
+
+    ReplicaNode(
+            int id,
+            SimClock clock,
+            SimTasks tasks,
+            ReplicaCluster cluster,
+            RemoteTier remote,
+            Fetching fetching)
             throws IOException {
         this.id = id;
+        this.fetching = fetching;
         this.clock = clock;
         this.tasks = tasks;
         disk = new SimDisk(new Random(id), clock, MetadataOrder.JOURNALLED);
@@ -75,17 +106,9 @@ final class ReplicaNode {
         logs = openLogs(DATA);
         replication =
                 new Replication(
-                        new FetcherSettings(
-                                id,
-                                FetcherCount.fixed(1),
-                                500,
-                                1,
-                                10_000_000,
-                                1_000_000,
-                                1_000,
-                                30_000),
+                        fetching.settings(id),
                         new ReplicaLimits(
-                                () -> LAG_MS,
+                                fetching::lagMs,
                                 () -> leaderBytesPerSecond,
                                 () -> followerBytesPerSecond,
                                 () -> balancer),
@@ -112,7 +135,8 @@ final class ReplicaNode {
                         new FetchSessions(100, 120_000, new Random(id)),
                         new ColdReads(workers, 4, clock),
                         clock,
-                        new FetchService.Limits(10_000_000, 300_000));
+                        new FetchService.Limits(
+                                10_000_000, 300_000, fetching.pipelineBytesMax() > 0));
         var assignments =
                 new DirectoryAssignments(
                         id,
@@ -166,11 +190,17 @@ final class ReplicaNode {
     }
 
     void apply(ImageDelta delta, ClusterImage newer) {
-        metadata.execute(() -> {
+        unappliedImages.add(() -> {
             image = newer;
             replication.onImage(delta, newer);
             applier.onImage(delta, newer);
         });
+        Runnable applyOldest = () -> unappliedImages.remove().run();
+        if (metadataDelayMs == 0) {
+            metadata.execute(applyOldest);
+        } else {
+            metadata.schedule(metadataDelayMs, applyOldest);
+        }
     }
 
     Partition partition(int index) {

@@ -14,4 +14,9 @@ class ReplicaScheduleTest {
     void copiesOfACompactedLogReviveNoKey() {
         Seeds.forEach(10, seed -> new CompactedCopySchedule(seed).run());
     }
+
+    @Test
+    void responsesInFlightSurviveFaults() {
+        Seeds.forEach(10, seed -> new PipelineSchedule(seed).run());
+    }
 }

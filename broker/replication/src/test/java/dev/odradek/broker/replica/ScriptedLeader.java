@@ -1,6 +1,10 @@
 package dev.odradek.broker.replica;
 
+import dev.odradek.base.net.PeerAddress;
 import dev.odradek.base.task.TaskQueue;
+import dev.odradek.base.time.Clock;
+import dev.odradek.broker.liveness.PartnerDeadlines;
+import dev.odradek.broker.partition.ReplicationThrottle;
 import dev.odradek.broker.peer.PeerChannel;
 import dev.odradek.broker.peer.PeerOutcome;
 import dev.odradek.wire.Api;
@@ -17,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /// A channel to a leader that responds to fetches as the test directs, oldest first.
@@ -30,6 +35,23 @@ final class ScriptedLeader implements PeerChannel {
 
     ScriptedLeader(TaskQueue loop) {
         this.loop = loop;
+    }
+
+    /// Returns a fetcher of broker 2 that follows this leader, broker 1.
+    ReplicaFetcher newFetcher(Clock clock, ReplicationThrottle throttle, LongSupplier brokerEpoch) {
+        FetcherSettings settings = ReplicaNode.Fetching.DEFAULTS.settings(2);
+        return new ReplicaFetcher(
+                new LeaderLink(
+                        1,
+                        this,
+                        brokerEpoch,
+                        new FetcherMeters("test", new PeerAddress("127.0.0.1", 1), clock),
+                        new PartnerDeadlines(clock)),
+                new FetchWindow(clock, new PipelineBudget(settings.pipelineBytesMax())),
+                throttle,
+                null,
+                settings,
+                RemoteStarts.newFailureLog());
     }
 
     /// Returns the number of fetches that await a response.
@@ -66,7 +88,10 @@ final class ScriptedLeader implements PeerChannel {
 
     /// Responds to the oldest request.
     void respond(int sessionId, Uuid topicId, PartitionData... partitions) {
-        var response = new FetchResponse().sessionId(sessionId);
+        respond(new FetchResponse().sessionId(sessionId), topicId, partitions);
+    }
+
+    void respond(FetchResponse response, Uuid topicId, PartitionData... partitions) {
         var topic = new FetchableTopicResponse().topicId(topicId);
         topic.partitions().addAll(List.of(partitions));
         response.responses().add(topic);

@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.HandleCache;
-import dev.odradek.base.net.PeerAddress;
-import dev.odradek.broker.liveness.PartnerDeadlines;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.ReplicaContext;
 import dev.odradek.broker.partition.ReplicationThrottle;
@@ -83,24 +81,8 @@ class SlowDirectoryFetcherTest {
                         _ -> LogConfig.defaults());
         leader = new ScriptedLeader(process.loop("loop"));
         fetcher =
-                new ReplicaFetcher(
-                        1,
-                        leader,
-                        new ReplicationThrottle(clock, () -> Long.MAX_VALUE),
-                        null,
-                        new FetcherSettings(
-                                2,
-                                FetcherCount.fixed(1),
-                                500,
-                                1,
-                                10_000_000,
-                                1_000_000,
-                                1_000,
-                                30_000),
-                        () -> 102,
-                        new FetcherMeters("test", new PeerAddress("127.0.0.1", 1), clock),
-                        new PartnerDeadlines(clock),
-                        RemoteStarts.newFailureLog());
+                leader.newFetcher(
+                        clock, new ReplicationThrottle(clock, () -> Long.MAX_VALUE), () -> 102);
     }
 
     @AfterEach

@@ -23,11 +23,11 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A connection from one node of a [ReplicaCluster] to another. Requests and responses take 1 ms
-/// each.
+/// A connection from one node of a [ReplicaCluster] to another.
 final class TestChannel implements PeerChannel {
     private static final short FETCH_VERSION = 17;
     private static final short EPOCH_VERSION = 4;
@@ -36,12 +36,18 @@ final class TestChannel implements PeerChannel {
     private final ReplicaNode from;
     private final ReplicaNode to;
     private final ArrayDeque<Exchange> exchanges = new ArrayDeque<>();
+    private final FetchTraffic.Connection traffic;
     private boolean closed;
+    // The time until which earlier responses occupy the link.
+    private long busyUntilMs;
 
     private static final class Exchange {
         final Message request;
         final Consumer<@Nullable Message> done;
+        boolean hasArrived;
         boolean served;
+        boolean isLost;
+        @Nullable Runnable cancel;
         @Nullable Message response;
 
         Exchange(Message request, Consumer<@Nullable Message> done) {
@@ -54,6 +60,7 @@ final class TestChannel implements PeerChannel {
         this.cluster = cluster;
         this.from = from;
         this.to = to;
+        this.traffic = cluster.traffic.open(from);
     }
 
     @SuppressWarnings("ReferenceEquality") // nodes are compared by identity
@@ -88,13 +95,35 @@ final class TestChannel implements PeerChannel {
                                                 ? new PeerOutcome.Failed<>(false, "cut off")
                                                 : new PeerOutcome.Responded<>(
                                                         (R) response, version)));
+        exchanges.add(exchange);
+        if (exchange.request instanceof FetchRequest) {
+            traffic.onRequest();
+        }
         var _ =
                 from.loop.schedule(
-                        1,
+                        cluster.delayMs,
                         () -> {
-                            exchanges.add(exchange);
+                            exchange.hasArrived = true;
                             serveNext();
                         });
+    }
+
+    /// Fails the requests in flight. The leader notices that later.
+    void reset() {
+        from.loop.execute(this::failAll);
+    }
+
+    private void failAll() {
+        List<Exchange> lost = List.copyOf(exchanges);
+        exchanges.clear();
+        traffic.onReset();
+        for (Exchange each : lost) {
+            each.isLost = true;
+            if (each.cancel != null) {
+                var _ = to.loop.schedule(cluster.delayMs, each.cancel);
+            }
+            each.done.accept(null);
+        }
     }
 
     private boolean isDisconnected() {
@@ -105,12 +134,13 @@ final class TestChannel implements PeerChannel {
 
     private void serveNext() {
         if (isDisconnected()) {
-            ArrayDeque<Exchange> lost = new ArrayDeque<>(exchanges);
-            exchanges.clear();
-            lost.forEach(each -> each.done.accept(null));
+            failAll();
             return;
         }
         for (Exchange exchange : exchanges) {
+            if (!exchange.hasArrived) {
+                return;
+            }
             if (!exchange.served) {
                 exchange.served = true;
                 to.loop.execute(() -> serve(exchange));
@@ -123,7 +153,13 @@ final class TestChannel implements PeerChannel {
 
     private void serve(Exchange exchange) {
         if (exchange.request instanceof FetchRequest fetch) {
-            var _ =
+            if (cluster.oneRequestAtATime) {
+                fetch.unknownTaggedFields(List.of());
+            }
+            if (!exchange.isLost) {
+                traffic.onArrival(fetch);
+            }
+            exchange.cancel =
                     to.fetches.fetch(
                             fetch,
                             FETCH_VERSION,
@@ -131,6 +167,9 @@ final class TestChannel implements PeerChannel {
                             to.loop,
                             response -> {
                                 buffer(response);
+                                if (!exchange.isLost) {
+                                    traffic.onSent(response);
+                                }
                                 respond(exchange, response);
                             });
         } else if (exchange.request instanceof ListOffsetsRequest list) {
@@ -141,14 +180,27 @@ final class TestChannel implements PeerChannel {
     }
 
     private void respond(Exchange exchange, Message response) {
+        long nowMs = cluster.clock.monotonicMs();
+        long sizeBytes =
+                response instanceof FetchResponse fetch ? FetchTraffic.sizeBytes(fetch) : 0;
+        busyUntilMs =
+                Math.max(busyUntilMs, nowMs)
+                        + sizeBytes / cluster.bytesPerMs
+                        + cluster.holdsResponsesMs;
+        cluster.holdsResponsesMs = 0;
         var _ =
                 from.loop.schedule(
-                        1,
+                        busyUntilMs - nowMs + cluster.delayMs,
                         () -> {
                             exchange.response = response;
-                            while (!exchanges.isEmpty() && exchanges.getFirst().response != null) {
+                            while (!isDisconnected()
+                                    && !exchanges.isEmpty()
+                                    && exchanges.getFirst().response != null) {
                                 Exchange first = exchanges.removeFirst();
-                                first.done.accept(isDisconnected() ? null : first.response);
+                                if (first.response instanceof FetchResponse fetch) {
+                                    traffic.onReceived(fetch);
+                                }
+                                first.done.accept(first.response);
                             }
                             serveNext();
                         });

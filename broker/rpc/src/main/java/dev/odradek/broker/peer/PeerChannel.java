@@ -25,6 +25,12 @@ public interface PeerChannel extends AutoCloseable {
             int timeoutMs,
             Consumer<PeerOutcome<R>> onDone);
 
+    /// Returns the time until the connection next reauthenticates. Later requests then wait for the
+    /// responses to all earlier ones. Must be called on [#loop].
+    default long untilReauthenticationMs() {
+        return Long.MAX_VALUE;
+    }
+
     /// Closes the connection and fails the pending requests. May be called on any thread.
     @Override
     void close();

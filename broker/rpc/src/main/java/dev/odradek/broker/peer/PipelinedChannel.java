@@ -111,6 +111,13 @@ final class PipelinedChannel implements PeerChannel {
     }
 
     @Override
+    public long untilReauthenticationMs() {
+        return link == null || !link.sessionExpires || link.needsReauthentication()
+                ? Long.MAX_VALUE
+                : Math.ceilDiv(link.reauthenticateAtNanos - clock.nanoTime(), NANOS_PER_MS);
+    }
+
+    @Override
     public void close() {
         onLoop(() -> {
             closed = true;

@@ -119,6 +119,17 @@ public final class OwnSettings {
                                     + " including read-ahead. It is taken on demand, and limited to a"
                                     + " quarter of -XX:MaxDirectMemorySize.");
 
+    public static final Setting<Long> REPLICA_PIPELINE_MAX_BYTES =
+            TABLE.longOf("odradek.replica.pipeline.max.bytes", 256 * 1024 * 1024)
+                    .atLeast(0)
+                    .in(Unit.BYTES)
+                    .internal()
+                    .doc(
+                            "The records that leaders may send to this broker ahead of its"
+                                    + " acknowledgements, limited to a sixteenth of"
+                                    + " -XX:MaxDirectMemorySize. With 0, the broker replicates one"
+                                    + " response at a time, as a leader and as a follower.");
+
     public static final Setting<Long> SLOW_REQUEST_MS =
             TABLE.longOf("odradek.slow.request.ms", 1_000)
                     .atLeast(0)

@@ -101,7 +101,7 @@ public final class FetchHandler implements RequestHandler<FetchRequest, FetchRes
                 addLeaders(context, response);
             }
             if (follower != null) {
-                follower.onResponse(followerId);
+                follower.onResponse(followerId, response);
             }
             reply.send(response);
         }

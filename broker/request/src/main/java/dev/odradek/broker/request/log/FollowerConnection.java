@@ -8,6 +8,7 @@ import dev.odradek.broker.dispatch.FetchKey;
 import dev.odradek.broker.liveness.PartnerDeadlines;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.message.FetchResponse;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
@@ -31,7 +32,7 @@ final class FollowerConnection {
     private long checkedNanos;
     private boolean isChecking;
     private boolean isAuthorized;
-    private boolean isFetching;
+    private int pendingFetches;
 
     private FollowerConnection(PartnerDeadlines deadlines, TaskQueue loop) {
         this.deadlines = deadlines;
@@ -52,7 +53,7 @@ final class FollowerConnection {
     ///
     /// @param authorization not shared with the fetch, because another thread may use it
     void onFetch(int followerId, long receivedNanos, FetchAuthorization authorization) {
-        isFetching = true;
+        pendingFetches++;
         var changeCount = OptionalLong.of(authorization.changeCount());
         boolean isRecent = isAuthorized && receivedNanos - checkedNanos < RECHECK_NANOS;
         if (!isChecking && !isRecent && !changeCount.equals(checkedChangeCount)) {
@@ -65,11 +66,18 @@ final class FollowerConnection {
         }
     }
 
-    void onResponse(int followerId) {
-        isFetching = false;
-        if (isAuthorized) {
+    /// A follower with other pending fetches sends another one only to acknowledge records.
+    void onResponse(int followerId, FetchResponse response) {
+        pendingFetches--;
+        if (isAuthorized && (pendingFetches == 0 || hasRecords(response))) {
             deadlines.expect(followerId, 0);
         }
+    }
+
+    private static boolean hasRecords(FetchResponse response) {
+        return response.responses().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .anyMatch(data -> data.records() != null && data.records().sizeBytes() > 0);
     }
 
     private void authorize(int followerId, FetchAuthorization authorization) {
@@ -95,8 +103,8 @@ final class FollowerConnection {
             // The fetch that started this check has not been recorded yet.
             isAuthorized = true;
             deadlines.settle(followerId);
-            if (!isFetching) {
-                onResponse(followerId);
+            if (pendingFetches == 0) {
+                deadlines.expect(followerId, 0);
             }
         }
     }
