@@ -9,6 +9,8 @@ import static dev.odradek.metadata.AclOperation.READ;
 import static dev.odradek.metadata.ResourceType.CLUSTER;
 import static dev.odradek.metadata.ResourceType.TOPIC;
 
+import dev.odradek.broker.console.api.TransactionVerdicts.State;
+import dev.odradek.broker.console.api.TransactionVerdicts.Verdict;
 import dev.odradek.broker.console.cluster.ConsoleNode;
 import dev.odradek.broker.console.cluster.ConsolePermissions;
 import dev.odradek.broker.console.cluster.ConsoleUser;
@@ -18,24 +20,17 @@ import dev.odradek.broker.console.cluster.PartitionTransactions.Found;
 import dev.odradek.broker.console.cluster.PartitionTransactions.Open;
 import dev.odradek.broker.console.cluster.Topics;
 import dev.odradek.broker.console.cluster.TransactionCoordinators;
-import dev.odradek.broker.console.cluster.TransactionCoordinators.Listed;
 import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.console.json.Input;
 import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.broker.console.json.Listing;
-import dev.odradek.broker.console.usage.ClusterHealth;
 import dev.odradek.broker.console.usage.ClusterUsage;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.wire.ErrorCode;
-import dev.odradek.wire.message.DescribeTransactionsResponse;
-import dev.odradek.wire.message.ListTransactionsRequest;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /// Console operations that list the open transactions in a topic's logs, and abort a hanging one.
 /// No other may be aborted, because its coordinator could still commit it in its other partitions.
@@ -45,20 +40,6 @@ public record TopicTransactionsApi(
         Topics topics,
         ClusterUsage usage,
         NodeRequests requests) {
-    private enum State {
-        /// Its coordinator will end it.
-        RUNNING,
-        /// No coordinator will end it.
-        HANGING,
-        /// It has ended during the query.
-        ENDED,
-        UNKNOWN
-    }
-
-    private record Verdict(State state, @Nullable String transactionalId) {
-        static final Verdict UNKNOWN = new Verdict(State.UNKNOWN, null);
-    }
-
     public List<ConsoleOperation> operations() {
         return List.of(
                 get("topic/transactions", this::list, to(DESCRIBE, TOPIC), to(READ, TOPIC)),
@@ -73,7 +54,7 @@ public record TopicTransactionsApi(
     private PartitionTransactions logs(ConsoleUser user, String name) {
         TopicImage topic = topics.find(user, name);
         permissions.require(user, READ, TOPIC, name);
-        return new PartitionTransactions(requests, user, topic);
+        return new PartitionTransactions(requests.as(user), node.clock(), topic);
     }
 
     private JsonObject list(ConsoleUser user, Input input) {
@@ -108,7 +89,12 @@ public record TopicTransactionsApi(
         if (open.isEmpty()) {
             return Map.of();
         }
-        Map<Open, Verdict> verdicts = queryCoordinators(logs.user(), open);
+        Map<Open, Verdict> verdicts =
+                new TransactionVerdicts(
+                                TransactionCoordinators.of(node, logs.requests()),
+                                usage.brokerHealth(),
+                                permissions.authorization().isEnabled())
+                        .of(open);
         List<Open> suspects =
                 open.stream()
                         .filter(each ->
@@ -129,68 +115,6 @@ public record TopicTransactionsApi(
             }
         }
         return verdicts;
-    }
-
-    /// May omit the transactions whose state is unknown.
-    private Map<Open, Verdict> queryCoordinators(ConsoleUser user, List<Open> open) {
-        Map<Long, List<Open>> byProducer =
-                open.stream().collect(Collectors.groupingBy(Open::producerId));
-        var coordinators = new TransactionCoordinators(node, requests, user);
-        List<Listed> listed =
-                coordinators.list(() ->
-                        new ListTransactionsRequest()
-                                .producerIdFilters(List.copyOf(byProducer.keySet())));
-        ClusterHealth health = usage.brokerHealth();
-        var verdicts = new HashMap<Open, Verdict>();
-        coordinators.describe(
-                listed,
-                state -> {
-                    for (Open each : byProducer.getOrDefault(state.producerId(), List.of())) {
-                        // A deposed coordinator may respond too, with outdated state.
-                        verdicts.merge(
-                                each,
-                                new Verdict(stateOf(each, state, health), state.transactionalId()),
-                                (one, other) -> one.state() == State.HANGING ? other : one);
-                    }
-                });
-        if (coordinators.isPartial()) {
-            verdicts.entrySet()
-                    .removeIf(each ->
-                            each.getValue().state() == State.HANGING
-                                    && !health.isHanging(
-                                            each.getKey().id(), each.getKey().offset()));
-        }
-        // A producer is also unlisted if the authorizer hides its ID, or its coordinator is moving.
-        // The leader's report rests on several checks with the brokers' principal.
-        Set<Long> known = listed.stream().map(Listed::producerId).collect(Collectors.toSet());
-
-        for (Open each : open) {
-            if (!known.contains(each.producerId())
-                    && !coordinators.isPartial()
-                    && health.isHanging(each.id(), each.offset())) {
-                verdicts.put(each, new Verdict(State.HANGING, null));
-            }
-        }
-        return verdicts;
-    }
-
-    private State stateOf(
-            Open open, DescribeTransactionsResponse.TransactionState state, ClusterHealth health) {
-        if (!TransactionCoordinators.OPEN_STATES.contains(state.transactionState())) {
-            return State.HANGING;
-        }
-        for (var topic : state.topics()) {
-            if (topic.topic().equals(open.id().topic())) {
-                return topic.partitions().contains(open.id().partition())
-                        ? State.RUNNING
-                        : State.HANGING;
-            }
-        }
-        // Another broker omits the topics that the brokers' principal may not describe.
-        return (permissions.authorization().isEnabled()
-                        && !health.isHanging(open.id(), open.offset()))
-                ? State.UNKNOWN
-                : State.HANGING;
     }
 
     private JsonObject abort(ConsoleUser user, Input input) {

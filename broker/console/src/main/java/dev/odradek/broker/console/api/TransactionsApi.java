@@ -35,7 +35,7 @@ public record TransactionsApi(
     /// Only the transactions of the page are described, unless the list is sorted by their age.
     private JsonObject list(ConsoleUser user, Input input) {
         Listing listing = Listing.of(input);
-        var coordinators = new TransactionCoordinators(node, requests, user);
+        var coordinators = TransactionCoordinators.of(node, requests.as(user));
         List<Listed> found =
                 coordinators
                         .list(() ->

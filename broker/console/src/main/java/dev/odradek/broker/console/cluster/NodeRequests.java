@@ -42,6 +42,17 @@ public final class NodeRequests {
         this.workers = workers;
     }
 
+    public UserRequests as(ConsoleUser user) {
+        return new UserRequests() {
+            @Override
+            public <Q extends Message, R extends Message> Call<R> send(
+                    int broker, Api<Q, R> api, Q request) {
+                CompletableFuture<Pending<R>> pending = begin(user, broker, api, request);
+                return timeoutMs -> await(pending, timeoutMs);
+            }
+        };
+    }
+
     int brokerId() {
         return node.nodeId();
     }

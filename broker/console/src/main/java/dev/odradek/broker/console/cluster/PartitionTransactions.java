@@ -1,11 +1,14 @@
 package dev.odradek.broker.console.cluster;
 
+import dev.odradek.base.time.Clock;
 import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.log.OffsetForTime;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
+import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.DescribeProducersRequest;
 import dev.odradek.wire.message.WriteTxnMarkersRequest;
@@ -22,8 +25,11 @@ import java.util.TreeSet;
 import java.util.stream.Gatherers;
 
 /// Finds the open transactions in the logs of a topic, including those that no coordinator knows.
-public record PartitionTransactions(NodeRequests requests, ConsoleUser user, TopicImage topic) {
-    private static final long TIMEOUT_MS = 3_000;
+public record PartitionTransactions(UserRequests requests, Clock clock, TopicImage topic) {
+    private static final long REQUEST_TIMEOUT_MS = 3_000;
+
+    /// Bounds a whole search, however many leaders are slow.
+    static final long SEARCH_TIMEOUT_MS = 8_000;
 
     /// A response lists all producers of its partitions, even those without a transaction.
     private static final int PARTITIONS_PER_REQUEST = 20;
@@ -40,10 +46,11 @@ public record PartitionTransactions(NodeRequests requests, ConsoleUser user, Top
             int coordinatorEpoch) {}
 
     /// @param open sorted by partition and offset
-    /// @param unavailable the partitions whose leader has not described them
+    /// @param unavailable the partitions whose leader has not described them in time
     public record Found(List<Open> open, Set<Integer> unavailable) {}
 
     public Found find(Collection<Integer> partitions) {
+        long deadlineMs = clock.monotonicMs() + SEARCH_TIMEOUT_MS;
         var found = new Found(new ArrayList<>(), new TreeSet<>(partitions));
         List<Integer> online =
                 partitions.stream()
@@ -54,7 +61,7 @@ public record PartitionTransactions(NodeRequests requests, ConsoleUser user, Top
         Offsets.byLeader(topic, online)
                 .forEach((leader, led) -> {
                     try {
-                        search(leader, led, found);
+                        search(leader, led, found, deadlineMs);
                     } catch (ConsoleException e) {
                         // After any other error, the leader's remaining partitions stay
                         // unavailable.
@@ -68,10 +75,10 @@ public record PartitionTransactions(NodeRequests requests, ConsoleUser user, Top
     }
 
     /// Describes only the partitions whose last stable offset is behind their end.
-    private void search(int leader, List<Integer> led, Found found) {
-        Map<Integer, Long> ends = ends(leader, led, READ_UNCOMMITTED);
+    private void search(int leader, List<Integer> led, Found found, long deadlineMs) {
+        Map<Integer, Long> ends = ends(leader, led, READ_UNCOMMITTED, deadlineMs);
         var unstable = new ArrayList<Integer>();
-        ends(leader, led, READ_COMMITTED)
+        ends(leader, led, READ_COMMITTED, deadlineMs)
                 .forEach((index, stable) -> {
                     if (stable < ends.getOrDefault(index, Long.MAX_VALUE)) {
                         unstable.add(index);
@@ -81,14 +88,13 @@ public record PartitionTransactions(NodeRequests requests, ConsoleUser user, Top
                 });
         unstable.stream()
                 .gather(Gatherers.windowFixed(PARTITIONS_PER_REQUEST))
-                .forEach(some -> describe(leader, some, found));
+                .forEach(some -> describe(leader, some, found, deadlineMs));
     }
 
-    private Map<Integer, Long> ends(int leader, List<Integer> led, byte isolation) {
+    private Map<Integer, Long> ends(
+            int leader, List<Integer> led, byte isolation, long deadlineMs) {
         var request = Offsets.request(topic, led, OffsetForTime.LATEST).isolationLevel(isolation);
-        var response =
-                new BrokerCall<>(requests, user, leader, Apis.LIST_OFFSETS, request)
-                        .await(TIMEOUT_MS);
+        var response = call(leader, Apis.LIST_OFFSETS, request, deadlineMs);
         var ends = new HashMap<Integer, Long>();
         for (var each : response.topics().getFirst().partitions()) {
             if (each.errorCode() == ErrorCode.NONE.code()) {
@@ -98,16 +104,14 @@ public record PartitionTransactions(NodeRequests requests, ConsoleUser user, Top
         return ends;
     }
 
-    private void describe(int leader, List<Integer> partitions, Found found) {
+    private void describe(int leader, List<Integer> partitions, Found found, long deadlineMs) {
         var request = new DescribeProducersRequest();
         request.topics()
                 .add(
                         new DescribeProducersRequest.TopicRequest()
                                 .name(topic.name())
                                 .partitionIndexes(partitions));
-        var response =
-                new BrokerCall<>(requests, user, leader, Apis.DESCRIBE_PRODUCERS, request)
-                        .await(TIMEOUT_MS);
+        var response = call(leader, Apis.DESCRIBE_PRODUCERS, request, deadlineMs);
         for (var partition : response.topics().getFirst().partitions()) {
             if (partition.errorCode() == ErrorCode.NONE.code()) {
                 found.unavailable().remove(partition.partitionIndex());
@@ -128,6 +132,16 @@ public record PartitionTransactions(NodeRequests requests, ConsoleUser user, Top
         }
     }
 
+    private <Q extends Message, R extends Message> R call(
+            int leader, Api<Q, R> api, Q request, long deadlineMs) {
+        long leftMs = deadlineMs - clock.monotonicMs();
+        if (leftMs <= 0) {
+            throw ConsoleException.of(
+                    ErrorCode.REQUEST_TIMED_OUT, "The search for transactions timed out");
+        }
+        return requests.send(leader, api, request).await(Math.min(leftMs, REQUEST_TIMEOUT_MS));
+    }
+
     /// Writes an abort marker, as `kafka-transactions.sh abort` does (KIP-664).
     public void abort(Open open) {
         List<Integer> partition = List.of(open.id().partition());
@@ -144,12 +158,10 @@ public record PartitionTransactions(NodeRequests requests, ConsoleUser user, Top
                                                 .name(topic.name())
                                                 .partitionIndexes(partition)));
         int leader = Offsets.byLeader(topic, partition).keySet().iterator().next();
+        var request = new WriteTxnMarkersRequest().markers(List.of(marker));
         var response =
-                requests.callBroker(
-                        leader,
-                        user,
-                        Apis.WRITE_TXN_MARKERS,
-                        new WriteTxnMarkersRequest().markers(List.of(marker)));
+                requests.send(leader, Apis.WRITE_TXN_MARKERS, request)
+                        .await(NodeRequests.TIMEOUT_MS);
         ConsoleException.check(
                 response.markers()
                         .getFirst()

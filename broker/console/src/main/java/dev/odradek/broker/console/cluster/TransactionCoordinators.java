@@ -1,5 +1,6 @@
 package dev.odradek.broker.console.cluster;
 
+import dev.odradek.base.time.Clock;
 import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
@@ -19,6 +20,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
+import org.jspecify.annotations.Nullable;
 
 /// Queries the transaction coordinators for one request of a user, who sees only the transactional
 /// IDs that the authorizer allows. A coordinator that has failed is not queried again.
@@ -32,47 +34,59 @@ public final class TransactionCoordinators {
     private static final long TIMEOUT_MS = 3_000;
     private static final int IDS_PER_REQUEST = 500;
 
-    private final ConsoleNode node;
-    private final NodeRequests requests;
-    private final ConsoleUser user;
+    private final UserRequests requests;
+    private final Clock clock;
+    private final @Nullable TopicImage topic;
     private final Set<Integer> missing = new TreeSet<>();
     private int offlineShards;
 
     public record Listed(String id, long producerId, String state, int coordinator) {}
 
-    public TransactionCoordinators(ConsoleNode node, NodeRequests requests, ConsoleUser user) {
-        this.node = node;
+    /// @param topic the topic with the coordinators' state, or null if it does not exist
+    public TransactionCoordinators(UserRequests requests, Clock clock, @Nullable TopicImage topic) {
         this.requests = requests;
-        this.user = user;
+        this.clock = clock;
+        this.topic = topic;
     }
 
-    /// Returns the transactional IDs that match the request's filters, in order.
+    public static TransactionCoordinators of(ConsoleNode node, UserRequests requests) {
+        return new TransactionCoordinators(
+                requests,
+                node.clock(),
+                node.image().topics().topic(InternalTopics.TRANSACTION_STATE));
+    }
+
+    /// Returns the transactional IDs that match the request's filters, in order and once each.
     public List<Listed> list(Supplier<ListTransactionsRequest> request) {
-        TopicImage topic = node.image().topics().topic(InternalTopics.TRANSACTION_STATE);
+        var byId = new TreeMap<String, Listed>();
+        claims(request).forEach(each -> byId.put(each.id(), each));
+        return List.copyOf(byId.values());
+    }
+
+    /// Like [#list], but unsorted, and with an entry for each broker that claims an ID. A deposed
+    /// coordinator does so until it learns of its successor.
+    public List<Listed> claims(Supplier<ListTransactionsRequest> request) {
         if (topic == null) {
             return List.of();
         }
-        var calls = new TreeMap<Integer, BrokerCall<ListTransactionsResponse>>();
+        var calls = new TreeMap<Integer, UserRequests.Call<ListTransactionsResponse>>();
         for (PartitionRegistration shard : topic.partitions().values()) {
             if (shard.hasLeader()) {
                 calls.computeIfAbsent(
                         shard.leader(),
-                        id ->
-                                new BrokerCall<>(
-                                        requests, user, id, Apis.LIST_TRANSACTIONS, request.get()));
+                        id -> requests.send(id, Apis.LIST_TRANSACTIONS, request.get()));
             } else {
                 offlineShards++;
             }
         }
-        var byId = new TreeMap<String, Listed>();
-        long deadlineMs = node.clock().monotonicMs() + TIMEOUT_MS;
+        var claims = new ArrayList<Listed>();
+        long deadlineMs = clock.monotonicMs() + TIMEOUT_MS;
         calls.forEach((broker, call) -> {
             try {
-                var response = call.await(Math.max(0, deadlineMs - node.clock().monotonicMs()));
+                var response = call.await(Math.max(0, deadlineMs - clock.monotonicMs()));
                 ConsoleException.check(response.errorCode(), null);
                 for (var each : response.transactionStates()) {
-                    byId.put(
-                            each.transactionalId(),
+                    claims.add(
                             new Listed(
                                     each.transactionalId(),
                                     each.producerId(),
@@ -83,7 +97,7 @@ public final class TransactionCoordinators {
                 onFailure(broker, e);
             }
         });
-        return List.copyOf(byId.values());
+        return claims;
     }
 
     /// Passes on the states that the coordinators return without an error.
@@ -105,14 +119,26 @@ public final class TransactionCoordinators {
         }
         var request = new DescribeTransactionsRequest().transactionalIds(new ArrayList<>(ids));
         try {
-            return new BrokerCall<>(requests, user, broker, Apis.DESCRIBE_TRANSACTIONS, request)
-                    .await(TIMEOUT_MS).transactionStates().stream()
-                            .filter(each -> each.errorCode() == ErrorCode.NONE.code())
-                            .toList();
+            var states =
+                    requests.send(broker, Apis.DESCRIBE_TRANSACTIONS, request)
+                            .await(TIMEOUT_MS)
+                            .transactionStates();
+            if (states.stream().anyMatch(each -> isMoving(ErrorCode.of(each.errorCode())))) {
+                missing.add(broker);
+            }
+            return states.stream()
+                    .filter(each -> each.errorCode() == ErrorCode.NONE.code())
+                    .toList();
         } catch (ConsoleException e) {
             onFailure(broker, e);
             return List.of();
         }
+    }
+
+    private static boolean isMoving(ErrorCode error) {
+        return error == ErrorCode.NOT_COORDINATOR
+                || error == ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
+                || error == ErrorCode.COORDINATOR_NOT_AVAILABLE;
     }
 
     private void onFailure(int broker, ConsoleException failure) {
