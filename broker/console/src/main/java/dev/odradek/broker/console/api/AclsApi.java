@@ -34,6 +34,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /// Console operations for ACLs, using the terms of `kafka-acls.sh`.
 public record AclsApi(ConsoleNode node, ConsolePermissions permissions, NodeRequests requests) {
@@ -74,14 +75,12 @@ public record AclsApi(ConsoleNode node, ConsolePermissions permissions, NodeRequ
     }
 
     private static JsonObject page(Listing listing, Collection<AclEntry> all) {
-        List<AclEntry> matching =
+        Stream<AclEntry> matching =
                 all.stream()
                         .filter(acl ->
                                 listing.matches(acl.resourceName())
-                                        || listing.matches(acl.principal()))
-                        .sorted(ORDER)
-                        .toList();
-        return listing.pageByIndex(listing.sorted(matching, COLUMNS), AclsApi::item);
+                                        || listing.matches(acl.principal()));
+        return listing.pageOfUnsorted(matching, ORDER, COLUMNS, AclsApi::item);
     }
 
     /// One at a time, because a custom authorizer can only return a copy of all its ACLs.
@@ -102,7 +101,6 @@ public record AclsApi(ConsoleNode node, ConsolePermissions permissions, NodeRequ
         var found = new ArrayList<AclEntry>();
         for (var resource : response.resources()) {
             for (var acl : resource.acls()) {
-
                 found.add(
                         new AclEntry(
                                 resource.resourceType(),

@@ -1,11 +1,15 @@
 package dev.odradek.broker.console.json;
 
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
+import java.util.PriorityQueue;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The search, sort and paging parameters of a list request.
@@ -86,17 +90,43 @@ public record Listing(
     /// Builds one page of results that have no names; `next` is the number of elements before the
     /// next page.
     public <T> JsonObject pageByIndex(List<T> found, Function<T, ?> write) {
-        return page(found, skipped(found), String::valueOf, write);
+        return page(found, skipped(found.size()), String::valueOf, write);
+    }
+
+    /// Like [#pageByIndex] after [#sorted], but keeps and sorts only the results up to the end of
+    /// the page.
+    ///
+    /// @param defaultOrder a total order, which also breaks the ties of a column
+    public <T> JsonObject pageOfUnsorted(
+            Stream<T> found, Comparator<T> defaultOrder, SortKeys<T> keys, Function<T, ?> write) {
+        Comparator<T> order =
+                sort == null
+                        ? defaultOrder
+                        : keys.comparator(sort, isDescending).thenComparing(defaultOrder);
+        // One more result shows that there is a next page.
+        long needed = 1L + skipped(Integer.MAX_VALUE) + limit;
+        var first = new PriorityQueue<T>(order.reversed());
+        int total = 0;
+        for (Iterator<T> results = found.iterator(); results.hasNext(); total++) {
+            T each = results.next();
+            if (first.size() < needed) {
+                first.add(each);
+            } else if (order.compare(each, first.element()) < 0) {
+                first.remove();
+                first.add(each);
+            }
+        }
+        return pageByIndex(first.stream().sorted(order).toList(), write).with("total", total);
     }
 
     /// Returns the elements that [#pageByIndex] would include.
     public <T> List<T> shownByIndex(List<T> found) {
-        return found.stream().skip(skipped(found)).limit(limit).toList();
+        return found.stream().skip(skipped(found.size())).limit(limit).toList();
     }
 
-    private int skipped(List<?> found) {
+    private int skipped(int total) {
         try {
-            return after == null ? 0 : Math.clamp(Long.parseLong(after), 0, found.size());
+            return after == null ? 0 : Math.clamp(Long.parseLong(after), 0, total);
         } catch (NumberFormatException _) {
             throw ConsoleException.badRequest("after must be the next value of the previous page");
         }
