@@ -3,7 +3,7 @@ import { h } from './dom.js'
 // Renders the Markdown that the manual uses. It creates elements, and never parses HTML.
 
 const BLOCK = /^ *```.*\n[\s\S]*?^ *```$|^#.*|(?:^(?! *```).+\n?)+/gm
-const SPAN = /(`[^`]+`|\*\*[\s\S]+?\*\*|!?\[[^\]]+\]\([^)]+\))/
+const SPAN = /(`[^`]+`|\*\*[\s\S]+?\*\*|\*\w[\w\s-]*\b\*|!?\[[^\]]+\]\([^)]+\))/
 const LIST_MARKER = /^(?:-|\d+\.) /m
 
 /** Returns the anchor of a heading, as GitHub derives it. */
@@ -20,6 +20,7 @@ export function renderMarkdown(markdown, urlOf) {
   function span(text) {
     if (text.startsWith('`')) return h('code', null, text.slice(1, -1))
     if (text.startsWith('**')) return h('strong', null, inline(text.slice(2, -2)))
+    if (text.startsWith('*')) return h('em', null, text.slice(1, -1))
     if (text.startsWith('!')) return null
     const [label, target] = text.slice(1, -1).split('](')
     const href = urlOf(target)
@@ -50,8 +51,10 @@ export function renderMarkdown(markdown, urlOf) {
     )
   }
 
-  function block(text) {
+  function block(source) {
+    const text = source.trim()
     if (text.startsWith('```')) return h('pre', { tabIndex: 0 }, text.split('\n').slice(1, -1).join('\n'))
+    if (source.startsWith('    ')) return h('pre', { tabIndex: 0 }, text.replace(/^ {4}/gm, ''))
     if (text.startsWith('|')) return table(text)
     if (text.startsWith('<!--')) return null
     const [, marks, title] = text.match(/^(#+) (.*)/) ?? []
@@ -64,5 +67,5 @@ export function renderMarkdown(markdown, urlOf) {
     return text.startsWith('-') ? h('ul', null, items) : h('ol', { start: parseInt(text, 10) }, items)
   }
 
-  return markdown.match(BLOCK).map(text => block(text.trim()))
+  return markdown.match(BLOCK).map(block)
 }
