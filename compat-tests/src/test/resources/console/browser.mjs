@@ -50,7 +50,18 @@ export async function withConsole({ base, screenshotDir, ...options }, test) {
         errors.push(message.text())
     })
     const driver = new ConsoleDriver(page, base, screenshotDir, errors)
-    await test(page, driver)
+    // A page that never renders shows only as a timeout, so print the possible causes.
+    const failedRequests = []
+    page.on('requestfailed', request => failedRequests.push(`${request.url()}: ${request.failure().errorText}`))
+    page.on('response', response => {
+      if (response.status() >= 400) failedRequests.push(`${response.url()}: HTTP ${response.status()}`)
+    })
+    try {
+      await test(page, driver)
+    } catch (failure) {
+      console.error(['Errors in the browser:', ...errors, ...failedRequests].join('\n'))
+      throw failure
+    }
     assert.equal(errors.join('\n'), '', 'errors in the browser')
   } finally {
     await context.close()

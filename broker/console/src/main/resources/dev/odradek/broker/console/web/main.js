@@ -166,5 +166,6 @@ function useFocus(content, path) {
   }, [path])
 }
 
+document.getElementById('starting').remove()
 keepFocus()
 render(h(Console), document.body)
