@@ -257,6 +257,31 @@ final class DamagedNodeTest {
         }
     }
 
+    @Test
+    void consoleMarksTieredTopicsWhileTheirStoreFails() throws Exception {
+        Path store = Files.createDirectory(root.resolve("remote"));
+        RunningNode node = tieredNode(store);
+        ConsoleBrowser http = ConsoleBrowser.of(node);
+        try (node) {
+            node.format().start();
+            http.awaitOpen();
+            node.createTopic("local", 1, Map.of());
+            node.createTopic(
+                    TOPIC, 1, Map.of("segment.bytes", "1048576", "remote.storage.enable", "true"));
+
+            Files.move(store, root.resolve("unmounted"));
+            Files.createFile(store);
+            fill(node);
+
+            await(
+                    "the problem",
+                    () -> get(http, "/console/api/overview").contains("REMOTE_STORAGE_FAILING"));
+            ConsoleBrowser.Response troubled = http.get("topics?troubled=true");
+            assertThat(troubled.items("name")).containsExactly(TOPIC);
+            assertThat(troubled.items("integrity")).containsExactly("store_failing");
+        }
+    }
+
     private static long copiesIn(Path store) throws IOException {
         try (var files = Files.walk(store)) {
             return files.filter(file -> file.toString().endsWith(".log")).count();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.ConsoleBrowser.Response;
 import dev.odradek.broker.format.SchemaTag;
+import dev.odradek.metadata.ConfigResource;
 import dev.odradek.wire.json.JsonText;
 import java.nio.file.Path;
 import java.util.Base64;
@@ -143,6 +144,25 @@ class SchemasConsoleTest {
                                     .at("message")
                                     .toString())
                     .contains("normalize");
+        }
+    }
+
+    @Test
+    void overviewShowsSchemasAtRiskUntilTheirTopicIsCompacted() throws Exception {
+        RunningNode node = new RunningNode(root);
+        ConsoleBrowser browser = ConsoleBrowser.of(node);
+        try (node) {
+            node.format().start().createTopic("_schemas", 1, Map.of("cleanup.policy", "delete"));
+            node.withRegistry().restart();
+            browser.awaitOpen();
+            RunningCluster.await(
+                    "the problem",
+                    () -> browser.get("overview").toString().contains("SCHEMAS_AT_RISK"));
+
+            node.alterConfig(ConfigResource.Type.TOPIC, "_schemas", "cleanup.policy", "compact");
+
+            RunningCluster.await(
+                    "its end", () -> browser.get("overview").at("problems").equals(List.of()));
         }
     }
 

@@ -124,7 +124,11 @@ public final class TopicsApi {
                 onlyUnhealthy || "state".equals(listing.sort())
                         ? unhealthyTopics.of(image.topics())
                         : Set.of();
-        Predicate<String> unhealthy = name -> degraded.contains(name) || reported.contains(name);
+        Predicate<TopicImage> unhealthy =
+                topic ->
+                        degraded.contains(topic.name())
+                                || reported.contains(topic.name())
+                                || health.isStoreFailing(topic);
         List<TopicImage> found =
                 topics.all(
                         user,
@@ -132,7 +136,7 @@ public final class TopicsApi {
                         topic ->
                                 (showsInternal || !node.isInternal(topic.name()))
                                         && listing.matches(topic.name())
-                                        && (!onlyUnhealthy || unhealthy.test(topic.name())));
+                                        && (!onlyUnhealthy || unhealthy.test(topic)));
         return listing.page(
                         listing.sorted(found, topicOrders(image, usage, health, unhealthy)),
                         TopicImage::name,
@@ -149,12 +153,10 @@ public final class TopicsApi {
             ClusterImage image,
             TopicUsage usage,
             ClusterHealth health,
-            Predicate<String> unhealthy) {
+            Predicate<TopicImage> unhealthy) {
         return Usage.addSortKeys(new SortKeys<TopicImage>(), usage::of)
                 .with("name", TopicImage::name)
-                .with(
-                        "state",
-                        topic -> unhealthy.test(topic.name()) ? rank(topic, health) : HEALTHY)
+                .with("state", topic -> unhealthy.test(topic) ? rank(topic, health) : HEALTHY)
                 .with("partitions", topic -> topic.partitions().size())
                 .with("replicationFactor", TopicsApi::replicationFactor)
                 .with("cleanupPolicy", topic -> cleanupPolicy(image, topic.name()));
@@ -171,7 +173,7 @@ public final class TopicsApi {
         if (!row.state().hasLeader()) {
             return 0;
         }
-        if (health.hasProblem(row.id())) {
+        if (health.hasProblem(row.id(), row.state().replicas())) {
             return 1;
         }
         return row.state().isUnderReplicated() ? 2 : HEALTHY;

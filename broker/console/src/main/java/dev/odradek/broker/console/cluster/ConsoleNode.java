@@ -66,6 +66,11 @@ public record ConsoleNode(
                 : context.live().current().get(LogSettings.MIN_INSYNC_REPLICAS);
     }
 
+    public boolean isTiered(String topic) {
+        return TopicConfig.overrideOrDefault(
+                image().configs().ofTopic(topic), TopicSettings.REMOTE_STORAGE_ENABLE);
+    }
+
     /// Whether only the brokers write to a topic, as their coordinators and their registry do.
     public boolean isInternal(String topic) {
         return InternalTopics.isInternal(topic)

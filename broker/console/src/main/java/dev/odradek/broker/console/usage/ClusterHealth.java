@@ -10,6 +10,7 @@ import dev.odradek.metadata.ControllerRegistration;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.wire.TopicPartition;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// Not modified after it is built.
 public final class ClusterHealth {
     /// Has no reports, for responses that do without them.
-    public static final ClusterHealth UNKNOWN = new ClusterHealth(Map.of(), Map.of());
+    public static final ClusterHealth UNKNOWN = new ClusterHealth(Map.of(), Map.of(), _ -> false);
 
     /// The number of replicas that are named for each kind of problem.
     private static final int LISTED_MAX = 20;
@@ -36,6 +37,8 @@ public final class ClusterHealth {
     private final Map<Integer, String> missing;
     private final Map<TopicPartition, List<Found>> byPartition = new TreeMap<>();
     private final List<Found> ofNodes = new ArrayList<>();
+    private final Set<Integer> withFailingStore = new TreeSet<>();
+    private final Predicate<String> isTiered;
 
     private record Found(int node, NodeProblem problem) {
         JsonObject toJson() {
@@ -51,9 +54,13 @@ public final class ClusterHealth {
     }
 
     /// @param missing the reason for each node that has not responded
-    ClusterHealth(Map<Integer, NodeStatus> nodes, Map<Integer, String> missing) {
+    ClusterHealth(
+            Map<Integer, NodeStatus> nodes,
+            Map<Integer, String> missing,
+            Predicate<String> isTiered) {
         this.nodes = nodes;
         this.missing = missing;
+        this.isTiered = isTiered;
         nodes.forEach((id, status) -> {
             if (status.report() instanceof NodeReport report) {
                 report.problems().forEach(problem -> add(new Found(id, problem)));
@@ -67,19 +74,33 @@ public final class ClusterHealth {
         } else {
             ofNodes.add(found);
         }
+        if (found.problem().kind() == Kind.REMOTE_STORAGE_FAILING) {
+            withFailingStore.add(found.node());
+        }
     }
 
     private List<Found> in(TopicPartition id) {
         return byPartition.getOrDefault(id, List.of());
     }
 
-    /// Returns the names of the topics that have a problem.
+    /// Returns the names of the topics that a report mentions.
     public Set<String> topics() {
         return byPartition.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet());
     }
 
-    public boolean hasProblem(TopicPartition id) {
-        return byPartition.containsKey(id);
+    public boolean hasProblem(TopicPartition id, List<Integer> replicas) {
+        return byPartition.containsKey(id) || isStoreFailing(id.topic(), replicas);
+    }
+
+    /// Whether a topic is tiered, and remote storage fails on a broker with one of its replicas.
+    public boolean isStoreFailing(TopicImage topic) {
+        return !withFailingStore.isEmpty()
+                && topic.partitions().values().stream()
+                        .anyMatch(each -> isStoreFailing(topic.name(), each.replicas()));
+    }
+
+    private boolean isStoreFailing(String topic, List<Integer> replicas) {
+        return !Collections.disjoint(withFailingStore, replicas) && isTiered.test(topic);
     }
 
     /// Whether a leader reports the transaction that begins at `offset` as hanging.
@@ -90,7 +111,8 @@ public final class ClusterHealth {
 
     /// Returns the worst state among some replicas of a partition.
     public Integrity integrity(TopicPartition id, List<Integer> replicas) {
-        Integrity worst = Integrity.INTACT;
+        Integrity worst =
+                isStoreFailing(id.topic(), replicas) ? Integrity.STORE_FAILING : Integrity.INTACT;
         for (int broker : replicas) {
             worst = worst.worse(ofUnlisted(broker));
         }

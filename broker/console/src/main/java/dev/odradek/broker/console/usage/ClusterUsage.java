@@ -30,7 +30,7 @@ public final class ClusterUsage {
     private final BrokerCache<NodeState> states;
     private final BrokerCache<BrokerReplicas> replicas;
     private final ControllerPoll controllerPoll;
-    private final BrokerCache<NodeStatus> controllers;
+    private final BrokerCache<ControllerPoll.Result> controllers;
     private final LatestTopicUsage topics;
     private volatile boolean isChanging;
     private volatile boolean areSumsOutdated;
@@ -51,7 +51,7 @@ public final class ClusterUsage {
         this.controllers =
                 new BrokerCache<>(
                         controllerPoll::status,
-                        (before, after) -> !before.equals(after),
+                        (before, after) -> !before.status().equals(after.status()),
                         node.clock());
         this.states =
                 new BrokerCache<>(
@@ -106,14 +106,15 @@ public final class ClusterUsage {
         return health(controllers.get(controllerPoll.targets(), MAX_AGE_MS_MIN));
     }
 
-    private ClusterHealth health(BrokerCache.Results<NodeStatus> others) {
+    private ClusterHealth health(BrokerCache.Results<ControllerPoll.Result> others) {
         BrokerCache.Results<NodeState> brokers = states();
-        var nodes = new TreeMap<>(others.values());
+        var nodes = new TreeMap<Integer, NodeStatus>();
+        others.values().forEach((id, result) -> nodes.put(id, result.status()));
         brokers.values().forEach((id, state) -> nodes.put(id, state.status()));
         var missing = new TreeMap<>(others.missing());
         missing.putAll(brokers.missing());
         areReportsPending = missing.containsValue(BrokerCache.PENDING);
-        return new ClusterHealth(nodes, missing);
+        return new ClusterHealth(nodes, missing, node::isTiered);
     }
 
     private BrokerCache.Results<NodeState> states() {

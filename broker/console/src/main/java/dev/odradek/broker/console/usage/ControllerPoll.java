@@ -36,6 +36,20 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe. No method blocks.
 record ControllerPoll(ConsoleNode node) {
+    /// Longer than the interval of the polls, because a controller logs each request that it
+    /// denies.
+    static final long IDENTIFY_RETRY_MS = 60_000;
+
+    /// @param identifiedMs the monotonic time of the last attempt to identify the software
+    record Result(NodeStatus status, long identifiedMs) {
+        /// Whether this result still applies to a controller that has responded without a report.
+        boolean isReusable(long nowMs) {
+            return status.report() == null
+                    && (status.software() != Software.UNKNOWN
+                            || nowMs - identifiedMs < IDENTIFY_RETRY_MS);
+        }
+    }
+
     /// Returns the voters, because a controller stays registered after its removal. A broker that
     /// finds a static quorum through its bootstrap servers knows only the leader.
     List<Target> targets() {
@@ -52,7 +66,7 @@ record ControllerPoll(ConsoleNode node) {
         return node.context().metadata().quorum();
     }
 
-    CompletableFuture<NodeStatus> status(Target controller, @Nullable NodeStatus previous) {
+    CompletableFuture<Result> status(Target controller, @Nullable Result previous) {
         var topic =
                 new DescribeQuorumRequest.TopicData()
                         .topicName(InternalTopics.CLUSTER_METADATA)
@@ -65,8 +79,8 @@ record ControllerPoll(ConsoleNode node) {
                 .thenCompose(response -> status(controller.id(), response, previous));
     }
 
-    private CompletableFuture<NodeStatus> status(
-            int id, DescribeQuorumResponse response, @Nullable NodeStatus previous) {
+    private CompletableFuture<Result> status(
+            int id, DescribeQuorumResponse response, @Nullable Result previous) {
         ErrorCode error = ErrorCode.of(response.errorCode());
         ConsoleException.check(
                 error.code(),
@@ -74,12 +88,15 @@ record ControllerPoll(ConsoleNode node) {
                         ? PeerUsage.DENIED
                         : "returned " + error);
         NodeReport report = PeerUsage.nodeReport(response.unknownTaggedFields());
+        long nowMs = node.clock().monotonicMs();
         if (report != null) {
-            return CompletableFuture.completedFuture(new NodeStatus(Software.ODRADEK, report));
+            return CompletableFuture.completedFuture(
+                    new Result(new NodeStatus(Software.ODRADEK, report), nowMs));
         }
-        return previous != null && previous.report() == null
+        return previous != null && previous.isReusable(nowMs)
                 ? CompletableFuture.completedFuture(previous)
-                : identify(id).thenApply(software -> new NodeStatus(software, null));
+                : identify(id)
+                        .thenApply(software -> new Result(new NodeStatus(software, null), nowMs));
     }
 
     /// Distinguishes Odradek 1.0.0 from Kafka by the names of its loggers.

@@ -11,6 +11,8 @@ public enum Integrity {
     DAMAGED,
     /// A broker has not responded, or has more problems than it can report.
     UNKNOWN,
+    /// The topic is tiered, and a broker's calls to remote storage fail. Its local log is sound.
+    STORE_FAILING,
     /// A broker runs software that reports no damage.
     UNCHECKED,
     /// No damage is known.

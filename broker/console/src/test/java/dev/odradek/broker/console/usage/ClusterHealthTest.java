@@ -39,7 +39,8 @@ class ClusterHealthTest {
                             KAFKA,
                             4,
                             reporting(1)),
-                    Map.of(5, PeerUsage.NO_RESPONSE));
+                    Map.of(5, PeerUsage.NO_RESPONSE),
+                    "tiered"::equals);
 
     private static NodeStatus reporting(int omitted, NodeProblem... problems) {
         return new NodeStatus(
@@ -51,6 +52,17 @@ class ClusterHealthTest {
     @CsvSource({"1, INTACT", "2, UNREADABLE", "3, UNCHECKED", "4, UNKNOWN", "5, UNKNOWN"})
     void partitionIsIntactOnlyIfAllItsBrokersReportThat(int broker, Integrity expected) {
         assertThat(health.integrity(OPEN, List.of(1, broker))).isEqualTo(expected);
+    }
+
+    @Test
+    void failingStoreAffectsOnlyTieredPartitionsOfThatBroker() {
+        var tiered = new TopicPartition("tiered", 0);
+
+        assertThat(health.integrity(tiered, List.of(1, 2))).isEqualTo(Integrity.STORE_FAILING);
+        assertThat(health.integrity(tiered, List.of(2)).isSuspect()).isFalse();
+        assertThat(health.integrity(tiered, List.of(1))).isEqualTo(Integrity.INTACT);
+        assertThat(health.integrity(new TopicPartition("local", 0), List.of(2)))
+                .isEqualTo(Integrity.INTACT);
     }
 
     @Test

@@ -105,7 +105,8 @@ export const UncheckedNodes = ({ gaps }) =>
 export function problemBadge(integrity, hasProblems) {
   if (integrity === 'unreadable') return h(Badge, { kind: 'bad' }, 'unreadable records')
   if (integrity === 'damaged') return h(Badge, { kind: 'warn' }, 'damaged file')
-  return hasProblems ? h(Badge, { kind: 'bad' }, 'hanging transaction') : undefined
+  if (hasProblems) return h(Badge, { kind: 'bad' }, 'hanging transaction')
+  return integrity === 'store_failing' ? h(Badge, { kind: 'bad' }, 'remote storage failing') : undefined
 }
 
 /** The state of a topic or partition that has a full ISR and no reported problem. */
