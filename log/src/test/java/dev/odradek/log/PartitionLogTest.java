@@ -12,6 +12,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -82,6 +85,28 @@ final class PartitionLogTest {
         append(batch().of("x"));
         assertThat(readFrom(3)).containsExactly("x");
         assertThat(readFrom(2)).containsExactly("a longer one", "x");
+    }
+
+    @Test
+    void wholeBatchesEndAtTheLastBatchThatFits() throws IOException {
+        var random = new Random(1);
+        var offsetsByPosition = new TreeMap<Long, Long>(Map.of(0L, 0L));
+        for (int i = 0; i < 100; i++) {
+            append(batch().of("a", "x".repeat(random.nextInt(i % 10 == 0 ? 9_000 : 500))));
+            offsetsByPosition.put(log.sizeBytes(), log.logEndOffset());
+        }
+
+        for (var from : offsetsByPosition.headMap(log.sizeBytes()).entrySet()) {
+            int bytesMax = random.nextInt(10_000, 40_000);
+            var until = offsetsByPosition.floorEntry(from.getKey() + bytesMax);
+            LogSlice slice =
+                    ((LogSlice) log.read(from.getValue(), bytesMax, ReadBound.LOG_END, true))
+                            .wholeBatches();
+            slice.release();
+
+            assertThat(slice.sizeBytes()).isEqualTo(until.getKey() - from.getKey());
+            assertThat(slice.nextOffset()).isEqualTo(until.getValue());
+        }
     }
 
     private List<String> readFrom(long offset) throws IOException {

@@ -3,6 +3,7 @@ package dev.odradek.broker.replica;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.RemoteTier;
 import dev.odradek.broker.partition.TestLogs;
+import dev.odradek.log.FlushConfig;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.LogSlice;
 import dev.odradek.log.PartitionLog;
@@ -80,6 +81,10 @@ final class PipelineSchedule {
                             .with(
                                     SegmentConfig.DEFAULTS.withSegmentBytes(
                                             random.nextInt(8_000, 50_000)));
+            if (random.nextInt(3) == 0) {
+                // Responses then wait for flushes, and are appended together.
+                node.config = node.config.with(new FlushConfig(1, Long.MAX_VALUE));
+            }
         }
     }
 

@@ -7,6 +7,7 @@ import static dev.odradek.sim.planted.PlantedBug.Tier.BUILD;
 import static dev.odradek.sim.planted.PlantedBug.Tier.LONG;
 import static dev.odradek.sim.planted.PlantedBug.bug;
 
+import dev.odradek.sim.planted.CodeEdit;
 import dev.odradek.sim.planted.PlantedBug;
 import dev.odradek.sim.planted.PlantedBugSuite;
 import dev.odradek.sim.planted.Simulation;
@@ -18,6 +19,8 @@ class PlantedReplicaBugsTest extends PlantedBugSuite {
     private static final String FETCHER = "broker.replica.ReplicaFetcher";
     private static final String WINDOW = "broker.replica.FetchWindow";
     private static final String PLANTED = "broker.replica.PlantedReplica#";
+    private static final CodeEdit IGNORES_RANGE =
+            dropCall("broker.replica.FollowedPartition", "appendAndAdvance", "isOutOfSequence");
 
     private static final List<PlantedBug> IN_ISR =
             List.of(
@@ -60,17 +63,15 @@ class PlantedReplicaBugsTest extends PlantedBugSuite {
                     bug(136, "RESPONSE_OF_EARLIER_STREAM_APPLIED")
                             .describedAs(
                                     "a response that left before the partition rejoined counts for its new position")
-                            .plantedBy(dropCall(FETCHER, "onPipelinedResponse", "isObsolete"))
-                            .foundBy(PipelineSchedule.COMMITTED_BATCHES_AGREE, 1, LONG),
+                            .plantedBy(
+                                    dropCall(FETCHER, "onPipelinedResponse", "isObsolete"),
+                                    IGNORES_RANGE)
+                            .foundBy(PipelineSchedule.COMMITTED_BATCHES_AGREE, 2, LONG),
                     bug(136, "RECORDS_APPENDED_AFTER_A_GAP")
                             .describedAs(
                                     "a response is appended although the one before it was appended only in part")
-                            .plantedBy(
-                                    dropCall(
-                                            "broker.replica.FollowedPartition",
-                                            "appendAndAdvance",
-                                            "isOutOfSequence"))
-                            .foundBy(PipelineSchedule.COMMITTED_BATCHES_AGREE, 1, LONG),
+                            .plantedBy(IGNORES_RANGE)
+                            .foundBy(PipelineSchedule.COMMITTED_BATCHES_AGREE, 42, LONG),
                     bug(137, "SENT_RECORDS_COMMITTED")
                             .describedAs("the high watermark follows the send offset")
                             .plantedBy(
@@ -79,12 +80,12 @@ class PlantedReplicaBugsTest extends PlantedBugSuite {
                                             "followerFetch",
                                             "fetchOffset",
                                             PLANTED + "sendOffset"))
-                            .foundBy(PipelineSchedule.COMMITTED_IS_ACKNOWLEDGED, 1, BUILD),
+                            .foundBy(PipelineSchedule.COMMITTED_IS_ACKNOWLEDGED, 2, BUILD),
                     bug(137, "DROPPED_RECORDS_NEVER_SENT_AGAIN")
                             .describedAs(
                                     "a follower stays in a stream that does not continue its log")
                             .plantedBy(dropCall(FETCHER, "rejoin", "exclude"))
-                            .foundBy(PipelineSchedule.STREAMS_RESUME, 1, LONG),
+                            .foundBy(PipelineSchedule.STREAMS_RESUME, 4, LONG),
                     bug(137, "ACKNOWLEDGEMENT_REWINDS_THE_LEADER")
                             .describedAs("the records in flight are sent again")
                             .plantedBy(
@@ -93,7 +94,7 @@ class PlantedReplicaBugsTest extends PlantedBugSuite {
                                             "position",
                                             "updatedBy",
                                             PLANTED + "requestedAlone"))
-                            .foundBy(FetchTraffic.RECORDS_SENT_ONCE, 1, BUILD),
+                            .foundBy(FetchTraffic.RECORDS_SENT_ONCE, 2, BUILD),
                     bug(137, "PIPELINE_BUDGET_IGNORED")
                             .describedAs("each fetcher grants as many bytes as it can use")
                             .plantedBy(
@@ -102,7 +103,7 @@ class PlantedReplicaBugsTest extends PlantedBugSuite {
                                             "reserve",
                                             "resize",
                                             PLANTED + "unlimitedShare"))
-                            .foundBy(FetchTraffic.BYTES_IN_FLIGHT_BOUNDED, 1, LONG),
+                            .foundBy(FetchTraffic.BYTES_IN_FLIGHT_BOUNDED, 5, LONG),
                     bug(137, "PIPELINE_DEPTH_UNLIMITED")
                             .describedAs("each response with records adds a request")
                             .plantedBy(
@@ -111,7 +112,7 @@ class PlantedReplicaBugsTest extends PlantedBugSuite {
                                             "onReceipt",
                                             "depthMax",
                                             PLANTED + "unlimitedDepth"))
-                            .foundBy(FetchTraffic.FETCHES_IN_FLIGHT_BOUNDED, 1, LONG),
+                            .foundBy(FetchTraffic.FETCHES_IN_FLIGHT_BOUNDED, 2, LONG),
                     bug(137, "PIPELINED_FOLLOWER_NEVER_CAUGHT_UP")
                             .describedAs(
                                     "a follower must reach the log end of its previous fetch, as in Kafka")
@@ -120,7 +121,7 @@ class PlantedReplicaBugsTest extends PlantedBugSuite {
                                             "broker.partition.FollowerProgress",
                                             "onFetch",
                                             "isEarlierEndInFlight"))
-                            .foundBy(PipelineSchedule.STEADY_FOLLOWER_IN_SYNC, 1, LONG),
+                            .foundBy(PipelineSchedule.STEADY_FOLLOWER_IN_SYNC, 2, LONG),
                     bug(137, "RESPONSES_NOT_SPACED")
                             .describedAs("the first records of a round trip use up the requests")
                             .plantedBy(
@@ -128,7 +129,7 @@ class PlantedReplicaBugsTest extends PlantedBugSuite {
                                             "broker.fetch.FetchPipeline$Turn",
                                             "holdMs",
                                             "spacingMicros"))
-                            .foundBy(PipelineSchedule.COMMITS_IN_ONE_ROUND_TRIP, 1, LONG));
+                            .foundBy(PipelineSchedule.COMMITS_IN_ONE_ROUND_TRIP, 11, LONG));
 
     @Override
     protected List<Simulation> simulations() {

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.HandleCache;
+import dev.odradek.broker.fetch.PipelineTags.Receipt;
+import dev.odradek.broker.fetch.PipelineTags.SentRange;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.ReplicaContext;
 import dev.odradek.broker.partition.ReplicationThrottle;
@@ -29,6 +31,7 @@ import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.message.FetchResponse;
 import dev.odradek.wire.message.FetchResponse.PartitionData;
 import dev.odradek.wire.record.BatchLayout;
 import io.netty.buffer.ByteBuf;
@@ -41,6 +44,8 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Broker 2 follows broker 1 with two log directories, one of which becomes slow or stalls.
 @SuppressWarnings("NullAway.Init") // initialized in open()
@@ -166,6 +171,41 @@ class SlowDirectoryFetcherTest {
         tasks.runForMs(100);
         assertThat(leader.offsets()).isEqualTo(Map.of(0, 1L));
         assertThat(leader.forgotten()).isEmpty();
+    }
+
+    /// Sends the record at `offset` of partition 0 in a pipelined session.
+    private ByteBuf sendAhead(long offset) {
+        PartitionData data = record(0, offset);
+        new SentRange(offset, offset + 1).addTo(data);
+        var response = new FetchResponse().sessionId(SESSION);
+        new Receipt(0, 0, offset + 1).addTo(response);
+        tasks.runForMs(10);
+        leader.respond(response, TOPIC_ID, data);
+        tasks.runForMs(100);
+        return FollowedPartition.records(data);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void pipelinedResponsesWaitForTheDiskAndAreReleased(boolean closesMeanwhile) {
+        create(LogConfig.defaults(), SLOW);
+        follow(0);
+        sendAhead(0);
+        sendAhead(1);
+        slowDevice.stall();
+
+        List<ByteBuf> held = List.of(sendAhead(2), sendAhead(3), sendAhead(4));
+        assertThat(leader.waiting()).isZero();
+        assertThat(held).allMatch(records -> records.refCnt() == 2);
+
+        if (closesMeanwhile) {
+            fetcher.close();
+            tasks.runDue();
+        }
+        slowDevice.resume();
+        tasks.runForMs(100);
+        assertThat(held).allMatch(records -> records.refCnt() == 1);
+        assertThat(partitions.getFirst().log().logEndOffset()).isEqualTo(closesMeanwhile ? 3 : 5);
     }
 
     @Test

@@ -113,6 +113,7 @@ class PeerLoginTest {
         authenticate("hi", 10_000);
         respond();
         tasks.runForMs(8_499);
+        assertThat(channel.untilReauthenticationMs()).isOne();
         send(2);
         tasks.runForMs(1);
         send(3);

@@ -22,6 +22,7 @@ import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.FetchRequest;
+import dev.odradek.wire.message.FetchResponse;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -98,6 +99,23 @@ class FetchHandlerTest {
             fetch(handler);
         }
         assertThat(authorizerCalls).isEqualTo(2);
+    }
+
+    /// A pipelining follower does not replace a fetch that expires while it has others.
+    @Test
+    void expectsTheNextFetchOnlyAfterTheLastEmptyResponse() {
+        deadlines.watch(Set.of(FOLLOWER));
+        var follower = FollowerConnection.of(connection.state(), deadlines);
+        follower.onFetch(FOLLOWER, 0, FetchAuthorization.ALLOW_ALL);
+        follower.onFetch(FOLLOWER, 0, FetchAuthorization.ALLOW_ALL);
+
+        follower.onResponse(FOLLOWER, new FetchResponse());
+        tasks.runForMs(1_000);
+        assertThat(deadlines.lateMs(FOLLOWER)).isZero();
+
+        follower.onResponse(FOLLOWER, new FetchResponse());
+        tasks.runForMs(1_000);
+        assertThat(deadlines.lateMs(FOLLOWER)).isEqualTo(1_000);
     }
 
     @Test
