@@ -2,6 +2,7 @@ package dev.odradek.broker;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.odradek.broker.format.Flaw;
 import dev.odradek.broker.format.ParsedSchema;
 import dev.odradek.broker.format.PayloadReader;
 import dev.odradek.broker.format.SchemaFormat;
@@ -28,7 +29,9 @@ public record AnySchema(String canonical) implements ParsedSchema {
     }
 
     @Override
-    public void checkStrictly() {}
+    public List<Flaw> flaws() {
+        return List.of();
+    }
 
     @Override
     public List<String> incompatibilities(ParsedSchema writer, Steps steps) {

@@ -14,7 +14,10 @@ import dev.odradek.compat.harness.Shape;
 import dev.odradek.compat.traffic.ClusterAdmin;
 import dev.odradek.compat.traffic.Topics;
 import java.io.ByteArrayInputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
@@ -97,6 +100,48 @@ class RegistryIT {
 
             node.kill().start(ODRADEK);
             assertThat(Registry.of(node).get("/subjects").body()).hasToString("[\"a/b\"]");
+        }
+    }
+
+    @Test
+    void streamsLongListsAndLimitsThoseThatWait() {
+        try (Node node =
+                Node.create("registry-lists", Registry.ENABLED)
+                        .environment("KAFKA_HEAP_OPTS", "-Xmx256m")
+                        .format(ODRADEK)
+                        .start(ODRADEK)) {
+            Registry registry = Registry.of(node);
+            String schema = "{\"type\":\"int\",\"note\":\"é" + "n".repeat(900_000) + "\"}";
+            // Together they exceed a 64th of the heap, and the buffers of a connection.
+            IntStream.range(0, 16)
+                    .forEach(i -> assertThat(registry.register("s" + i, schema).id()).isOne());
+
+            Registry.Response list = registry.with("Accept", "application/json").get("/schemas");
+            assertThat(list.contentType()).isEqualTo("application/json");
+            assertThat(
+                            list.body().findValuesAsText("schema").stream()
+                                    .filter(schema::equals)
+                                    .count())
+                    .isEqualTo(16);
+
+            var request = HttpRequest.newBuilder(URI.create(registry.url() + "/schemas")).build();
+            var stalled = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+            try {
+                var statuses =
+                        IntStream.range(0, 24)
+                                .mapToObj(_ ->
+                                        stalled.sendAsync(
+                                                        request,
+                                                        HttpResponse.BodyHandlers.ofInputStream())
+                                                .thenApply(HttpResponse::statusCode))
+                                .toList();
+                Await.until(
+                        "a list to be rejected",
+                        () -> statuses.stream().anyMatch(each -> each.getNow(0) == 503));
+                assertThat(registry.get("/schemas?limit=1").code()).isEqualTo(200);
+            } finally {
+                stalled.shutdownNow();
+            }
         }
     }
 

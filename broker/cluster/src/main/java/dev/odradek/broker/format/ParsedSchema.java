@@ -28,13 +28,24 @@ public interface ParsedSchema {
         return null;
     }
 
+    /// Whether the source had the [#serialized] form.
+    default boolean wasSerialized() {
+        return false;
+    }
+
     /// Whether serializers would put this name into a subject, as that of a record.
     boolean definesRecord(String name);
 
     /// Applies the rules for new schemas, which stored ones may break.
-    ///
-    /// @throws DecodingException if the schema breaks one
-    void checkStrictly();
+    List<Flaw> flaws();
+
+    /// @throws DecodingException if the schema has [#flaws]
+    default void checkStrictly() {
+        List<Flaw> flaws = flaws();
+        if (!flaws.isEmpty()) {
+            throw new DecodingException(flaws.getFirst().description());
+        }
+    }
 
     /// @throws DecodingException if a default does not match its type, in a format that permits
     ///   that

@@ -28,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,9 @@ final class RegistryPages implements HttpPages {
 
     /// Bounds the memory of the requests in progress. Each counts as at least [#REQUEST_BYTES].
     private static final long IN_PROGRESS_BYTES_MAX = 32L * 1024 * 1024;
+
+    /// A list that waits to be streamed holds its versions, even after its client has disconnected.
+    private static final int PENDING_LISTS_MAX = 16;
 
     private static final int REQUEST_BYTES = 4096;
     private static final Pattern JSON =
@@ -67,6 +71,7 @@ final class RegistryPages implements HttpPages {
     private final boolean requiresTls;
     private final Threads threads;
     private final AtomicLong inProgressBytes = new AtomicLong();
+    private final AtomicInteger pendingLists = new AtomicInteger();
 
     RegistryPages(
             RestApi api,
@@ -213,8 +218,7 @@ final class RegistryPages implements HttpPages {
 
     private void send(RestResponse response, String contentType, Responder responder) {
         if (response.parts().size() > 1) {
-            threads.lists()
-                    .tryExecute(() -> responder.stream(contentType, out -> write(response, out)));
+            stream(response, contentType, responder);
             return;
         }
         var headers = new HashMap<>(Map.of("Content-Type", contentType));
@@ -225,6 +229,22 @@ final class RegistryPages implements HttpPages {
             headers.put("Odradek-Stale", "true");
         }
         responder.send(response.status(), headers, response.body().getBytes(UTF_8));
+    }
+
+    private void stream(RestResponse list, String contentType, Responder responder) {
+        if (pendingLists.incrementAndGet() > PENDING_LISTS_MAX) {
+            pendingLists.decrementAndGet();
+            RegistryException busy =
+                    Code.UNAVAILABLE.because(
+                            "Too many long lists are being sent; try again, or use offset and limit");
+            send(RestResponse.of(busy), contentType, responder);
+            return;
+        }
+        threads.lists()
+                .tryExecute(() -> {
+                    pendingLists.decrementAndGet();
+                    responder.stream(contentType, out -> write(list, out));
+                });
     }
 
     private static void write(RestResponse response, OutputStream out) throws IOException {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.odradek.broker.format.DecodingException;
+import dev.odradek.broker.format.Flaw;
 import dev.odradek.broker.format.ParsedSchema;
 import dev.odradek.broker.format.PayloadReader;
 import dev.odradek.broker.format.SchemaCompiler.Source;
@@ -131,13 +132,13 @@ public final class AvroFormat implements SchemaFormat {
         }
 
         @Override
-        public void checkStrictly() {
-            AvroRules.check(schema, false);
+        public List<Flaw> flaws() {
+            return AvroRules.invalidNames(schema);
         }
 
         @Override
         public void checkDefaults() {
-            AvroRules.check(schema, true);
+            AvroRules.checkDefaults(schema);
         }
 
         @Override

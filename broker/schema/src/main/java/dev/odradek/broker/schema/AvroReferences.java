@@ -7,10 +7,9 @@ import java.util.HashSet;
 import java.util.List;
 import org.apache.avro.NameValidator;
 import org.apache.avro.Schema;
-import org.apache.avro.SchemaParseException;
 
-/// Loads the types that an Avro schema refers to. Once a shared type has evolved, references reach
-/// several versions of it. The first applies, as in Confluent's clients.
+/// Loads the types that an Avro schema refers to. Avro cannot redefine a type, so one that is
+/// reached again, even under another reference name, is skipped.
 final class AvroReferences {
     private AvroReferences() {}
 
@@ -18,20 +17,11 @@ final class AvroReferences {
         // Registries accept names and defaults that the specification does not, and neither
         // affects the encoding.
         var parser = new Schema.Parser(NameValidator.NO_VALIDATION).setValidateDefaults(false);
-        var names = new HashSet<String>();
         var texts = new HashSet<String>();
         for (Source reference : references) {
-            boolean isRepeated = !names.add(reference.name());
             if (texts.add(reference.text())
                     && !parser.getTypes().containsKey(fullName(reference))) {
-                try {
-                    parser.parse(reference.text());
-                } catch (SchemaParseException e) {
-                    // Another version of a union, or of a renamed type, may redefine nested types.
-                    if (!isRepeated) {
-                        throw e;
-                    }
-                }
+                parser.parse(reference.text());
             }
         }
         return parser;

@@ -1,17 +1,18 @@
 package dev.odradek.broker.schema;
 
-import static java.util.Objects.requireNonNullElse;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.odradek.broker.format.DecodingException;
+import dev.odradek.broker.format.Flaw;
 import dev.odradek.broker.format.SchemaFormat;
 import dev.odradek.broker.format.Steps;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.avro.Schema;
 import org.apache.avro.util.internal.Accessor;
 import org.jspecify.annotations.Nullable;
@@ -26,42 +27,42 @@ final class AvroRules {
 
     private final Steps steps = new Steps();
 
-    private final boolean checksDefaults;
+    private AvroRules() {}
 
-    private AvroRules(boolean checksDefaults) {
-        this.checksDefaults = checksDefaults;
+    static List<Flaw> invalidNames(Schema root) {
+        return schemasIn(root).stream()
+                .flatMap(AvroRules::ownInvalidNames)
+                .limit(Flaw.COUNT_MAX)
+                .map(name -> new Flaw("'" + name + "' is not a valid name"))
+                .toList();
     }
 
-    /// @throws DecodingException if the schema breaks a rule
-    static void check(Schema root, boolean checksDefaults) {
-        var rules = new AvroRules(checksDefaults);
+    /// @throws DecodingException if a default does not match its type
+    static void checkDefaults(Schema root) {
+        var rules = new AvroRules();
+        for (Schema schema : schemasIn(root)) {
+            if (schema.getType() == Schema.Type.RECORD) {
+                schema.getFields().forEach(field -> rules.checkDefault(schema, field));
+            }
+        }
+    }
+
+    private static List<Schema> schemasIn(Schema root) {
+        var schemas = new ArrayList<Schema>();
         Set<Schema> seen = Collections.newSetFromMap(new IdentityHashMap<>());
         for (var pending = new ArrayDeque<>(List.of(root)); !pending.isEmpty(); ) {
             Schema schema = pending.remove();
             if (seen.add(schema)) {
-                pending.addAll(rules.checkAndList(schema));
+                schemas.add(schema);
+                pending.addAll(children(schema));
             }
         }
+        return schemas;
     }
 
-    /// Returns the schemas directly within this one.
-    private List<Schema> checkAndList(Schema schema) {
-        switch (schema.getType()) {
-            case RECORD, ENUM, FIXED -> {
-                require(NAME, schema.getName());
-                require(NAMESPACE, requireNonNullElse(schema.getNamespace(), ""));
-            }
-            default -> {}
-        }
+    private static List<Schema> children(Schema schema) {
         return switch (schema.getType()) {
-            case RECORD -> {
-                schema.getFields().forEach(field -> check(schema, field));
-                yield schema.getFields().stream().map(Schema.Field::schema).toList();
-            }
-            case ENUM -> {
-                schema.getEnumSymbols().forEach(symbol -> require(NAME, symbol));
-                yield List.of();
-            }
+            case RECORD -> schema.getFields().stream().map(Schema.Field::schema).toList();
             case UNION -> schema.getTypes();
             case ARRAY -> List.of(schema.getElementType());
             case MAP -> List.of(schema.getValueType());
@@ -69,17 +70,26 @@ final class AvroRules {
         };
     }
 
-    private static void require(Pattern pattern, @Nullable String name) {
-        if (name == null || !pattern.matcher(name).matches()) {
-            throw new DecodingException("'" + name + "' is not a valid name");
-        }
+    private static Stream<String> ownInvalidNames(Schema schema) {
+        return switch (schema.getType()) {
+            case RECORD ->
+                    invalidAmong(schema, schema.getFields().stream().map(Schema.Field::name));
+            case ENUM -> invalidAmong(schema, schema.getEnumSymbols().stream());
+            case FIXED -> invalidAmong(schema, Stream.of());
+            default -> Stream.of();
+        };
     }
 
-    private void check(Schema record, Schema.Field field) {
-        require(NAME, field.name());
-        if (checksDefaults
-                && field.hasDefaultValue()
-                && !matches(field.schema(), Accessor.defaultValue(field), 0)) {
+    private static Stream<String> invalidAmong(Schema type, Stream<String> members) {
+        return Stream.concat(
+                Stream.ofNullable(type.getNamespace())
+                        .filter(NAMESPACE.asMatchPredicate().negate()),
+                Stream.concat(Stream.of(type.getName()), members)
+                        .filter(name -> name == null || !NAME.matcher(name).matches()));
+    }
+
+    private void checkDefault(Schema record, Schema.Field field) {
+        if (field.hasDefaultValue() && !matches(field.schema(), Accessor.defaultValue(field), 0)) {
             throw new DecodingException(
                     "the default of field '%s' in %s does not match its type"
                             .formatted(field.name(), record.getFullName()));

@@ -11,11 +11,9 @@ import com.google.protobuf.Message;
 import dev.odradek.broker.format.DecodingException;
 import dev.odradek.broker.format.SchemaCompiler.Source;
 import dev.odradek.broker.format.SchemaFormat;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -30,55 +28,12 @@ record ProtoFiles(FileDescriptor main, Map<String, FileDescriptor> references) {
     /// unchanged.
     private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/=]+");
 
-    /// If several references have the same name, the first applies, unless only later ones define
-    /// the types in use.
+    /// Links each file with the last file before it that has the imported name.
     ///
     /// @param allowsUnknownTypes whether a type may be missing, as after an import that is neither
     ///   a reference nor built in
     /// @throws DecodingException if a file is invalid
     static ProtoFiles link(List<Source> sources, boolean allowsUnknownTypes) {
-        var names = new HashSet<String>();
-        var firsts = new ArrayList<Source>();
-        for (Source reference : sources.subList(0, sources.size() - 1)) {
-            if (names.add(reference.name())) {
-                firsts.add(reference);
-            }
-        }
-        firsts.add(sources.getLast());
-        if (firsts.size() == sources.size()) {
-            return linkInOrder(sources, allowsUnknownTypes);
-        }
-        ProtoFiles first;
-        try {
-            first = linkInOrder(firsts, allowsUnknownTypes);
-        } catch (DecodingException _) {
-            return linkInOrder(sources, allowsUnknownTypes);
-        }
-        long unknown = first.unknownTypes();
-        if (unknown == 0) {
-            return first;
-        }
-        try {
-            ProtoFiles last = linkInOrder(sources, allowsUnknownTypes);
-            return last.unknownTypes() < unknown ? last : first;
-        } catch (DecodingException _) {
-            return first;
-        }
-    }
-
-    /// Counts the fields for whose type Protobuf has substituted an empty message.
-    private long unknownTypes() {
-        return Stream.concat(references.values().stream(), Stream.of(main))
-                .flatMap(ProtoFiles::messages)
-                .flatMap(each -> each.getFields().stream())
-                .filter(each ->
-                        each.getJavaType() == FieldDescriptor.JavaType.MESSAGE
-                                && each.getMessageType().isPlaceholder())
-                .count();
-    }
-
-    /// Links each file with the last file before it that has the imported name.
-    static ProtoFiles linkInOrder(List<Source> sources, boolean allowsUnknownTypes) {
         var files = new HashMap<String, FileDescriptor>();
         for (Source reference : sources.subList(0, sources.size() - 1)) {
             // Options must extend the library's own descriptors.

@@ -12,6 +12,7 @@ import com.google.protobuf.TextFormat;
 import com.squareup.wire.schema.internal.parser.OptionElement;
 import dev.odradek.broker.format.DecodingException;
 import dev.odradek.broker.format.SchemaFormat;
+import dev.odradek.broker.format.Steps;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
@@ -30,9 +31,11 @@ import org.jspecify.annotations.Nullable;
 /// *uninterpreted*, with its name and value as written, until its file is linked.
 final class ProtoOptions {
     private static final String UNINTERPRETED = "uninterpreted_option";
+    private static final int SCOPE_CHARS_PER_STEP = 64;
     private static final Pattern NAME_PART = Pattern.compile("\\([^)]*\\)|[^.]+");
 
     private final ExtensionRegistry extensions = ExtensionRegistry.newInstance();
+    private final Steps steps = new Steps();
 
     /// Uses the custom options that a file can name.
     static ProtoOptions visibleIn(FileDescriptor file) {
@@ -201,6 +204,7 @@ final class ProtoOptions {
         for (String prefix = name.startsWith(".") ? "" : scope;
                 ;
                 prefix = prefix.substring(0, Math.max(0, prefix.lastIndexOf('.')))) {
+            steps.take(1L + prefix.length() / SCOPE_CHARS_PER_STEP);
             String extension = (prefix + "." + name).replaceFirst("^\\.+", "");
             if (prefix.isEmpty() || extensions.findImmutableExtensionByName(extension) != null) {
                 return extension;

@@ -1,10 +1,9 @@
 package dev.odradek.broker.schema;
 
 import com.google.protobuf.Descriptors.Descriptor;
-import com.google.protobuf.Descriptors.EnumDescriptor;
-import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import dev.odradek.broker.format.DecodingException;
+import dev.odradek.broker.format.Flaw;
 import dev.odradek.broker.format.ParsedSchema;
 import dev.odradek.broker.format.PayloadReader;
 import dev.odradek.broker.format.SchemaCompiler.Source;
@@ -13,17 +12,11 @@ import dev.odradek.broker.format.Steps;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Protobuf for the registry, which loads it by name. A serialized descriptor becomes text.
 public final class ProtobufFormat implements SchemaFormat {
-
-    private static final int FIRST_INTERNAL_NUMBER = 19_000;
-    private static final int LAST_INTERNAL_NUMBER = 19_999;
-
     @Override
     public ParsedSchema parse(List<Source> sources) {
         return parse(sources, sources);
@@ -68,11 +61,11 @@ public final class ProtobufFormat implements SchemaFormat {
         /// stored.
         @Override
         public String formerlyNormalized() {
-            if (!ProtoFiles.isSerialized(submitted.getLast())) {
+            if (!wasSerialized()) {
                 return normalized;
             }
             try {
-                FileDescriptor former = ProtoFiles.linkInOrder(submitted, false).main();
+                FileDescriptor former = ProtoFiles.link(submitted, false).main();
                 List<Source> stored = asText(submitted, former, ProtoOptions.topLevelOf(former));
                 return stored.getLast().text().equals(canonical)
                         ? normalized
@@ -89,6 +82,11 @@ public final class ProtobufFormat implements SchemaFormat {
         }
 
         @Override
+        public boolean wasSerialized() {
+            return ProtoFiles.isSerialized(submitted.getLast());
+        }
+
+        @Override
         public String serialized() {
             return Base64.getEncoder()
                     .encodeToString(
@@ -101,59 +99,11 @@ public final class ProtobufFormat implements SchemaFormat {
             return ProtoFiles.messages(file).anyMatch(each -> each.getFullName().equals(name));
         }
 
-        /// Applies the rules of `protoc` that linking leaves out.
         @Override
-        public void checkStrictly() {
-            require(
-                    !ProtoText.isEmpty(submitted.getLast().text()),
-                    "it is empty, or has only comments");
-            Set<String> found =
-                    file.getDependencies().stream()
-                            .map(FileDescriptor::getName)
-                            .collect(Collectors.toSet());
-            for (String path : file.toProto().getDependencyList()) {
-                require(
-                        found.contains(path),
-                        "it imports "
-                                + path
-                                + ", which is neither built in nor among its references");
-            }
-            boolean isProto3 = file.toProto().getSyntax().equals("proto3");
-            var steps = new Steps();
-            ProtoFiles.messages(file)
-                    .flatMap(each -> each.getFields().stream())
-                    .forEach(field -> check(field, steps));
-            Stream.concat(
-                            file.getEnumTypes().stream(),
-                            ProtoFiles.messages(file).flatMap(each -> each.getEnumTypes().stream()))
-                    .forEach(type -> check(type, isProto3));
-        }
-
-        private static void check(FieldDescriptor field, Steps steps) {
-            int number = field.getNumber();
-            Descriptor message = field.getContainingType();
-            steps.take(
-                    (long) message.toProto().getReservedRangeCount()
-                            + message.toProto().getReservedNameCount());
-            require(
-                    number <= ProtoText.NUMBER_MAX
-                            && (number < FIRST_INTERNAL_NUMBER || number > LAST_INTERNAL_NUMBER),
-                    "field " + field.getFullName() + " has the invalid number " + number);
-            require(
-                    !message.isReservedNumber(number) && !message.isReservedName(field.getName()),
-                    "field " + field.getFullName() + " has a reserved name or number");
-        }
-
-        private static void check(EnumDescriptor type, boolean isProto3) {
-            require(
-                    !isProto3 || type.getValues().getFirst().getNumber() == 0,
-                    "the first constant of " + type.getFullName() + " must be 0");
-        }
-
-        private static void require(boolean condition, String problem) {
-            if (!condition) {
-                throw new DecodingException(problem);
-            }
+        public List<Flaw> flaws() {
+            return ProtoText.isEmpty(submitted.getLast().text())
+                    ? List.of(new Flaw("it is empty, or has only comments"))
+                    : ProtoRules.flaws(file);
         }
 
         @Override

@@ -5,6 +5,7 @@ import static dev.odradek.broker.format.CompatibilityPolicy.PROVEN;
 import static dev.odradek.broker.format.CompatibilityPolicy.STRICT;
 import static dev.odradek.broker.schema.Formats.JSON;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.broker.format.CompatibilityPolicy;
 import dev.odradek.broker.format.ParsedSchema;
@@ -16,6 +17,7 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -200,5 +202,14 @@ class JsonPoliciesTest {
                     .containsPattern("^at /event/(ofE0/)?p0, ")
                     .endsWith(shape == Shape.ZOD ? "not allow" : "E" + (size - 1) + "')");
         }
+    }
+
+    @Test
+    void comparingEqualEnumsCountsTowardsTheLimit() {
+        String text = "{'items':{'enum':%s}}".formatted(IntStream.range(0, 5_000).boxed().toList());
+
+        assertThatThrownBy(
+                        () -> JSON.parse(text).incompatibilities(JSON.parse(text), new Steps(100)))
+                .hasMessageContaining("100 steps");
     }
 }

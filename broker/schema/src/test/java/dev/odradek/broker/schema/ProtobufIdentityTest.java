@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.format.ParsedSchema;
-import dev.odradek.broker.format.SchemaCompiler.Source;
 import dev.odradek.sim.Seeds;
 import java.util.HexFormat;
 import java.util.List;
@@ -121,23 +120,10 @@ class ProtobufIdentityTest {
         assertThat(schema.normalized()).contains("." + type);
     }
 
-    @ParameterizedTest
-    @CsvSource({"N, first", "Added, added"})
-    void firstReferenceOfANameAppliesUnlessItLacksAType(String type, String field) {
-        List<Source> sources =
-                List.of(
-                        new Source("n", "message N { optional int32 first = 1; }"),
-                        new Source(
-                                "n",
-                                "message N { optional int32 last = 1; } message Added { optional int32 added = 1; }"),
-                        new Source(
-                                "default",
-                                "import \"n\"; message M { optional " + type + " n = 1; }"));
-        byte[] payload = HexFormat.of().parseHex("000a020801");
-
-        assertThat(Payloads.json(new ProtobufFormat().parse(sources).reader(), payload))
-                .contains(field);
-        assertThat(Payloads.json(new ProtobufCompiler().compile(sources), payload)).contains(field);
+    @Test
+    void searchOfScopesForOptionsIsLimited() {
+        Formats.PROTOBUF.assertRejected(
+                "package " + "p.".repeat(400) + "p;" + "option (o) = 1;".repeat(1_000), "steps");
     }
 
     @ParameterizedTest

@@ -62,7 +62,7 @@ record Call(
             return this;
         }
         var resolved = new ArrayList<>(variables);
-        resolved.set(0, ":" + target.context() + ":" + target.name());
+        resolved.set(0, target.qualified());
         return new Call(request, permissions, context, resolved, subject());
     }
 

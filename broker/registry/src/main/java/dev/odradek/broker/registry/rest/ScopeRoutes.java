@@ -97,7 +97,8 @@ record ScopeRoutes(Responses responses, Scopes scopes) {
 
     private static Map<String, Object> configFields(Fields body, Subject scope) {
         var fields = new LinkedHashMap<String, Object>();
-        String name = body.textOrNull(REQUESTED_LEVEL);
+        // Tools send back what they have read, sometimes with a new level beside the old one.
+        String name = body.textOrNull(body.has(REQUESTED_LEVEL) ? REQUESTED_LEVEL : Scopes.LEVEL);
         Level level = Level.named(name);
         if (level != null) {
             fields.put(REQUESTED_LEVEL, level.name());

@@ -183,16 +183,40 @@ record SubjectRoutes(Responses responses, Registrar registrar) {
                         .filter(version ->
                                 IntStream.range(0, keys.size())
                                         .allMatch(i ->
-                                                version.schema()
-                                                        .hasProperty(keys.get(i), values.get(i))))
+                                                Lookups.hasProperty(
+                                                        version, keys.get(i), values.get(i))))
                         .findFirst()
                         .map(version -> responses.entity(call, state, version))
                         .orElseThrow(() -> Code.UNKNOWN_SCHEMA.because("Schema not found")));
     }
 
-    /// Errors would reveal the content of references, so the client must be allowed to read them.
     private static Submission schema(Call call, Subject subject, Fields body) {
-        Submission submission = Submission.read(body);
+        return authorized(call, subject, Submission.read(body));
+    }
+
+    private static Submission withoutAliases(
+            Call call, RegistryState state, Subject subject, Submission submission) {
+        List<Reference> sent = submission.schema().references();
+        List<Reference> resolved =
+                sent.stream()
+                        .map(each -> Lookups.withoutAlias(state, subject.context(), each))
+                        .toList();
+        return resolved.equals(sent)
+                ? submission
+                : authorized(call, subject, submission.withReferences(resolved));
+    }
+
+    /// An import keeps its references, on which its GUID depends.
+    private static Registration withoutAliases(
+            Call call, RegistryState state, Registration request) {
+        return request.id() != 0
+                ? request
+                : request.with(
+                        withoutAliases(call, state, request.subject(), request.submission()));
+    }
+
+    /// Errors would reveal the content of references, so the client must be allowed to read them.
+    private static Submission authorized(Call call, Subject subject, Submission submission) {
         submission.schema().references().stream()
                 .map(each -> Subject.parse(each.subject(), subject.context()))
                 .distinct()
@@ -208,7 +232,9 @@ record SubjectRoutes(Responses responses, Registrar registrar) {
                         state,
                         each -> {
                             var _ = Lookups.versions(state, each, call.flag("deleted"));
-                            Candidate candidate = registrar.candidate(state, each, schema);
+                            Candidate candidate =
+                                    registrar.candidate(
+                                            state, each, withoutAliases(call, state, each, schema));
                             Version found = candidate.find(call.flag("deleted"));
                             if (found == null) {
                                 candidate.requireValid();
@@ -241,7 +267,8 @@ record SubjectRoutes(Responses responses, Registrar registrar) {
                 () ->
                         write(
                                 call,
-                                registrar.register(request),
+                                registrar.register(
+                                        withoutAliases(call, responses.store().current(), request)),
                                 version -> registered(call, version));
         if (isProbablyNew(request)) {
             return write.get();
@@ -250,9 +277,9 @@ record SubjectRoutes(Responses responses, Registrar registrar) {
         // outage.
         return responses
                 .item(state -> {
-                    Version existing = registrar.existing(state, request);
+                    Version existing =
+                            registrar.existing(state, withoutAliases(call, state, request));
                     if (existing == null) {
-                        requireValid(state, request);
                         throw Code.UNKNOWN_SCHEMA.because("Schema not found");
                     }
                     return registered(call, existing);
@@ -268,18 +295,10 @@ record SubjectRoutes(Responses responses, Registrar registrar) {
     /// is first read in a synced state, so that an invalid one does not delay changes.
     private boolean isProbablyNew(Registration request) {
         try {
-            RegistryState state = responses.store().current();
-            requireValid(state, request);
-            return registrar.existing(state, request) == null;
+            return registrar.existing(responses.store().current(), request) == null;
         } catch (RegistryException _) {
-            // This broker may not have read the references, or the same text, yet.
+            // A reference may name an alias, or this broker may lack it or the same text.
             return false;
-        }
-    }
-
-    private void requireValid(RegistryState state, Registration request) {
-        if (request.id() == 0) {
-            registrar.candidate(state, request.subject(), request.submission()).requireValid();
         }
     }
 
@@ -310,7 +329,9 @@ record SubjectRoutes(Responses responses, Registrar registrar) {
         Integer number = call.variables().size() > 1 ? call.version() : null;
         Submission schema = call.body(Code.INVALID_SCHEMA, body -> schema(call, subject, body));
         return responses.complete(state -> {
-            Candidate candidate = registrar.candidate(state, subject, schema);
+            Candidate candidate =
+                    registrar.candidate(
+                            state, subject, withoutAliases(call, state, subject, schema));
             if (candidate.find(false) == null) {
                 candidate.checkStrictly();
             }

@@ -3,6 +3,7 @@ package dev.odradek.broker.registry.rules;
 import static java.util.Objects.requireNonNull;
 
 import dev.odradek.broker.format.DecodingException;
+import dev.odradek.broker.format.Flaw;
 import dev.odradek.broker.format.ParsedSchema;
 import dev.odradek.broker.format.Steps;
 import dev.odradek.broker.registry.rules.SchemaText.Likeness;
@@ -16,7 +17,9 @@ import dev.odradek.broker.registry.state.Versions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -78,41 +81,44 @@ public final class Candidate {
 
     /// Returns the latest of the subject's versions that match this schema most closely, or null.
     public @Nullable Version find(boolean includesDeleted) {
+        return find(includesDeleted, Likeness.NONE);
+    }
+
+    /// @param insufficient the closest likeness that is no match
+    private @Nullable Version find(boolean includesDeleted, Likeness insufficient) {
         if (submission.omitsText()) {
             return contract().matches(Contract.of(requireNonNull(latest).schema())) ? latest : null;
         }
         Contract sent = Contract.of(submission.schema());
-        Version found =
-                closest(
-                        includesDeleted,
-                        stored ->
-                                config.hasContract()
-                                        ? config.complete(submission.completedBy(stored))
-                                                .matches(stored)
-                                        : sent.isEquivalent(stored));
-        // Otherwise a version may have parts that the client has omitted, or be older than the
-        // config.
+        Predicate<Contract> isExact =
+                stored ->
+                        config.hasContract()
+                                ? config.complete(submission.completedBy(stored)).matches(stored)
+                                : sent.isEquivalent(stored);
+        Version found = closest(includesDeleted, insufficient, isExact);
+        // Another version may have parts that the client has omitted, or be older than the config.
         return found != null
                 ? found
                 : closest(
-                        includesDeleted, stored -> submission.completedBy(stored).matches(stored));
+                        includesDeleted,
+                        insufficient,
+                        stored ->
+                                !isExact.test(stored)
+                                        && submission.completedBy(stored).matches(stored));
     }
 
-    /// Like [#find], for a registration. Unless that normalizes, it needs a version in which the
-    /// producer's message indexes are right.
+    /// Like [#find(boolean)], for a registration. Unless that normalizes, it needs a version in
+    /// which the producer's message indexes are right.
     @Nullable Version findReusable(boolean includesDeleted, boolean normalizes) {
-        Version found = find(includesDeleted);
-        return found == null
-                        || normalizes
-                        || config.normalizes()
-                        || text.compareWith(found) != Likeness.RENUMBERED
-                ? found
-                : null;
+        return find(
+                includesDeleted,
+                normalizes || config.normalizes() ? Likeness.NONE : Likeness.RENUMBERED);
     }
 
-    private @Nullable Version closest(boolean includesDeleted, Predicate<Contract> isWanted) {
+    private @Nullable Version closest(
+            boolean includesDeleted, Likeness insufficient, Predicate<Contract> isWanted) {
         Version found = null;
-        Likeness closest = Likeness.NONE;
+        Likeness closest = insufficient;
         for (Version each : versions.of(subject.toString()).descendingMap().values()) {
             if ((includesDeleted || !each.isDeleted())
                     && isWanted.test(Contract.of(each.schema()))) {
@@ -153,39 +159,45 @@ public final class Candidate {
     private boolean isStored() {
         return identified(text.asSent()).isPresent()
                 || (text.canBeParsed() && identified(text.printed(false)).isPresent())
-                || closest(true, _ -> true) != null;
+                || closest(true, Likeness.NONE, _ -> true) != null;
     }
 
     /// Applies the rules for new schemas. Unless the config demands them, they do not keep a stored
     /// schema from being copied, or from evolving with a flaw that it already has.
     public void checkStrictly() {
         requireValid();
-        boolean isDemanded = Boolean.TRUE.equals(config.validates());
-        if (!isDemanded && (config.validates() != null || !text.canBeParsed())) {
-            return;
-        }
-        String flaw = flaw(text.parsed()::checkStrictly);
-        if (isDemanded && flaw == null) {
-            flaw = flaw(text.parsed()::checkDefaults);
-        }
-        if (flaw != null && (isDemanded || !(isStored() || isLatestFlawed()))) {
-            throw Code.INVALID_SCHEMA.because("Invalid schema: %s", flaw);
+        if (Boolean.TRUE.equals(config.validates())) {
+            try {
+                text.parsed().checkStrictly();
+                text.parsed().checkDefaults();
+            } catch (DecodingException e) {
+                throw Code.INVALID_SCHEMA.because("Invalid schema: %s", e.reason());
+            }
+        } else if (config.validates() == null && text.canBeParsed()) {
+            List<Flaw> flaws = newFlaws();
+            if (!flaws.isEmpty() && !isStored()) {
+                throw Code.INVALID_SCHEMA.because(
+                        "Invalid schema: %s", flaws.getFirst().description());
+            }
         }
     }
 
-    private boolean isLatestFlawed() {
-        return latest instanceof Version version
-                && flaw(() ->
-                        parser.parse(versions, subject.context(), version.schema()).checkStrictly())
-                        != null;
+    /// Returns the flaws that the latest version does not have.
+    private List<Flaw> newFlaws() {
+        List<Flaw> flaws = flawsOf(text.asSent());
+        if (flaws.isEmpty() || latest == null) {
+            return flaws;
+        }
+        Set<String> inherited =
+                flawsOf(latest.schema()).stream().map(Flaw::key).collect(Collectors.toSet());
+        return flaws.stream().filter(each -> !inherited.contains(each.key())).toList();
     }
 
-    private static @Nullable String flaw(Runnable check) {
+    private List<Flaw> flawsOf(Schema schema) {
         try {
-            check.run();
-            return null;
+            return parser.parse(versions, subject.context(), schema).flaws();
         } catch (DecodingException e) {
-            return e.reason();
+            return List.of(new Flaw(e.reason()));
         }
     }
 

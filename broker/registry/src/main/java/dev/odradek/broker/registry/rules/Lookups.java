@@ -45,6 +45,34 @@ public final class Lookups {
         return version;
     }
 
+    public static boolean hasProperty(Version version, String key, String value) {
+        return Contract.of(version.schema()).property(key) instanceof Object own
+                && own.toString().equals(value);
+    }
+
+    /// Replaces an alias in a reference by its target, so that a later change of the alias changes
+    /// no schema. A version that exists, or that a stored schema names, is never replaced.
+    public static Reference withoutAlias(RegistryState state, String context, Reference reference) {
+        Subject named = Subject.parse(reference.subject(), context);
+        Subject target = Scopes.resolveAlias(state, named);
+        Versions versions = state.versions();
+        VersionKey key = reference.target(context);
+        boolean meansOwn =
+                reference.version() == Reference.LATEST
+                        ? versions.isLive(key.subject())
+                        : versions.get(key) != null
+                                || versions.referrers(key).findAny().isPresent();
+        if (meansOwn || target.equals(named)) {
+            return reference;
+        }
+        return new Reference(
+                reference.name(),
+                Subject.parse(target.name(), context).equals(target)
+                        ? target.name()
+                        : target.qualified(),
+                reference.version());
+    }
+
     /// Returns the schema with an ID in the subject's context. Confluent's registry counts IDs in
     /// each context, so a subject that names none selects the first in which it has that ID.
     ///

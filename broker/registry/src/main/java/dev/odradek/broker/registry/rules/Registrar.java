@@ -42,6 +42,10 @@ public record Registrar(SchemaParser parser, Scopes scopes, long sizeBytesMax) {
         public Schema schema() {
             return submission.schema();
         }
+
+        public Registration with(Submission other) {
+            return new Registration(subject, other, normalizes, id, number, guid);
+        }
     }
 
     public Candidate candidate(RegistryState state, Subject subject, Submission submission) {
@@ -51,9 +55,14 @@ public record Registrar(SchemaParser parser, Scopes scopes, long sizeBytesMax) {
 
     /// Returns the live version that makes the registration unnecessary, or null.
     ///
-    /// @throws RegistryException if it refers to a subject that does not exist
+    /// @throws RegistryException if there is none, and the schema is invalid and not imported
     public @Nullable Version existing(RegistryState state, Registration request) {
-        return existing(candidate(state, request.subject(), request.submission()), request);
+        Candidate candidate = candidate(state, request.subject(), request.submission());
+        Version existing = existing(candidate, request);
+        if (existing == null && request.id() == 0) {
+            candidate.requireValid();
+        }
+        return existing;
     }
 
     private static @Nullable Version existing(Candidate candidate, Registration request) {

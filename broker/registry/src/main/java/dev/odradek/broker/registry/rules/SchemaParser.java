@@ -17,10 +17,10 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Resolves the references of schemas, parses them, and caches the results. Thread-safe.
@@ -39,10 +39,12 @@ public final class SchemaParser {
     /// @param firsts the sources that clients load, which follow each reference name only once
     private record Input(String type, List<Source> sources, List<Source> firsts) {
         static Input of(Versions versions, String context, Schema schema) {
+            List<Source> all = SchemaParser.sources(versions, context, schema, false);
+            boolean repeatsName = all.stream().map(Source::name).distinct().count() < all.size();
             return new Input(
                     schema.type(),
-                    SchemaParser.sources(versions, context, schema, false),
-                    SchemaParser.sources(versions, context, schema, true));
+                    all,
+                    repeatsName ? SchemaParser.sources(versions, context, schema, true) : all);
         }
 
         long weight() {
@@ -66,7 +68,9 @@ public final class SchemaParser {
     private final BoundedCache<Input, ParsedSchema> parsed = new BoundedCache<>(PARSED_CHARS_MAX);
 
     /// Only for stored schemas, whose text is in memory anyway.
-    private final BoundedCache<Input, Forms> forms = new BoundedCache<>(FORMS_CHARS_MAX);
+    private final BoundedCache<Input, Optional<Forms>> forms = new BoundedCache<>(FORMS_CHARS_MAX);
+
+    private final BoundedCache<String, Integer> jsonHashes = new BoundedCache<>(FORMS_CHARS_MAX);
 
     public SchemaParser(Function<SchemaType, SchemaFormat> formats) {
         this.formats = formats;
@@ -94,15 +98,34 @@ public final class SchemaParser {
     @Nullable Forms forms(Versions versions, Version version) {
         try {
             var input = Input.of(versions, version.subject().context(), version.schema());
-            Forms known = forms.get(input);
+            Optional<Forms> known = forms.get(input);
             if (known == null) {
-                known = Forms.of(parse(input));
+                known = formsOf(input);
                 forms.put(input, known, input.weight());
             }
-            return known;
+            return known.orElse(null);
         } catch (DecodingException _) {
             return null;
         }
+    }
+
+    private Optional<Forms> formsOf(Input input) {
+        try {
+            return Optional.of(Forms.of(parse(input)));
+        } catch (DecodingException _) {
+            return Optional.empty();
+        }
+    }
+
+    /// Whether a version's text is this JSON. A mismatch is decided by a cached hash.
+    boolean hasJson(Version version, PlainJson json) {
+        String text = version.schema().text();
+        Integer hash = jsonHashes.get(text);
+        if (hash == null) {
+            hash = PlainJson.of(text).hash();
+            jsonHashes.put(text, hash, (long) ENTRY_CHARS + text.length());
+        }
+        return hash == json.hash() && json.equals(PlainJson.of(text));
     }
 
     private ParsedSchema parse(Input input) {
@@ -124,10 +147,8 @@ public final class SchemaParser {
     }
 
     /// @throws DecodingException if there is no such type
-    public static SchemaType type(String name) {
-        return Stream.of(SchemaType.values())
-                .filter(each -> each.name().equals(name))
-                .findFirst()
+    private static SchemaType type(String name) {
+        return SchemaType.named(name)
                 .orElseThrow(() ->
                         new DecodingException(
                                 "the schema type must be AVRO, PROTOBUF or JSON, not " + name));

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import dev.odradek.broker.format.ParsedSchema;
 import dev.odradek.broker.format.SchemaType;
 import dev.odradek.broker.registry.rules.SchemaParser.Forms;
-import dev.odradek.broker.registry.state.Fields;
 import dev.odradek.broker.registry.state.Guids;
 import dev.odradek.broker.registry.state.Reference;
 import dev.odradek.broker.registry.state.RegistryException;
@@ -15,13 +14,11 @@ import dev.odradek.broker.registry.state.Version;
 import dev.odradek.broker.registry.state.VersionKey;
 import dev.odradek.broker.registry.state.Versions;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The text and the references of a request's schema. It is parsed only when needed, because
@@ -31,7 +28,6 @@ final class SchemaText {
             Comparator.comparing(Reference::name)
                     .thenComparing(Reference::subject)
                     .thenComparingInt(Reference::version);
-    private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/]++=*+\\s*+");
     private static final Pattern PROTOBUF_HEADER = Pattern.compile("\\b(syntax|edition)\\s*+=");
 
     /// How closely a stored schema resembles this one, the closest first.
@@ -55,7 +51,7 @@ final class SchemaText {
     private @Nullable RegistryException failure;
     private @Nullable Forms forms;
     private @Nullable UUID formerForm;
-    private @Nullable Object json;
+    private @Nullable PlainJson json;
 
     SchemaText(SchemaParser parser, Versions versions, String context, Schema requested) {
         this.parser = parser;
@@ -122,21 +118,11 @@ final class SchemaText {
         boolean isText =
                 schema.type().equals(SchemaType.PROTOBUF.name())
                         ? PROTOBUF_HEADER.matcher(schema.text()).find()
-                        : isContainer(asJson(schema.text()));
-        boolean isKnownType =
-                Stream.of(SchemaType.values()).anyMatch(each -> each.name().equals(schema.type()));
-        return (isText && isKnownType) || (canBeParsed() && !isDescriptor())
+                        : PlainJson.of(schema.text()).isContainer();
+        return (isText && SchemaType.named(schema.type()).isPresent())
+                        || (canBeParsed() && !parsed().wasSerialized())
                 ? schema
                 : printed(false);
-    }
-
-    private static boolean isContainer(Object json) {
-        return json instanceof Map || json instanceof List;
-    }
-
-    private boolean isDescriptor() {
-        return schema.type().equals(SchemaType.PROTOBUF.name())
-                && BASE64.matcher(schema.text()).matches();
     }
 
     /// @param version in the same context
@@ -151,8 +137,8 @@ final class SchemaText {
             return Likeness.IDENTICAL;
         }
         if (!canBeParsed()) {
-            json = json == null ? asJson(schema.text()) : json;
-            return hasSameReferences && json.equals(asJson(other.text()))
+            json = json == null ? PlainJson.of(schema.text()) : json;
+            return hasSameReferences && parser.hasJson(version, json)
                     ? Likeness.EQUIVALENT
                     : Likeness.NONE;
         }
@@ -182,16 +168,6 @@ final class SchemaText {
         return of.references().stream()
                 .map(each -> Map.entry(each.name(), each.target(context)))
                 .collect(Collectors.toSet());
-    }
-
-    /// Returns a value that ignores whitespace and the order of keys, or the text if it is no JSON.
-    private static Object asJson(String text) {
-        try {
-            Map<String, Object> wrapped = Fields.parse("{\"schema\":" + text + "}").values();
-            return wrapped.size() == 1 ? wrapped.getOrDefault("schema", text) : text;
-        } catch (IllegalArgumentException _) {
-            return text;
-        }
     }
 
     /// @throws RegistryException if a new version must not have these references

@@ -1,6 +1,7 @@
 package dev.odradek.broker.registry.rules;
 
 import dev.odradek.broker.registry.state.Fields;
+import dev.odradek.broker.registry.state.Reference;
 import dev.odradek.broker.registry.state.Schema;
 import java.util.HashMap;
 import java.util.List;
@@ -32,6 +33,11 @@ public record Submission(
                 omitsText,
                 !body.has("metadata"),
                 !body.has("ruleSet"));
+    }
+
+    public Submission withReferences(List<Reference> references) {
+        return new Submission(
+                schema.withReferences(references), omitsText, omitsMetadata, omitsRules);
     }
 
     /// Returns the submitted contract with the omitted parts of another one.

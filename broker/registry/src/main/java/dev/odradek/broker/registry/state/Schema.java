@@ -89,12 +89,6 @@ public record Schema(
         return fields;
     }
 
-    public boolean hasProperty(String key, String value) {
-        return metadata.get("properties") instanceof Map<?, ?> properties
-                && properties.get(key) instanceof Object own
-                && own.toString().equals(value);
-    }
-
     public Schema withText(String other) {
         return new Schema(type, other, references, metadata, ruleSet);
     }

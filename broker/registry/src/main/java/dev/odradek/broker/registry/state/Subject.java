@@ -60,4 +60,9 @@ public record Subject(String context, String name) {
     public String toString() {
         return context.equals(DEFAULT_CONTEXT) ? name : ":" + context + ":" + name;
     }
+
+    /// Returns the name with its context, even if that is the default one.
+    public String qualified() {
+        return ":" + context + ":" + name;
+    }
 }

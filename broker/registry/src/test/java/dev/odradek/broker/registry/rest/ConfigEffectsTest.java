@@ -1,6 +1,8 @@
 package dev.odradek.broker.registry.rest;
 
+import static dev.odradek.broker.registry.rest.TestRegistry.body;
 import static dev.odradek.broker.registry.rest.TestRegistry.record;
+import static dev.odradek.broker.registry.rest.TestRegistry.referenceTo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -185,5 +187,44 @@ class ConfigEffectsTest {
         assertThat(registry.schemaOf("GET /schemas/ids/1?subject=old")).contains("int");
         registry.call("DELETE /subjects/old");
         assertThat(registry.call("GET /subjects")).isEqualTo("[':.b:s']");
+    }
+
+    @Test
+    void levelCanBeSentAsItWasRead() {
+        registry.call("PUT /config", "{'compatibilityLevel':'FULL','normalize':true}");
+        assertThat(registry.call("GET /config")).contains("FULL");
+
+        registry.call("PUT /config", "{'compatibilityLevel':'FULL','compatibility':'NONE'}");
+        assertThat(registry.call("GET /config")).contains("NONE");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"r, 1", "r, -1", ":.b:r, 1"})
+    void referenceToAnAliasIsStoredWithItsTarget(String target, int version) {
+        registry.register(target, record("x"));
+        registry.store.append(
+                "{'keytype':'CONFIG','subject':'old','magic':0}", "{'alias':'" + target + "'}");
+        String body = body("['R']", referenceTo("R", "old", version));
+        List<String> requests =
+                List.of(
+                        "POST /subjects/s/versions",
+                        "POST /subjects/s",
+                        "POST /compatibility/subjects/s/versions");
+
+        assertThat(requests).allMatch(each -> registry.send(each, body).status() == 200);
+        assertThat(latest()).contains(referenceTo("R", target, 1));
+
+        registry.permissions = (_, _, name) -> !name.equals("r");
+        assertThat(requests).allMatch(each -> registry.send(each, body).status() == 403);
+    }
+
+    @Test
+    void storedReferenceToAnAliasKeepsItsId() {
+        registry.register("r", record("x"));
+        registry.call("PUT /config/old", "{'alias':'r'}");
+        registry.stored("s", 1, 7, "['R']", referenceTo("R", "old", 1));
+
+        assertThat(registry.register("s", "['R']", referenceTo("R", "old", 1)))
+                .isEqualTo("{'id':7}");
     }
 }

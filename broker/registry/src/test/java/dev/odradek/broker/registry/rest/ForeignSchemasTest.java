@@ -201,6 +201,13 @@ class ForeignSchemasTest {
                 .isEqualTo("{'id':1}");
         assertThat(registry.register("s", derived, type)).isEqualTo("{'id':2}");
         assertThat(registry.register("s", file, type)).isEqualTo("{'id':1}");
+
+        // A version with inherited metadata is found despite a renumbered one without any.
+        registry.register("t", file, type);
+        registry.call("POST /subjects/t/versions", "{'metadata':{'properties':{'a':'b'}}}");
+        registry.register("t", derived, type);
+        registry.register("t", derived, type);
+        assertThat(registry.call("GET /subjects/t/versions")).isEqualTo("[1,2,3]");
     }
 
     @Test
@@ -221,5 +228,51 @@ class ForeignSchemasTest {
                                 ",{'name':'B','subject':'b','version':1},{'name':'R','subject':'r','version':2}]"));
 
         assertThat(registry.schemaOf("GET /schemas/ids/6?format=resolved")).contains("recent");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    AVRO | {'type':'enum','name':'E','symbols':[BEFORE 'a-b' AFTER]} | 'c', | ,'d-e'
+                    PROTOBUF | message M { BEFORE optional bool a = 19000; AFTER } | optional bool b = 1; | optional bool c = 19001;
+                    JSON | {'anyOf':[BEFORE {'required':true} AFTER]} | {'type':'null'}, | ,{'type':'text'}
+                    """)
+    void newVersionKeepsAFlawButGainsNone(String type, String text, String valid, String flawed) {
+        String more = ",'schemaType':'" + type + "'";
+        registry.stored("s", 1, 1, text.replaceAll("BEFORE|AFTER", ""), more);
+        String next = text.replace("BEFORE", valid);
+
+        assertThat(registry.register("s", next.replace("AFTER", flawed), more)).isEqualTo("42201");
+        assertThat(registry.register("s", next.replace("AFTER", ""), more)).isEqualTo("{'id':2}");
+    }
+
+    @Test
+    void unparsableVersionIsParsedOnce() {
+        registry.stored("s", 1, 7, REMOTE, JSON);
+        registry.call("POST /subjects/s", body("{}", JSON));
+        registry.call("POST /subjects/s", body("{}", JSON));
+        registry.register("s", REMOTE, JSON);
+
+        assertThat(registry.parseCount).as("the version and the other schema").isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"First", "Last"})
+    void protobufTypeMayComeFromEitherReferenceOfAName(String name) {
+        String type = ",'schemaType':'PROTOBUF'";
+        registry.stored("n", 1, 1, "message First {}", type);
+        registry.stored("n", 2, 2, "message Last {}", type);
+        String both =
+                referenceTo("n", "n", 1).replace("]", ",{'name':'n','subject':'n','version':2}]");
+
+        assertThat(
+                        registry.register(
+                                "s",
+                                "import 'n'; message M { optional " + name + " n = 1; }",
+                                type + both))
+                .isEqualTo("{'id':3}");
     }
 }

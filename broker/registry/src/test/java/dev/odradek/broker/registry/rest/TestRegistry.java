@@ -20,6 +20,7 @@ final class TestRegistry {
     final MemoryStore store = new MemoryStore();
     Permissions permissions = Permissions.ALL;
     boolean acceptsUnknownProperties;
+    int parseCount;
     private final RestApi api;
 
     TestRegistry() {
@@ -28,12 +29,14 @@ final class TestRegistry {
 
     TestRegistry(long sizeBytesMax) {
         var parser =
-                new SchemaParser(type ->
-                        switch (type) {
-                            case AVRO -> new AvroFormat();
-                            case PROTOBUF -> new ProtobufFormat();
-                            case JSON -> new JsonSchemaFormat();
-                        });
+                new SchemaParser(type -> {
+                    parseCount++;
+                    return switch (type) {
+                        case AVRO -> new AvroFormat();
+                        case PROTOBUF -> new ProtobufFormat();
+                        case JSON -> new JsonSchemaFormat();
+                    };
+                });
         this.api =
                 new RestApi(
                         store,

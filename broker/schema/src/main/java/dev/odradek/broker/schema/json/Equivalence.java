@@ -14,6 +14,7 @@ import java.util.Set;
 /// lead. This decides the keywords that [JsonCompatibility] cannot compare.
 final class Equivalence {
     private static final int GLANCE_PAIRS = 64;
+    private static final int VALUES_PER_STEP = 16;
 
     private record Pair(Subschema one, Subschema other) {}
 
@@ -40,7 +41,7 @@ final class Equivalence {
             if (pairs > pairsMax) {
                 return false;
             }
-            if (seen.add(pair) && !matches(pair.one(), pair.other(), pending)) {
+            if (seen.add(pair) && !matches(pair.one(), pair.other(), pending, steps)) {
                 return false;
             }
         }
@@ -48,7 +49,8 @@ final class Equivalence {
     }
 
     /// Compares the schemas' own keywords, and adds the pairs within them to `pending`.
-    private static boolean matches(Subschema one, Subschema other, ArrayDeque<Pair> pending) {
+    private static boolean matches(
+            Subschema one, Subschema other, ArrayDeque<Pair> pending, Steps steps) {
         if (one.json.isBoolean() || other.json.isBoolean()) {
             return one.equals(other);
         }
@@ -64,6 +66,7 @@ final class Equivalence {
             return false;
         }
         for (String keyword : one.keywords()) {
+            steps.take(one.get(keyword).size() / VALUES_PER_STEP);
             Map<String, Subschema> children = one.named(keyword);
             if (!keyword.equals("$ref")
                     && (!children.keySet().equals(other.named(keyword).keySet())

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.odradek.broker.format.CompatibilityPolicy;
 import dev.odradek.broker.format.DecodingException;
+import dev.odradek.broker.format.Flaw;
 import dev.odradek.broker.format.JsonPayload;
 import dev.odradek.broker.format.ParsedSchema;
 import dev.odradek.broker.format.PayloadReader;
@@ -43,8 +44,8 @@ public final class JsonSchema implements ParsedSchema {
     }
 
     @Override
-    public void checkStrictly() {
-        JsonValidator.ofMetaSchema(Documents.draftOf(tree)).validate(tree, canonical.length());
+    public List<Flaw> flaws() {
+        return JsonValidator.ofMetaSchema(Documents.draftOf(tree)).flaws(tree, canonical.length());
     }
 
     @Override

@@ -8,7 +8,9 @@ import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SchemaRegistryConfig;
 import com.networknt.schema.resource.SchemaLoader;
 import dev.odradek.broker.format.DecodingException;
+import dev.odradek.broker.format.Flaw;
 import dev.odradek.broker.format.Steps;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -100,16 +102,45 @@ final class JsonValidator {
     }
 
     private static void validate(Schema schema, JsonNode value, int sizeChars) {
+        var errors = errors(schema, value, sizeChars, 1);
+        if (!errors.isEmpty()) {
+            throw new DecodingException(describe(errors.getFirst()));
+        }
+    }
+
+    /// Applies this meta-schema. A flaw is identified by the rule and the value, not by its place.
+    List<Flaw> flaws(JsonNode schema, int sizeChars) {
+        var flaws = new LinkedHashMap<String, Flaw>();
+        var steps = new Steps();
+        for (var error : errors(assumingMatches, schema, sizeChars, Flaw.COUNT_MAX)) {
+            String key = error.getSchemaLocation() + " " + error.getInstanceNode().asText();
+            if (!flaws.containsKey(key)) {
+                String description = describe(error);
+                // Each description may repeat a long path.
+                steps.take(description.length());
+                flaws.put(key, new Flaw(key, description));
+            }
+        }
+        return List.copyOf(flaws.values());
+    }
+
+    private static String describe(com.networknt.schema.Error error) {
+        String path = error.getInstanceLocation().toString();
+        return (path.isEmpty() ? "" : "at " + path + ": ") + error.getMessage();
+    }
+
+    private static List<com.networknt.schema.Error> errors(
+            Schema schema, JsonNode value, int sizeChars, int wanted) {
         var steps = new Steps(STEPS_MIN + (long) STEPS_PER_CHAR * sizeChars);
         var context =
                 new ExecutionContext(schema.createExecutionContext().getExecutionConfig()) {
                     @Override
                     public void evaluationPathAddLast(String keyword) {
                         steps.take();
-                        // One error is enough, and the library would keep all.
+                        // The library would keep all errors.
                         List<?> errors = getErrors();
-                        if (errors.size() > 1) {
-                            errors.subList(1, errors.size()).clear();
+                        if (errors.size() > wanted) {
+                            errors.subList(wanted, errors.size()).clear();
                         }
                         super.evaluationPathAddLast(keyword);
                     }
@@ -131,11 +162,6 @@ final class JsonValidator {
             // The library links lazily, and reports an invalid schema with several exceptions.
             throw new DecodingException(String.valueOf(e.getMessage()));
         }
-        if (!context.getErrors().isEmpty()) {
-            var error = context.getErrors().getFirst();
-            String path = error.getInstanceLocation().toString();
-            throw new DecodingException(
-                    (path.isEmpty() ? "" : "at " + path + ": ") + error.getMessage());
-        }
+        return context.getErrors();
     }
 }
