@@ -1,6 +1,5 @@
 package dev.odradek.benchmarks;
 
-import dev.odradek.benchmarks.load.RealtimeThread;
 import dev.odradek.benchmarks.measure.Host;
 import dev.odradek.benchmarks.measure.PageCacheFiller;
 import dev.odradek.benchmarks.peer.AotTraining;
@@ -17,6 +16,7 @@ import dev.odradek.benchmarks.work.Stage;
 import dev.odradek.compat.harness.Folders;
 import dev.odradek.compat.harness.Home;
 import dev.odradek.compat.harness.Node;
+import dev.odradek.compat.harness.RealtimeThread;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,7 +74,8 @@ public final class Benchmark {
         for (Peer peer : peers) {
             progress.turn(0, peer.title());
             facts.add(readFacts(peer));
-            if (!shortWarmUp || peer.equals(peers.getLast())) {
+            boolean needsWarmUp = !stages(peer).stream().allMatch(Stage::warmsUpClients);
+            if (needsWarmUp && (!shortWarmUp || peer.equals(peers.getLast()))) {
                 run(
                         BenchmarkPlan.warmUp(),
                         peer,
@@ -156,6 +157,8 @@ public final class Benchmark {
             case PeerFacts.ODRADEK -> Peer.odradek().withOverrides(options.settings());
             case PeerFacts.BASELINE -> Peer.baseline(options.baseline().orElseThrow());
             case PeerFacts.KAFKA -> Peer.kafka(version);
+            case PeerFacts.KAFKA_WAN -> Peer.wanKafka(version);
+            case PeerFacts.UNPIPELINED -> Peer.unpipelined();
             default -> Peer.tunedKafka(version, AotTraining.kafka(version));
         };
     }

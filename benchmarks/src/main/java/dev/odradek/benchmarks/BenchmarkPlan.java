@@ -90,7 +90,11 @@ final class BenchmarkPlan {
     private BenchmarkPlan() {}
 
     static List<Stage> stages() {
-        return Stream.of(ClusterPlan.stages(), specialStages(), RegistryPlan.stages())
+        return Stream.of(
+                        ClusterPlan.stages(),
+                        DelayPlan.stages(),
+                        specialStages(),
+                        RegistryPlan.stages())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -303,6 +307,7 @@ final class BenchmarkPlan {
     static List<Goal> goals() {
         return Stream.of(
                         ClusterPlan.goals(),
+                        DelayPlan.goals(),
                         speedGoals(),
                         diskGoals(),
                         tieringGoals(),

@@ -36,7 +36,8 @@ record Options(
               --quick          short, scaled-down run; checks the setup, but its figures mean little
               --seconds        measurement time of each workload; increase it to attach a profiler
               --only           workloads to run, such as bulk-1k,one-record,backlog (default: all)
-              --peers          any of odradek, kafka, kafka-tuned (default: all); without --only,
+              --peers          any of odradek, kafka, kafka-tuned (the default), and of kafka-wan and
+                               odradek-unpipelined, which are meant for `--only delay`; without --only,
                                kafka-tuned runs a subset of the workloads
               --baseline       also measures the Odradek build in DIR, as the peer "baseline"
               --set            a broker setting for the peer "odradek" only; with `--baseline .`, the
@@ -46,8 +47,10 @@ record Options(
                                at most one minute for a broker's JIT compiler
             """;
     private static final int ROUNDS = 5;
-    private static final List<String> ALL =
+    private static final List<String> DEFAULT_PEERS =
             List.of(PeerFacts.KAFKA, PeerFacts.KAFKA_TUNED, PeerFacts.ODRADEK);
+    private static final List<String> DELAY_PEERS =
+            List.of(PeerFacts.KAFKA_WAN, PeerFacts.UNPIPELINED);
 
     /// @throws IllegalArgumentException if the arguments are invalid; the message is shown to the
     ///   user
@@ -56,7 +59,7 @@ record Options(
         boolean quick = false;
         int seconds = 0;
         Set<String> only = new HashSet<>();
-        List<String> peers = ALL;
+        List<String> peers = DEFAULT_PEERS;
         Optional<Path> baseline = Optional.empty();
         Map<String, String> settings = new HashMap<>();
         boolean shortWarmUp = false;
@@ -81,7 +84,7 @@ record Options(
             }
         }
         for (String peer : peers) {
-            if (!ALL.contains(peer)) {
+            if (!DEFAULT_PEERS.contains(peer) && !DELAY_PEERS.contains(peer)) {
                 throw new IllegalArgumentException("unknown peer " + peer);
             }
         }

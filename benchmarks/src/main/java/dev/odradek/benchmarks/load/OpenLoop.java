@@ -1,6 +1,7 @@
 package dev.odradek.benchmarks.load;
 
 import com.sun.management.ThreadMXBean;
+import dev.odradek.compat.harness.RealtimeThread;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

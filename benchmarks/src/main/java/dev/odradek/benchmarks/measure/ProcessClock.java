@@ -1,5 +1,6 @@
 package dev.odradek.benchmarks.measure;
 
+import dev.odradek.compat.harness.NativeCalls;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemoryLayout;

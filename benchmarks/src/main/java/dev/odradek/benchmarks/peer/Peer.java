@@ -41,6 +41,17 @@ public record Peer(
                 PeerFacts.ODRADEK, "Odradek", Node.Kind.ODRADEK, List.of(), Home.checkout());
     }
 
+    /// Odradek with one fetch response in flight for each fetcher.
+    public static Peer unpipelined() {
+        return new Peer(
+                PeerFacts.UNPIPELINED,
+                "Odradek without pipelined replication",
+                Node.Kind.ODRADEK,
+                List.of(),
+                Home.checkout(),
+                Map.of("odradek.replica.pipeline.max.bytes", "0"));
+    }
+
     /// Another build of Odradek. Builds it first, including its AOT cache.
     ///
     /// @param home its checkout or installation directory
@@ -69,6 +80,17 @@ public record Peer(
                 Node.Kind.KAFKA,
                 Node.shippedKafkaJvm(),
                 Home.checkout());
+    }
+
+    /// Like [#kafka], with the settings of [WanTuning].
+    public static Peer wanKafka(String version) {
+        return new Peer(
+                PeerFacts.KAFKA_WAN,
+                "Apache Kafka " + version + ", tuned for delay",
+                Node.Kind.KAFKA,
+                Node.shippedKafkaJvm(),
+                Home.checkout(),
+                WanTuning.settings());
     }
 
     /// Apache Kafka with a small heap, the serial collector, and classes loaded and profiled ahead

@@ -13,6 +13,7 @@ public enum FigureUnit {
     BYTES_PER_REQUEST("B/request", false),
     SECONDS("s", false),
     MILLIS("ms", false),
+    ROUND_TRIPS("round trips", false),
     BYTES("B", false),
     MIB("MiB", false),
     COUNT("", false),

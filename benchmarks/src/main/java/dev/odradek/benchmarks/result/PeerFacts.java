@@ -28,4 +28,10 @@ public record PeerFacts(
 
     /// Apache Kafka tuned through JVM flags alone.
     public static final String KAFKA_TUNED = "kafka-tuned";
+
+    /// Apache Kafka with replication settings for long round trips.
+    public static final String KAFKA_WAN = "kafka-wan";
+
+    /// The Odradek build of this checkout without pipelined replication.
+    public static final String UNPIPELINED = "odradek-unpipelined";
 }

@@ -93,6 +93,10 @@ public final class MeasuredBroker implements AutoCloseable {
         return nodes.getFirst();
     }
 
+    Node lastNode() {
+        return nodes.getLast();
+    }
+
     /// Returns the process of [#node].
     public BrokerProcess process() {
         return processes.getFirst();
@@ -104,6 +108,11 @@ public final class MeasuredBroker implements AutoCloseable {
                 .map(BrokerProcess::cpuTime)
                 .reduce(ProcessorTime::plus)
                 .orElseThrow();
+    }
+
+    /// Returns the total resident set of all nodes.
+    double residentMib() {
+        return processes.stream().mapToDouble(BrokerProcess::residentMib).sum();
     }
 
     public Admin admin() {
@@ -179,13 +188,18 @@ public final class MeasuredBroker implements AutoCloseable {
     /// Creates a topic with a replica on every node and leaders assigned round-robin, and waits
     /// until all leaders are ready.
     public Topic create(String name, int partitions) {
-        var result = admin.createTopics(List.of(new NewTopic(name, replicas(partitions))));
+        return create(name, partitions, nodes.size());
+    }
+
+    /// Like [#create(String, int)], with leaders on the first `leaders` nodes only.
+    Topic create(String name, int partitions, int leaders) {
+        var result = admin.createTopics(List.of(new NewTopic(name, replicas(partitions, leaders))));
         var id = get(result.topicId(name));
         var topic =
                 new Topic(
                         name,
                         new Uuid(id.getMostSignificantBits(), id.getLeastSignificantBits()),
-                        ports(partitions));
+                        ports(partitions, leaders));
         Await.until("the leaders of topic " + name, () -> isServed(topic));
         return topic;
     }
@@ -216,21 +230,21 @@ public final class MeasuredBroker implements AutoCloseable {
         }
     }
 
-    private Map<Integer, List<Integer>> replicas(int partitions) {
+    private Map<Integer, List<Integer>> replicas(int partitions, int leaders) {
         Map<Integer, List<Integer>> replicas = new HashMap<>();
         for (int partition = 0; partition < partitions; partition++) {
             List<Integer> ids = new ArrayList<>();
             for (int place = 0; place < nodes.size(); place++) {
-                ids.add(1 + (partition + place) % nodes.size());
+                ids.add(1 + (partition % leaders + place) % nodes.size());
             }
             replicas.put(partition, ids);
         }
         return replicas;
     }
 
-    private List<Integer> ports(int partitions) {
+    private List<Integer> ports(int partitions, int leaders) {
         return IntStream.range(0, partitions)
-                .mapToObj(partition -> nodes.get(partition % nodes.size()).port())
+                .mapToObj(partition -> nodes.get(partition % leaders).port())
                 .toList();
     }
 
@@ -284,6 +298,21 @@ public final class MeasuredBroker implements AutoCloseable {
                     "%d records were acknowledged, but topic %s has %d"
                             .formatted(acknowledged, topic.name(), found));
         }
+    }
+
+    /// Like [#checkRecords], and also requires that every node is in every ISR.
+    void checkReplicated(Topic topic, long acknowledged) throws MeasurementRejectedException {
+        checkRecords(topic, acknowledged);
+        if (!hasIsrSize(topic, nodes.size())) {
+            throw new MeasurementRejectedException("a follower left an ISR of " + topic.name());
+        }
+    }
+
+    /// Returns whether the ISR of each partition has this size.
+    boolean hasIsrSize(Topic topic, int size) {
+        return get(admin.describeTopics(List.of(topic.name())).allTopicNames()).values().stream()
+                .flatMap(description -> description.partitions().stream())
+                .allMatch(partition -> partition.isr().size() == size);
     }
 
     /// Returns the partition indexes of a topic.

@@ -1,6 +1,7 @@
 package dev.odradek.benchmarks.work;
 
 import dev.odradek.benchmarks.peer.Peer;
+import dev.odradek.benchmarks.result.FigureUnit;
 import dev.odradek.benchmarks.result.Findings;
 import dev.odradek.compat.harness.Shape;
 import dev.odradek.compat.link.Links;
@@ -47,6 +48,12 @@ public record Replicated(String name, List<Workload> workloads, Duration delay) 
                 for (Workload work : workloads) {
                     progress.stepStarted(work.name());
                     broker.runWorkload(work);
+                    broker.recordFigure(
+                            work.name(),
+                            "rss",
+                            "resident set of all nodes afterwards",
+                            FigureUnit.MIB,
+                            broker.residentMib());
                 }
             }
         }

@@ -23,6 +23,11 @@ public interface Stage {
         return Optional.empty();
     }
 
+    /// Returns whether the stage warms up the benchmark's own clients before it measures.
+    default boolean warmsUpClients() {
+        return false;
+    }
+
     /// @param round the round number, starting at 1
     /// @param progress notified of each step
     /// @throws MeasurementRejectedException if the measurement is not comparable

@@ -46,9 +46,13 @@ public record Throughput(String name, Producers producers, int partitions) imple
     }
 
     static void start(List<ProduceClient> clients) {
+        start(clients, MAX_IN_FLIGHT);
+    }
+
+    static void start(List<ProduceClient> clients, int inFlight) {
         for (ProduceClient client : clients) {
             client.repeat(true);
-            for (int i = 0; i < MAX_IN_FLIGHT; i++) {
+            for (int i = 0; i < inFlight; i++) {
                 client.send(System.nanoTime());
             }
         }

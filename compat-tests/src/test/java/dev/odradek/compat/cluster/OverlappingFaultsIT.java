@@ -6,7 +6,9 @@ import dev.odradek.compat.harness.Figures;
 import dev.odradek.compat.harness.Member;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.ReplicaContent;
+import dev.odradek.compat.harness.Requirement;
 import dev.odradek.compat.harness.Shape;
+import dev.odradek.compat.link.DelayedNetwork;
 import dev.odradek.compat.traffic.Topics;
 import dev.odradek.compat.traffic.Traffic;
 import dev.odradek.compat.traffic.Writer;
@@ -19,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.IntUnaryOperator;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,10 +31,13 @@ import org.junit.jupiter.api.Test;
 /// hold the same bytes afterwards.
 ///
 /// Use `-Dodradek.crash.minutes=30` for a longer run, and `-Dseed=` to repeat the faults.
+/// `-Dodradek.crash.round.trip.ms=20` delays the packets between the nodes, which needs root.
 @Tag("long")
 class OverlappingFaultsIT {
     private static final Duration DURATION =
             Duration.ofMinutes(Integer.getInteger("odradek.crash.minutes", 1));
+    private static final Duration ROUND_TRIP =
+            Duration.ofMillis(Integer.getInteger("odradek.crash.round.trip.ms", 0));
     private static final long SEED = Long.getLong("seed", 1);
     private static final Traffic.Plan PLAN =
             new Traffic.Plan("overlapping", 6, 2, new Writer.Load(400, 1_000), 20);
@@ -58,9 +64,22 @@ class OverlappingFaultsIT {
     }
 
     private void run(String name, Node.Kind third) throws IOException {
+        if (ROUND_TRIP.isZero()) {
+            run(name, third, port -> port);
+            return;
+        }
+        DelayedNetwork.whyUnavailable().ifPresent(Requirement::notAllowed);
+        try (var network = new DelayedNetwork()) {
+            network.roundTrip(ROUND_TRIP);
+            run(name + "-delayed", third, network::delayPort);
+        }
+    }
+
+    private void run(String name, Node.Kind third, IntUnaryOperator advertisedPort)
+            throws IOException {
         var counts = new EnumMap<Fault, Integer>(Fault.class);
         try (var cluster =
-                Cluster.create(name, Shape.combined(3), Map.of())
+                Cluster.create(name, Shape.combined(3), _ -> Map.of(), advertisedPort)
                         .of(Node.Kind.ODRADEK, Node.Kind.ODRADEK, third)) {
             cluster.format().start();
             var topics = new Topics(cluster.bootstrap());

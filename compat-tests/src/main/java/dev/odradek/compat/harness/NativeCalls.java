@@ -1,4 +1,4 @@
-package dev.odradek.benchmarks.measure;
+package dev.odradek.compat.harness;
 
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
@@ -11,8 +11,9 @@ public final class NativeCalls {
     /// @throws java.util.NoSuchElementException if the function does not exist
     // Native calls are the purpose of this class.
     @SuppressWarnings("restricted")
-    public static MethodHandle find(String name, FunctionDescriptor type) {
+    public static MethodHandle find(
+            String name, FunctionDescriptor type, Linker.Option... options) {
         Linker linker = Linker.nativeLinker();
-        return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), type);
+        return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), type, options);
     }
 }

@@ -1,6 +1,5 @@
-package dev.odradek.benchmarks.load;
+package dev.odradek.compat.harness;
 
-import dev.odradek.benchmarks.measure.NativeCalls;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
@@ -42,7 +41,7 @@ public final class RealtimeThread {
     /// Switches the calling thread to real-time scheduling.
     ///
     /// @return whether the switch was permitted; if not, the thread is unchanged
-    static boolean becomeIfAllowed() {
+    public static boolean becomeIfAllowed() {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment priority = arena.allocateFrom(ValueLayout.JAVA_INT, LOWEST_PRIORITY);
             return (int) SET_SCHEDULER.invokeExact(CALLING_THREAD, SCHED_FIFO, priority) == 0;
