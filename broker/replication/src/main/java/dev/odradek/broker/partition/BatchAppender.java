@@ -109,16 +109,16 @@ public final class BatchAppender {
             LongConsumer onValidated) {
         ValidationRules rules = rules(partition.log().config(), zstdAllowed);
         ValidationOutcome outcome;
-        long startedMs = clock.wallMs();
         long startedNanos = clock.nanoTime();
         try {
-            outcome = validators.get().validate(records, rules, startedMs);
+            outcome = validators.get().validate(records, rules, clock.wallMs());
         } catch (CodecUnavailableException e) {
             String line = String.valueOf(e.getMessage());
             unavailableCodecs.error(line);
             return new Rejected(ErrorCode.UNSUPPORTED_COMPRESSION_TYPE, line, List.of());
         }
-        onValidated.accept(clock.nanoTime() - startedNanos);
+        long validatedNanos = clock.nanoTime();
+        onValidated.accept(validatedNanos - startedNanos);
         return switch (outcome) {
             case ValidationOutcome.Rejected rejected -> {
                 count(rejected, partition.meters().broker());
@@ -126,7 +126,7 @@ public final class BatchAppender {
             }
             case ValidationOutcome.Accepted accepted -> {
                 if (accepted.rebuilt()) {
-                    conversionMs.record(clock.wallMs() - startedMs);
+                    conversionMs.record(Math.round((validatedNanos - startedNanos) / 1e6));
                     conversionBytes.record(accepted.records().readableBytes());
                 }
                 try {
@@ -138,7 +138,7 @@ public final class BatchAppender {
                                 .mark(
                                         Traffic.PRODUCE_CONVERSIONS,
                                         accepted.recordCount(),
-                                        clock.nanoTime());
+                                        validatedNanos);
                         accepted.records().release();
                     }
                 }
