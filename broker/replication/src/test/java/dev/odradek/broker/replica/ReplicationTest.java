@@ -105,6 +105,30 @@ class ReplicationTest {
     }
 
     @Test
+    void movesOnlyThePartitionsOfSurplusFetchersWhenBrokersRegister() {
+        var follower = cluster.node(2);
+        ReplicaFetchers fetchers = follower.replication.fetchers();
+        follower.metadata.execute(() -> fetchers.resize(new FetcherCount(1, 8)));
+        for (int partition = 0; partition < 4; partition++) {
+            cluster.create(partition, 1, 1, 2, 3);
+        }
+        cluster.tasks.runForMs(100);
+        var before = List.copyOf(fetchers.meters());
+        assertThat(before).hasSize(4);
+
+        for (int brokers : new int[] {5, 3}) {
+            follower.metadata.execute(() -> fetchers.onBrokerCount(brokers));
+            cluster.tasks.runForMs(100);
+
+            assertThat(fetchers.meters()).hasSize(2).isSubsetOf(before);
+        }
+        for (int partition = 0; partition < 4; partition++) {
+            cluster.append(1, partition, "a");
+            cluster.awaitReplicated(partition, cluster.logEndOffset(1, partition));
+        }
+    }
+
+    @Test
     void resizesFetchersDynamically() {
         int partitions = 4;
         for (int partition = 0; partition < partitions; partition++) {
