@@ -1,5 +1,6 @@
 package dev.odradek.broker.net;
 
+import dev.odradek.broker.net.listener.ListenerBinding;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.epoll.EpollChannelOption;
@@ -24,14 +25,18 @@ final class ClientSocketOptions {
     private ClientSocketOptions() {}
 
     /// @param isInherited whether `bootstrap` creates native Linux sockets, which inherit options
-    static void configure(ServerBootstrap bootstrap, NetworkConfig config, boolean isInherited) {
+    static void configure(
+            ServerBootstrap bootstrap,
+            NetworkConfig config,
+            ListenerBinding listener,
+            boolean isInherited) {
         if (isInherited) {
             bootstrap.option(KEEP_ALIVE, 1);
             bootstrap.option(EpollChannelOption.TCP_DEFER_ACCEPT, DEFER_ACCEPT_SECONDS);
         } else {
             bootstrap.childOption(ChannelOption.SO_KEEPALIVE, true);
         }
-        int sendBytes = config.sendBufferBytes();
+        int sendBytes = config.sendBuffers().initialBytes(listener);
         if (sendBytes > 0) {
             if (isInherited) {
                 bootstrap.option(SEND_BUFFER, sendBytes);

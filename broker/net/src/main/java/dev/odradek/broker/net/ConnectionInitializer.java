@@ -73,6 +73,7 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
             Function<EventLoop, RequestRecorder> requestRecorders,
             AtomicLong connectionCounter,
             NetworkMeters meters,
+            SendBuffers sendBuffers,
             int requestBytesMax) {}
 
     ConnectionInitializer(ListenerBinding listener, Shared shared) {
@@ -124,7 +125,13 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
                         shared.clock()::nanoTime);
         var recorder =
                 new ConnectionRecorder(
-                        channel, state, responses, requests, traffic, shared.closeLog());
+                        channel,
+                        state,
+                        responses,
+                        requests,
+                        traffic,
+                        shared.closeLog(),
+                        shared.sendBuffers().deferred(listener, channel));
         var pipeline =
                 new RequestPipeline<>(
                         new RequestPipeline.Parts<>(

@@ -13,10 +13,12 @@ import dev.odradek.broker.pipeline.RequestPipeline;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Records the events of one connection in the metrics and logs.
+/// Records the events of one connection in the metrics and logs, and reports its responses to its
+/// [DeferredSendBuffer].
 @OwnedBy("the connection's event loop")
 final class ConnectionRecorder implements PipelineObserver<MeteredRequest> {
     private static final Logger log = LoggerFactory.getLogger("dev.odradek.broker.net.RequestFlow");
@@ -27,6 +29,7 @@ final class ConnectionRecorder implements PipelineObserver<MeteredRequest> {
     private final RequestRecorder requests;
     private final WindowedCounters<ConnectionTraffic> traffic;
     private final CloseLog closeLog;
+    private final @Nullable DeferredSendBuffer sendBuffer;
     private final UnsentResponses unsent;
     private final AuthenticationRecorder authentications;
 
@@ -36,12 +39,14 @@ final class ConnectionRecorder implements PipelineObserver<MeteredRequest> {
             ResponseStream responses,
             RequestRecorder requests,
             WindowedCounters<ConnectionTraffic> traffic,
-            CloseLog closeLog) {
+            CloseLog closeLog,
+            @Nullable DeferredSendBuffer sendBuffer) {
         this.channel = channel;
         this.connection = connection;
         this.requests = requests;
         this.traffic = traffic;
         this.closeLog = closeLog;
+        this.sendBuffer = sendBuffer;
         this.unsent = new UnsentResponses(requests, responses);
         this.authentications = new AuthenticationRecorder(connection, traffic);
     }
@@ -70,6 +75,9 @@ final class ConnectionRecorder implements PipelineObserver<MeteredRequest> {
         unsent.add(request, response);
         traffic.add(ConnectionTraffic.RESPONSES, 1);
         traffic.peak(ConnectionTraffic.RESPONSE_BYTES, response.sizeBytes());
+        if (sendBuffer != null) {
+            sendBuffer.onResponse(request.kind(), response.sizeBytes());
+        }
     }
 
     @Override

@@ -223,7 +223,7 @@ final class ListeningSockets {
             ListenerBinding listener, InetSocketAddress address, ConnectionInitializer connections)
             throws BindFailedException {
         var holder = new @Nullable Acceptor[1];
-        ServerBootstrap bootstrap = bootstrap(LoopRole.of(listener));
+        ServerBootstrap bootstrap = bootstrap(listener);
         bootstrap.childHandler(connections);
         bootstrap.handler(
                 new ChannelInitializer<>() {
@@ -257,10 +257,10 @@ final class ListeningSockets {
                 this::onCapacityAvailable);
     }
 
-    private ServerBootstrap bootstrap(LoopRole role) {
+    private ServerBootstrap bootstrap(ListenerBinding listener) {
         var bootstrap = new ServerBootstrap();
         bootstrap
-                .group(loops.group(role))
+                .group(loops.group(LoopRole.of(listener)))
                 .channel(loops.serverChannel())
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .option(ChannelOption.SO_BACKLOG, config.backlog())
@@ -270,7 +270,7 @@ final class ListeningSockets {
                 .childOption(
                         ChannelOption.WRITE_BUFFER_WATER_MARK,
                         new WriteBufferWaterMark(WRITE_BUFFER_LOW_BYTES, WRITE_BUFFER_HIGH_BYTES));
-        ClientSocketOptions.configure(bootstrap, config, loops.isNative());
+        ClientSocketOptions.configure(bootstrap, config, listener, loops.isNative());
         return bootstrap;
     }
 }

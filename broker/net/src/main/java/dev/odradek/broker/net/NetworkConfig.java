@@ -6,7 +6,6 @@ import dev.odradek.broker.net.loop.LoopCounts;
 /// The startup configuration of the network layer.
 ///
 /// @param loops the number of event loops by role
-/// @param sendBufferBytes `socket.send.buffer.bytes`; -1 for the OS default
 /// @param receiveBufferBytes `socket.receive.buffer.bytes`; -1 for the OS default
 /// @param backlog `socket.listen.backlog.size`
 /// @param requestBytesMax `socket.request.max.bytes`
@@ -16,7 +15,7 @@ import dev.odradek.broker.net.loop.LoopCounts;
 /// @param nativeTransport whether to use epoll where it is available
 public record NetworkConfig(
         LoopCounts loops,
-        int sendBufferBytes,
+        SendBuffers sendBuffers,
         int receiveBufferBytes,
         int backlog,
         int requestBytesMax,
@@ -28,7 +27,7 @@ public record NetworkConfig(
     public static NetworkConfig defaults() {
         return new NetworkConfig(
                 new LoopCounts(2, 0),
-                102_400,
+                new SendBuffers(102_400, null),
                 102_400,
                 50,
                 104_857_600,
@@ -49,7 +48,7 @@ public record NetworkConfig(
     public NetworkConfig withLoops(LoopCounts counts) {
         return new NetworkConfig(
                 counts,
-                sendBufferBytes,
+                sendBuffers,
                 receiveBufferBytes,
                 backlog,
                 requestBytesMax,
@@ -62,7 +61,7 @@ public record NetworkConfig(
     public NetworkConfig withRequestMemoryBytes(long bytes) {
         return new NetworkConfig(
                 loops,
-                sendBufferBytes,
+                sendBuffers,
                 receiveBufferBytes,
                 backlog,
                 requestBytesMax,
@@ -75,7 +74,7 @@ public record NetworkConfig(
     public NetworkConfig withIdleMs(long ms) {
         return new NetworkConfig(
                 loops,
-                sendBufferBytes,
+                sendBuffers,
                 receiveBufferBytes,
                 backlog,
                 requestBytesMax,
@@ -89,7 +88,7 @@ public record NetworkConfig(
     public NetworkConfig withNativeTransport(boolean enabled) {
         return new NetworkConfig(
                 loops,
-                sendBufferBytes,
+                sendBuffers,
                 receiveBufferBytes,
                 backlog,
                 requestBytesMax,

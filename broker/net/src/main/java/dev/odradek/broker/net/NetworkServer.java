@@ -107,6 +107,7 @@ public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
                         loop -> requireNonNull(recorders.get(loop)),
                         new AtomicLong(),
                         meters,
+                        config.sendBuffers(),
                         config.requestBytesMax());
         this.sockets = new ListeningSockets(config, limits, loops, shared);
     }
@@ -323,6 +324,10 @@ public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
     /// Returns the part of [#responseMemoryBytes] that is in use. Thread-safe.
     public long responseMemoryUsedBytes() {
         return responses.usedBytes();
+    }
+
+    void forEachConnection(Consumer<Connection> visitor) {
+        onEachLoop(loop -> connections.forEach(loop, visitor));
     }
 
     ResponseBudget responseBudget() {

@@ -47,7 +47,7 @@ public final class NodeListeners {
     static NetworkConfig network(BrokerConfig config, ThreadCounts threads) {
         return new NetworkConfig(
                 loops(threads, threads),
-                config.get(NetworkSettings.SOCKET_SEND_BUFFER_BYTES),
+                SendBuffers.of(config),
                 config.get(NetworkSettings.SOCKET_RECEIVE_BUFFER_BYTES),
                 config.get(NetworkSettings.SOCKET_LISTEN_BACKLOG_SIZE),
                 config.get(NetworkSettings.SOCKET_REQUEST_MAX_BYTES),

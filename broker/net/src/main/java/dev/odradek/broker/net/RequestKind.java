@@ -20,7 +20,7 @@ final class RequestKind {
     private static final int APIS =
             Arrays.stream(ApiKey.values()).mapToInt(ApiKey::id).max().orElse(0) + 1;
     private static final int FETCH_CONSUMER = APIS;
-    private static final int FETCH_FOLLOWER = APIS + 1;
+    static final int FETCH_FOLLOWER = APIS + 1;
     private static final int VERIFICATION = APIS + 2;
     private static final int LIST_CLIENT_METRICS = APIS + 3;
     static final int COUNT = APIS + 4;

@@ -56,7 +56,8 @@ public final class NetworkSettings {
                     .high()
                     .doc(
                             "The socket send buffer size (SO_SNDBUF) for each connection; -1"
-                                    + " uses the operating system's default.");
+                                    + " uses the operating system's default. With the default value,"
+                                    + " the operating system sizes the buffers for followers.");
 
     public static final Setting<Integer> SOCKET_RECEIVE_BUFFER_BYTES =
             TABLE.intOf("socket.receive.buffer.bytes", 102_400)
