@@ -14,8 +14,8 @@ public final class TaskTimes {
 
     public TaskTimes(Clock clock) {
         this.clock = clock;
-        queueTimes = new Histogram(clock, MICROS_IN_MS);
-        processingTimes = new Histogram(clock, MICROS_IN_MS);
+        queueTimes = Histogram.striped(clock, MICROS_IN_MS);
+        processingTimes = Histogram.striped(clock, MICROS_IN_MS);
     }
 
     /// Returns the queue times in milliseconds, of the tasks that have started.

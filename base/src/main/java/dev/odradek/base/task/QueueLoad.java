@@ -16,6 +16,7 @@ public final class QueueLoad {
 
     // Guarded by the monitor.
     private int busyOwners;
+    private boolean hasWorked;
     private long changedNanos;
     private long idleNanos;
     private Sample last;
@@ -72,10 +73,16 @@ public final class QueueLoad {
         idleNanos = idleNanos(nowNanos);
         changedNanos = nowNanos;
         busyOwners = busyNow;
+        hasWorked |= busyNow > 0;
     }
 
     private long idleNanos(long nowNanos) {
         return idleNanos + (nowNanos - changedNanos) / owners * (owners - busyOwners);
+    }
+
+    /// Whether a thread has ever worked on the queue.
+    public synchronized boolean hasWorked() {
+        return hasWorked;
     }
 
     /// Returns the number of queued tasks, excluding timers that are not yet due.

@@ -1,5 +1,6 @@
 package dev.odradek.broker.config;
 
+import dev.odradek.broker.config.table.GroupSettings;
 import dev.odradek.broker.config.table.NetworkSettings;
 import dev.odradek.broker.config.table.NodeSettings;
 import dev.odradek.broker.config.table.ReplicationSettings;
@@ -99,6 +100,19 @@ public record ThreadCounts(BrokerConfig config, int processors) {
     /// Threads for computation that Kafka does on its request handler threads.
     public int handlerWork() {
         return computation(ioThreads());
+    }
+
+    /// Queues for the group coordinator's shards in one log directory.
+    public int groupShards() {
+        int threads = config.get(GroupSettings.GROUP_COORDINATOR_THREADS);
+        return config.isSet(GroupSettings.GROUP_COORDINATOR_THREADS)
+                ? threads
+                : Math.max(threads, clientLoops());
+    }
+
+    /// Queues for the transaction coordinator's shards in one log directory.
+    public int transactionShards() {
+        return Math.max(handlerWork(), clientLoops());
     }
 
     /// Threads for work that Kafka does on its request handler threads and that may block on a disk

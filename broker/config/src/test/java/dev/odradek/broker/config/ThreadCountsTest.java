@@ -87,6 +87,15 @@ class ThreadCountsTest {
                 .isEqualTo(24);
     }
 
+    @ParameterizedTest
+    @CsvSource({"2, 4, 2", "4, 4, 4", "64, 64, 64"})
+    void coordinatorsFollowTheProcessorsUnlessSet(int processors, int groups, int transactions) {
+        assertThat(counts(processors, Map.of()).groupShards()).isEqualTo(groups);
+        assertThat(counts(processors, Map.of()).transactionShards()).isEqualTo(transactions);
+        assertThat(counts(processors, Map.of("group.coordinator.threads", "4")).groupShards())
+                .isEqualTo(4);
+    }
+
     private static ThreadCounts counts(int processors, Map<String, String> settings) {
         var properties =
                 new HashMap<>(

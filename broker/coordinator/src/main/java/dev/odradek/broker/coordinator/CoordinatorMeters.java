@@ -28,9 +28,9 @@ public final class CoordinatorMeters {
         this.clock = clock;
         requests = new TaskTimes(clock);
         loads = new Histogram(clock, 1);
-        lingerTimes = new Histogram(clock, MICROS_PER_MS);
-        appends = new Histogram(clock, MICROS_PER_MS);
-        commits = new Histogram(clock, MICROS_PER_MS);
+        lingerTimes = Histogram.striped(clock, MICROS_PER_MS);
+        appends = Histogram.striped(clock, MICROS_PER_MS);
+        commits = Histogram.striped(clock, MICROS_PER_MS);
         batches = new Meter("batches", clock);
     }
 

@@ -159,9 +159,15 @@ public final class CoordinatorMetrics {
     private static Map<String, Supplier<?>> work(CoordinatorMeters meters) {
         Map<String, Supplier<?>> values = new LinkedHashMap<>();
         List<QueueLoad> queues = meters.queues();
+        // Queues that never had a shard have no thread, and would hide an overload.
         values.put(
                 "thread-idle-ratio-avg",
-                () -> queues.stream().mapToDouble(QueueLoad::idleShare).average().orElse(1));
+                () ->
+                        queues.stream()
+                                .filter(QueueLoad::hasWorked)
+                                .mapToDouble(QueueLoad::idleShare)
+                                .average()
+                                .orElse(1));
         values.put("event-queue-size", () -> queues.stream().mapToLong(QueueLoad::waiting).sum());
         putPercentiles(values, "event-queue-time-ms", meters.requests().queueTimes());
         putPercentiles(values, "event-processing-time-ms", meters.requests().processingTimes());

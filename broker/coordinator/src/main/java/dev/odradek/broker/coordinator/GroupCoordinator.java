@@ -5,6 +5,7 @@ import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.ConsumerGroupConfig;
+import dev.odradek.broker.config.ThreadCounts;
 import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.config.table.GroupSettings;
 import dev.odradek.broker.config.table.OffsetSettings;
@@ -90,7 +91,7 @@ public final class GroupCoordinator {
                         CoordinatorType.GROUP,
                         CoordinatorType.GROUP.partitionCount(config),
                         "group-coordinator",
-                        config.get(GroupSettings.GROUP_COORDINATOR_THREADS),
+                        new ThreadCounts(config, tasks.processors()).groupShards(),
                         GroupOperations.of(settings),
                         shard ->
                                 new GroupCoordinatorShard(

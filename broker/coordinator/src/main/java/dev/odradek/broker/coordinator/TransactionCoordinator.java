@@ -25,7 +25,7 @@ public final class TransactionCoordinator {
                         CoordinatorType.TRANSACTION,
                         CoordinatorType.TRANSACTION.partitionCount(config),
                         "transaction-coordinator",
-                        new ThreadCounts(config, tasks.processors()).handlerWork(),
+                        new ThreadCounts(config, tasks.processors()).transactionShards(),
                         TransactionOperations.of(settings),
                         shard -> new TransactionCoordinatorShard(settings, cluster, shard),
                         TransactionRecordCodec.INSTANCE,

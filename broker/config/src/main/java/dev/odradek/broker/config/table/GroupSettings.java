@@ -21,7 +21,9 @@ public final class GroupSettings {
             TABLE.intOf("group.coordinator.threads", 4)
                     .atLeast(1)
                     .high()
-                    .doc("The number of threads that run the group coordinator.");
+                    .doc(
+                            "The number of threads that run the group coordinator. If not set, a"
+                                    + " broker with more than 4 processors uses up to one per processor.");
 
     public static final Setting<Integer> GROUP_COORDINATOR_BACKGROUND_THREADS =
             TABLE.intOf("group.coordinator.background.threads", 2)
