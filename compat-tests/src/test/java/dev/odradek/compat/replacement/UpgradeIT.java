@@ -54,6 +54,22 @@ class UpgradeIT {
         }
     }
 
+    /// That release replicates without pipelining, and both leads and follows this build meanwhile.
+    @Test
+    @EnabledIfSystemProperty(named = "odradek.released", matches = ".+")
+    void upgradesReleasedOdradekAndGoesBack() throws InterruptedException {
+        var released =
+                new Software.Odradek(
+                        Home.released("9a2e8aa0"), List.of("-Xmx384m", "-XX:TieredStopAtLevel=1"));
+        try (var cluster =
+                LoadedCluster.start(
+                        "upgrade-and-back", Shape.combined(3), released, KafkaRelease.REFERENCE)) {
+            cluster.replaceAll(Software.THIS_BUILD);
+            cluster.replaceAll(released);
+            System.out.println("upgrade from 9a2e8aa0 and back: " + cluster.finish());
+        }
+    }
+
     private static void upgradeFeatures(LoadedCluster cluster, String from) {
         assertThat(features(cluster, "describe")).contains(finalized(from));
         assertThat(features(cluster, "upgrade", "--release-version", LATEST))
