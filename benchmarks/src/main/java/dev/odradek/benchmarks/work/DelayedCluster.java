@@ -1,9 +1,6 @@
 package dev.odradek.benchmarks.work;
 
-import dev.odradek.benchmarks.load.LoadLoop;
-import dev.odradek.benchmarks.load.ProduceClient;
 import dev.odradek.benchmarks.load.RecordShape;
-import dev.odradek.benchmarks.load.Tally;
 import dev.odradek.benchmarks.load.Topic;
 import dev.odradek.benchmarks.peer.Peer;
 import dev.odradek.benchmarks.result.Findings;
@@ -27,7 +24,6 @@ public record DelayedCluster(String name, List<Load> loads) implements Stage {
     private static final Map<String, String> SETTINGS =
             Map.of("log.segment.delete.delay.ms", "100", "log.initial.task.delay.ms", "100");
 
-    private static final Duration WARM_UP = Duration.ofSeconds(20);
     private static final long WARM_UP_BYTES = 200_000_000;
 
     /// A load that sets the round trip and then creates its own topics. Followers thus open new
@@ -85,21 +81,11 @@ public record DelayedCluster(String name, List<Load> loads) implements Stage {
         }
     }
 
-    /// Sends large and then small batches, with the leader that the loads will have.
+    /// Sends large batches, with the leader that the loads will have.
     private static void warmUp(MeasuredBroker broker) throws MeasurementRejectedException {
         Topic topic = broker.create("warm-up", 1);
         var large = new Producers(RecordShape.plain(1024, 63), 8, Producers.ALL);
         var _ = TopicFiller.fill(broker, topic, large, broker.pace().scaled(WARM_UP_BYTES, 0));
-        var tally = new Tally();
-        try (var loop = LoadLoop.ordinary()) {
-            List<ProduceClient> clients =
-                    new Producers(DelayedLatency.RECORD, 4, Producers.ALL)
-                            .connect(loop, tally, topic);
-            Throughput.start(clients, 1);
-            MeasuredBroker.pause(broker.pace().scaled(WARM_UP, Duration.ZERO));
-            clients.forEach(client -> client.repeat(false));
-            new LoadMeter(broker, loop, tally).finish();
-        }
         broker.delete(topic);
     }
 }

@@ -40,7 +40,13 @@ public record DelayedLatency(Duration roundTrip) implements DelayedCluster.Load 
             meter.finish();
             tally.openWindow(System.nanoTime());
             try (var _ = new OpenLoop(clients, PER_SECOND)) {
-                MeasuredBroker.pause(broker.pace().warmUp());
+                Settling.settle(
+                        broker,
+                        name(),
+                        length -> {
+                            MeasuredBroker.pause(length);
+                            return length.toMillis();
+                        });
                 for (int i = 0; i < DelayedCluster.SAMPLES; i++) {
                     measureWindow(broker, tally);
                 }
