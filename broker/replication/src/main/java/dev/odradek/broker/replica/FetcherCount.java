@@ -13,6 +13,8 @@ public record FetcherCount(int perLeaderMin, int shared) {
     /// Fetchers take at most this fraction of the direct memory and of the fetch session slots.
     private static final int RESOURCE_DIVISOR = 8;
 
+    private static final int RESPONSE_BYTES_MIN = 8 * 1024 * 1024;
+
     public static FetcherCount fixed(int perLeader) {
         return new FetcherCount(perLeader, 0);
     }
@@ -23,12 +25,27 @@ public record FetcherCount(int perLeaderMin, int shared) {
         if (config.isSet(ReplicationSettings.NUM_REPLICA_FETCHERS)) {
             return fixed(config.get(ReplicationSettings.NUM_REPLICA_FETCHERS));
         }
-        int responseBytes = config.get(ReplicationSettings.REPLICA_FETCH_RESPONSE_MAX_BYTES);
+        int responseBytes = responseBytesMax(threads, directMemoryBytes);
         long responses = directMemoryBytes / Math.max(1, responseBytes);
         // Among similar brokers, a leader serves as many sessions as a follower opens.
         int sessions = config.get(NetworkSettings.MAX_INCREMENTAL_FETCH_SESSION_CACHE_SLOTS);
         int affordable = (int) Math.min(responses, sessions) / RESOURCE_DIVISOR;
         return new FetcherCount(1, Math.min(threads.replicaFetchers(), affordable));
+    }
+
+    /// Returns `replica.fetch.response.max.bytes`. Unless it or the number of fetchers is set, it
+    /// shrinks slightly if that makes room for more fetchers.
+    static int responseBytesMax(ThreadCounts threads, long directMemoryBytes) {
+        BrokerConfig config = threads.config();
+        int configured = config.get(ReplicationSettings.REPLICA_FETCH_RESPONSE_MAX_BYTES);
+        if (config.isSet(ReplicationSettings.REPLICA_FETCH_RESPONSE_MAX_BYTES)
+                || config.isSet(ReplicationSettings.NUM_REPLICA_FETCHERS)) {
+            return configured;
+        }
+        return Math.clamp(
+                directMemoryBytes / RESOURCE_DIVISOR / Math.max(1, threads.replicaFetchers()),
+                RESPONSE_BYTES_MIN,
+                configured);
     }
 
     /// @param brokers the number of registered brokers, which a restart does not change

@@ -62,7 +62,8 @@ final class ReplicationSetup {
                 fetcherCount(node, config),
                 config.get(ReplicationSettings.REPLICA_FETCH_WAIT_MAX_MS),
                 config.get(ReplicationSettings.REPLICA_FETCH_MIN_BYTES),
-                config.get(ReplicationSettings.REPLICA_FETCH_RESPONSE_MAX_BYTES),
+                FetcherCount.responseBytesMax(
+                        node.environment().threads(config), PlatformDependent.maxDirectMemory()),
                 config.get(ReplicationSettings.REPLICA_FETCH_MAX_BYTES),
                 config.get(ReplicationSettings.REPLICA_FETCH_BACKOFF_MS),
                 config.get(ReplicationSettings.REPLICA_SOCKET_TIMEOUT_MS),
