@@ -126,7 +126,7 @@ final class Connection {
     /// are waiting for the client instead.
     private boolean waitsForBroker() {
         return (pipeline.isWaiting() || gate.isHeld(ReadGate.Hold.MEMORY))
-                && !gate.isHeld(ReadGate.Hold.UNSENT);
+                && !pipeline.hasUnsentResponses();
     }
 
     private void noteActivity(long nowNanos) {

@@ -49,12 +49,15 @@ class FileResponsesTest {
     private final byte[] content = new byte[FILE_BYTES];
     private volatile List<int[]> ranges = List.of();
     private volatile BooleanSupplier truncation = () -> false;
+    private volatile int readAhead;
     private final TestNode node =
             new TestNode(
                     new StubHandler<>(
                             Apis.FETCH,
-                            (_, _, reply) ->
-                                    reply.send(new FetchResponse().responses(List.of(topic())))));
+                            (context, _, reply) -> {
+                                context.connection().readAheadRequests(this.readAhead);
+                                reply.send(new FetchResponse().responses(List.of(topic())));
+                            }));
 
     @BeforeEach
     void writeTheFile() throws IOException {
@@ -99,20 +102,22 @@ class FileResponsesTest {
         }
     }
 
-    @Test
-    void stopsReadingFromClientThatDoesNotReadResponses() throws IOException {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 5})
+    void stopsReadingFromClientThatDoesNotReadResponses(int allowedAhead) throws IOException {
+        readAhead = allowedAhead;
         ranges = List.of(new int[] {0, FILE_BYTES});
         RawClient client = node.slowClient();
-        for (int id = 0; id < 8; id++) {
+        for (int id = 0; id < 12; id++) {
             client.send(Apis.FETCH, 12, id, new FetchRequest());
         }
-        TestNode.await("the first response is in flight", () -> held.get() > 0);
+        TestNode.await("the first responses are in flight", () -> held.get() > allowedAhead);
         node.server.sweep();
         node.server.sweep();
 
-        assertThat(held.get()).isLessThan(5);
+        assertThat(held.get()).isLessThan(allowedAhead + 5);
 
-        for (int id = 0; id < 8; id++) {
+        for (int id = 0; id < 12; id++) {
             client.receive(Apis.FETCH, 12, id);
         }
     }

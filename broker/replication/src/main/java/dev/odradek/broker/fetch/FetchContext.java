@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// A fetch request in the context of its session: which partitions to read, and which results to
@@ -60,9 +61,9 @@ sealed interface FetchContext {
         if (session == null) {
             return new Rejected(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
         }
+        Map<FetchKey, FetchPosition> requested = requested(request);
         ErrorCode error =
-                session.applyRequest(
-                        epoch, byTopicId, requested(request), forgotten(request), nowMs);
+                session.applyRequest(epoch, byTopicId, requested, forgotten(request), nowMs);
         if (error != ErrorCode.NONE) {
             return new Rejected(error);
         }
@@ -75,7 +76,7 @@ sealed interface FetchContext {
                 && Grant.find(request) instanceof Grant grant) {
             pipeline.onGrant(grant);
         }
-        return new Incremental(session, FetchSession.nextEpoch(epoch));
+        return new Incremental(session, FetchSession.nextEpoch(epoch), requested.keySet());
     }
 
     /// Returns the partitions to read now, in the order in which they fill the response. A session
@@ -88,6 +89,11 @@ sealed interface FetchContext {
     /// The queue in which the request takes its turn, or null if the session is not pipelined.
     default @Nullable FetchPipeline pipeline() {
         return null;
+    }
+
+    /// The partitions whose positions in this request no earlier request is about to read.
+    default List<SessionPartition> unreadPositions() {
+        return List.of();
     }
 
     /// Whether a later request of the session has superseded this one.
@@ -241,7 +247,9 @@ sealed interface FetchContext {
     /// A subsequent request of a session.
     ///
     /// @param epoch the session's epoch until a later request arrives
-    record Incremental(FetchSession session, int epoch) implements FetchContext {
+    /// @param updated the partitions that the request lists
+    record Incremental(FetchSession session, int epoch, Set<FetchKey> updated)
+            implements FetchContext {
         @Override
         public List<SessionPartition> partitions(ReadBound bound) {
             return session.toRead(bound);
@@ -255,6 +263,11 @@ sealed interface FetchContext {
         @Override
         public @Nullable FetchPipeline pipeline() {
             return session.pipeline();
+        }
+
+        @Override
+        public List<SessionPartition> unreadPositions() {
+            return session.findUnlessAwaited(updated);
         }
 
         @Override

@@ -80,7 +80,7 @@ final class FetchInProgress implements PartitionListener {
     private @Nullable ScheduledTask paceTimer;
     private @Nullable RemoteWaits remoteWaits;
     // Null unless the session is pipelined.
-    private FetchPipeline.@Nullable Turn turn;
+    private FetchPipeline.@Nullable QueuedRequest queued;
     // The time for which the pipeline allowed no records when the last read began.
     private long holdMs;
     // Log directories in which a read of this fetch has taken longer than FETCH_WAIT_MS. Also read
@@ -107,18 +107,30 @@ final class FetchInProgress implements PartitionListener {
     /// @return whether the fetch has already completed
     boolean start() {
         if (context.pipeline() instanceof FetchPipeline pipeline) {
-            turn = pipeline.enqueue(() -> loop.tryExecute(this::wake));
+            queued = pipeline.enqueue(() -> loop.tryExecute(this::wake));
         }
-        if (isQueued()) {
+        if (awaitsEarlierRequest()) {
             startTimer(List.of());
+            acknowledge(context.unreadPositions());
         } else {
             read();
         }
         return completed;
     }
 
-    private boolean isQueued() {
-        return turn != null && !turn.isFirst();
+    private boolean awaitsEarlierRequest() {
+        return queued != null && !queued.isFirst();
+    }
+
+    /// Reports the follower's positions to the partitions, in a pass without records. The first
+    /// request does that too, but may be waiting for a disk.
+    private void acknowledge(List<SessionPartition> updated) {
+        try {
+            ResidentReads.attempt(
+                    new PartitionReads(updated, true, true, params, reader, this::isSlow));
+        } catch (FetchAuthorization.AuthorizationPendingException _) {
+            // The first request calls the authorizer.
+        }
     }
 
     @Override
@@ -144,6 +156,10 @@ final class FetchInProgress implements PartitionListener {
             if (pass != null) {
                 takeBack(pass).release();
             }
+            if (context.pipeline() instanceof FetchPipeline pipeline) {
+                // The follower starts a new session once all its requests have completed.
+                pipeline.close();
+            }
             unwatch();
             finish(new FetchResponse());
         }
@@ -154,7 +170,7 @@ final class FetchInProgress implements PartitionListener {
         changesSeen = context.changes();
         List<SessionPartition> wanted = context.partitions(params.bound());
         boolean omitsPartitions = wanted.size() < context.size();
-        holdMs = turn == null ? 0 : turn.holdMs();
+        holdMs = queued == null ? 0 : queued.holdMs();
         read(new PartitionReads(wanted, omitsPartitions, holdMs > 0, params, reader, this::isSlow));
     }
 
@@ -309,8 +325,8 @@ final class FetchInProgress implements PartitionListener {
             context.countFetch();
             meters.onResponse(reads.reads(), params.fetcher());
         }
-        if (turn != null && response.sessionId() != 0) {
-            turn.onResponse(reads.bytes()).addTo(response);
+        if (queued != null && response.sessionId() != 0) {
+            queued.onResponse(reads.bytes()).addTo(response);
         }
         finish(response);
     }
@@ -358,7 +374,7 @@ final class FetchInProgress implements PartitionListener {
         if (timer == null && params.waitMsMax() > 0) {
             initiallyUnknown = unknown(reads);
             timer = loop.schedule(params.waitMsMax(), this::onTimeout);
-            initialWatchCount = context.size();
+            initialWatchCount = awaitsEarlierRequest() ? 0 : context.size();
             meters.waiting().begin(initialWatchCount);
         }
     }
@@ -423,7 +439,7 @@ final class FetchInProgress implements PartitionListener {
     }
 
     private void wake() {
-        if (!completed && !isReadOffloaded && !isQueued()) {
+        if (!completed && !isReadOffloaded && !awaitsEarlierRequest()) {
             unwatch();
             read();
         }
@@ -505,8 +521,8 @@ final class FetchInProgress implements PartitionListener {
         if (remoteWaits != null) {
             remoteWaits.end();
         }
-        if (turn != null) {
-            turn.end();
+        if (queued != null) {
+            queued.end();
         }
         onResponse.accept(response);
     }

@@ -20,11 +20,11 @@ import java.util.ArrayDeque;
 ///         +-> its positions and its grant apply at once, and the first request reads again
 /// ```
 ///
-/// - Only the first request reads, so the responses carry each log in order, and each record once.
+/// - Only the first request reads, so the responses carry each log in order.
 /// - It reads at [FetchPosition#sendOffset]. The fetch offset remains what the follower has
 ///   acknowledged, and alone counts for the high watermark and the ISR.
-/// - Nothing is sent twice. A follower that drops records removes the partition from the session
-///   and adds it again; one that misses a response starts a new session.
+/// - It never goes back. A follower that drops records removes the partition from the session and
+///   adds it again; one that misses a response starts a new session.
 /// - Each request's maximum wait counts from its arrival.
 @OwnedBy("its own monitor, which is a leaf lock")
 final class FetchPipeline {
@@ -34,7 +34,7 @@ final class FetchPipeline {
     private final Clock clock;
 
     @GuardedBy("this")
-    private final ArrayDeque<Turn> queue = new ArrayDeque<>();
+    private final ArrayDeque<QueuedRequest> queue = new ArrayDeque<>();
 
     @GuardedBy("this")
     private Grant grant;
@@ -61,15 +61,15 @@ final class FetchPipeline {
     /// Queues a request.
     ///
     /// @param onFirst called on any thread when the request before it has ended
-    synchronized Turn enqueue(Runnable onFirst) {
-        var turn = new Turn(onFirst, clock.nanoTime());
-        queue.add(turn);
-        return turn;
+    synchronized QueuedRequest enqueue(Runnable onFirst) {
+        var queued = new QueuedRequest(onFirst, clock.nanoTime());
+        queue.add(queued);
+        return queued;
     }
 
     /// Whether the first request must complete now, even without records. That leaves the follower
     /// room to send its next change.
-    synchronized boolean hasSurplus() {
+    synchronized boolean mustCompleteFirst() {
         return isClosed || queue.size() > grant.depth();
     }
 
@@ -78,11 +78,11 @@ final class FetchPipeline {
     }
 
     /// The place of one request in the queue.
-    final class Turn {
+    final class QueuedRequest {
         private final Runnable onFirst;
         private final long arrivedNanos;
 
-        private Turn(Runnable onFirst, long arrivedNanos) {
+        private QueuedRequest(Runnable onFirst, long arrivedNanos) {
             this.onFirst = onFirst;
             this.arrivedNanos = arrivedNanos;
         }
@@ -130,7 +130,7 @@ final class FetchPipeline {
 
         /// Leaves the queue, with or without a response.
         void end() {
-            Turn next;
+            QueuedRequest next;
             synchronized (FetchPipeline.this) {
                 boolean wasFirst = isFirst();
                 queue.remove(this);

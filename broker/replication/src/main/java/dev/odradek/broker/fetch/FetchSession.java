@@ -13,7 +13,9 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// An incremental fetch session (KIP-227). It keeps a fetcher's partitions in the order in which
@@ -218,12 +220,23 @@ final class FetchSession {
             countedMs = nowMs;
             countFetches();
         }
-        PartitionListener earlier = waiting;
-        if (earlier != null) {
-            // The earlier fetch is superseded or, in a pipeline, reads the new positions.
-            earlier.onChange();
-        }
+        // The earlier fetch is superseded or, in a pipeline, reads the new positions.
+        wakeWaiting();
         return ErrorCode.NONE;
+    }
+
+    private void wakeWaiting() {
+        if (waiting instanceof PartitionListener fetch) {
+            fetch.onChange();
+        }
+    }
+
+    /// Returns the partitions with these keys, or none if a fetch is waiting and so reads them
+    /// next.
+    synchronized List<SessionPartition> findUnlessAwaited(Set<FetchKey> keys) {
+        return waiting != null
+                ? List.of()
+                : keys.stream().flatMap(key -> Stream.ofNullable(partitions.get(key))).toList();
     }
 
     /// Forces all partitions to be read again if the follower's broker epoch or the permissions
@@ -298,7 +311,7 @@ final class FetchSession {
     /// Whether the request that set the session epoch to `expectedEpoch` must make way for later
     /// ones.
     synchronized boolean isSuperseded(int expectedEpoch) {
-        return pipeline == null ? expectedEpoch != epoch : pipeline.hasSurplus();
+        return pipeline == null ? expectedEpoch != epoch : pipeline.mustCompleteFirst();
     }
 
     /// A counter that increases with each request, and each event on a watched partition.
@@ -349,6 +362,7 @@ final class FetchSession {
         closed = true;
         if (pipeline != null) {
             pipeline.close();
+            wakeWaiting();
         }
         mustCheckAll = true;
         countFetches();

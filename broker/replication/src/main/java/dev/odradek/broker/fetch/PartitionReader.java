@@ -325,7 +325,7 @@ final class PartitionReader {
                                     slice.abortedTransactions(),
                                     params);
                     if (params.isPipelined() && read.hasRecords()) {
-                        // If the next offset is unknown, the follower will ask for it.
+                        // If the next offset is unknown, the follower will rejoin the session.
                         new SentRange(offset, Math.max(offset, slice.nextOffset()))
                                 .addTo(read.data());
                     }

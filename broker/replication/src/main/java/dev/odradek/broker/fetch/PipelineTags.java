@@ -22,7 +22,7 @@ public final class PipelineTags {
     /// fetch, the field asks for a pipelined session.
     ///
     /// @param depth the number of requests that may wait at the leader
-    /// @param spacingMicros the time between responses at which the requests last for a round trip
+    /// @param spacingMicros the round trip divided by the maximum depth
     /// @param sentBytesMax the leader sends no records while [Receipt#sentBytes] is above this
     public record Grant(int depth, int spacingMicros, long sentBytesMax) {
         private static final int SIZE_BYTES = 2 * Integer.BYTES + Long.BYTES;

@@ -86,7 +86,7 @@ final class FetchState {
 
     /// Whether the partition was excluded recently. If that repeats, as with a slow disk, records
     /// that the leader sends ahead are dropped each time.
-    boolean isUnsteady() {
+    boolean wasRecentlyExcluded() {
         return stepsLeft > 0;
     }
 

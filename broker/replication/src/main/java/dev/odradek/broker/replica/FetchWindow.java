@@ -63,6 +63,10 @@ final class FetchWindow {
         return budget.isEnabled();
     }
 
+    PipelineBudget budget() {
+        return budget;
+    }
+
     int outstanding() {
         return outstanding.size();
     }
@@ -82,11 +86,10 @@ final class FetchWindow {
 
     /// Adds a request that is sent now.
     Request add(long number, int waitMsMax) {
-        long aheadBytes = depth == 1 ? 0 : wantedBytes;
-        reserve(aheadBytes);
-        var request =
-                new Request(
-                        number, clock.nanoTime(), waitMsMax, Math.min(aheadBytes, reservedBytes));
+        long neededBytes = depth == 1 ? 0 : wantedBytes;
+        reserve(neededBytes);
+        long aheadBytes = Math.clamp(reservedBytes - budget.overdraftBytes(), 0, neededBytes);
+        var request = new Request(number, clock.nanoTime(), waitMsMax, aheadBytes);
         outstanding.add(request);
         grantedDepth = depth;
         mustAcknowledge = false;
@@ -141,6 +144,11 @@ final class FetchWindow {
         responseBytes = Math.max(sizeBytes, responseBytes - responseBytes / 8);
         long usableBytes = Math.clamp(2 * responseBytes * depth, BYTES_MIN, BYTES_MAX);
         wantedBytes = Math.clamp(wantedBytes + (long) (gain * sizeBytes), BYTES_MIN, usableBytes);
+    }
+
+    /// Called when the records in flight for a log directory will be dropped.
+    void onDirectoryLate() {
+        wantedBytes = BYTES_MIN;
     }
 
     private int depthMax() {

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class FetchedAppends {
     private final TaskQueue loop;
     private final BusyDirectories directories;
+    private final PipelineBudget budget;
     private final Fetcher fetcher;
     private final Map<DirectoryIo, DirectoryWrite> gathered = new LinkedHashMap<>();
 
@@ -45,7 +46,7 @@ final class FetchedAppends {
         final Directory directory;
         // Whether the response is for an earlier fetch offset. If so, only the leader's high
         // watermark and log start offset are applied.
-        final boolean isLate;
+        final boolean isStale;
         private final List<Part> parts = new ArrayList<>(1);
         private boolean isSubmitted;
         int sizeBytes;
@@ -56,11 +57,11 @@ final class FetchedAppends {
         @Nullable Throwable failure;
 
         private Append(
-                FollowedPartition partition, Directory directory, Part first, boolean isLate) {
+                FollowedPartition partition, Directory directory, Part first, boolean isStale) {
             this.partition = partition;
             this.directory = directory;
             this.last = first;
-            this.isLate = isLate;
+            this.isStale = isStale;
         }
 
         private void run() {
@@ -79,15 +80,17 @@ final class FetchedAppends {
         }
     }
 
-    FetchedAppends(TaskQueue loop, BusyDirectories directories, Fetcher fetcher) {
+    FetchedAppends(
+            TaskQueue loop, BusyDirectories directories, PipelineBudget budget, Fetcher fetcher) {
         this.loop = loop;
         this.directories = directories;
+        this.budget = budget;
         this.fetcher = fetcher;
     }
 
     /// Adds a part to the next [#submit], and retains its records. Its partition must have no
     /// append in progress from an earlier one.
-    void add(FollowedPartition partition, Part part, boolean isLate) {
+    void add(FollowedPartition partition, Part part, boolean isStale) {
         Append append = partition.state().append();
         Invariant.check(
                 append == null || !append.isSubmitted, "a running append gets more records");
@@ -95,7 +98,7 @@ final class FetchedAppends {
         DirectoryWrite write =
                 gathered.computeIfAbsent(io, _ -> new DirectoryWrite(directories.begin(io)));
         if (append == null) {
-            append = new Append(partition, write.directory, part, isLate);
+            append = new Append(partition, write.directory, part, isStale);
             partition.state().beginAppend(append);
             write.appends.add(append);
         }
@@ -121,6 +124,7 @@ final class FetchedAppends {
         private final Directory directory;
         private final List<Append> appends = new ArrayList<>();
         private int sizeBytes;
+        private boolean isDelayed;
 
         DirectoryWrite(Directory directory) {
             this.directory = directory;
@@ -138,6 +142,8 @@ final class FetchedAppends {
 
         @Override
         public void delayed() {
+            isDelayed = true;
+            budget.charge(sizeBytes);
             directory.delayed();
         }
 
@@ -160,6 +166,9 @@ final class FetchedAppends {
                     fetcher.onRejected(append.partition);
                 }
                 append.parts.forEach(part -> part.records().release());
+            }
+            if (isDelayed) {
+                budget.charge(-sizeBytes);
             }
             directory.end();
             fetcher.fetch();

@@ -28,7 +28,19 @@ final class PipelineBudget {
         if (more == 0) {
             return heldBytes;
         }
-        long free = freeBytes.getAndUpdate(before -> before - Math.min(before, more));
-        return heldBytes + Math.min(free, more);
+        long free = freeBytes.getAndUpdate(before -> before - Math.min(Math.max(0, before), more));
+        return heldBytes + Math.min(Math.max(0, free), more);
+    }
+
+    /// Counts records that wait for a disk, even beyond the limit. A negative size returns them.
+    void charge(long sizeBytes) {
+        if (isEnabled) {
+            freeBytes.addAndGet(-sizeBytes);
+        }
+    }
+
+    /// The bytes by which the shares must shrink to make room for those records.
+    long overdraftBytes() {
+        return Math.max(0, -freeBytes.get());
     }
 }

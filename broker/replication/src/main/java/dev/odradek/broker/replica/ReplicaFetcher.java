@@ -60,6 +60,7 @@ final class ReplicaFetcher
     private final FetcherMeters meters;
     private final ReplicaFetchSession session;
     private final FetchCycle cycle;
+    private final FetchWindow window;
     private final LeaderOffsetLookup leader;
     private final PausedPartitions paused;
     private final RemoteStarts remoteStarts;
@@ -86,13 +87,14 @@ final class ReplicaFetcher
         this.settings = settings;
         this.meters = link.meters();
         this.session = new ReplicaFetchSession(settings, window.wantsPipeline(), this::isStepwise);
+        this.window = window;
         this.cycle = new FetchCycle(link, settings, session, window, pacer, this);
         this.leader = new LeaderOffsetLookup(channel, settings);
         this.paused = new PausedPartitions(loop, leader, settings, this);
         this.remoteStarts =
                 new RemoteStarts(leaderId, loop, leader, settings, paused, this, remoteFailures);
         this.directories = new BusyDirectories(loop, this);
-        this.appends = new FetchedAppends(loop, directories, this);
+        this.appends = new FetchedAppends(loop, directories, window.budget(), this);
     }
 
     // --- Adding and removing partitions; any thread ----------------------------------------------
@@ -188,7 +190,7 @@ final class ReplicaFetcher
 
     /// Whether the partition is likely to pause, which would waste the records in flight.
     private boolean isStepwise(FollowedPartition partition) {
-        return partition.state().isUnsteady()
+        return partition.state().wasRecentlyExcluded()
                 || ((partition.isBehind() || !partition.isValidated())
                         && throttle.isThrottled(partition.partition().topicPartition()));
     }
@@ -366,7 +368,7 @@ final class ReplicaFetcher
         try {
             if (append.failure != null) {
                 onFailure(partition, append.failure);
-            } else if (append.isLate) {
+            } else if (append.isStale) {
                 reportPosition(partition);
             } else {
                 onAppendOutcome(partition, append);
@@ -505,6 +507,7 @@ final class ReplicaFetcher
     public void awaitDirectory(FollowedPartition partition) {
         session.forget(partition);
         partition.state().becomeAwaitingDirectory();
+        window.onDirectoryLate();
     }
 
     @Override

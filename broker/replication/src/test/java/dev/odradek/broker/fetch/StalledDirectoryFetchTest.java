@@ -12,6 +12,7 @@ import dev.odradek.base.disk.HandleCache;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.dispatch.FetchAuthorization;
+import dev.odradek.broker.fetch.PipelineTags.Grant;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.broker.partition.ReplicaContext;
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.Test;
 class StalledDirectoryFetchTest {
     private static final int PARTITIONS = 40;
     private static final int MAX_WAIT_MS = 500;
+    private static final int FOLLOWER = BROKER + 1;
 
     private final SimClock clock = new SimClock();
     private final SimTasks tasks = new SimTasks(clock, new Random(3));
@@ -165,6 +167,51 @@ class StalledDirectoryFetchTest {
         assertThat(coldReads.isIdle()).isTrue();
     }
 
+    @Test
+    void pipelinedAcknowledgementDoesNotWaitForAnEarlierRead() {
+        int index = healthy().getFirst();
+        for (int each : List.of(0, index)) {
+            partitions
+                    .get(each)
+                    .apply(
+                            registration(
+                                    BROKER,
+                                    1,
+                                    List.of(BROKER, FOLLOWER),
+                                    List.of(BROKER, FOLLOWER)));
+        }
+        partitions.get(index).append(batch("a"), AppendOrigin.CLIENT, true);
+        replicate(0, 0, index, 1);
+        int session = responses.removeFirst().sessionId();
+        replicate(session, 1, 0, 0);
+
+        replicate(session, 2, index, 2);
+
+        assertThat(responses).isEmpty();
+        assertThat(partitions.get(index).log().highWatermark()).isEqualTo(2);
+    }
+
+    private void replicate(int session, int epoch, int index, long offset) {
+        var topic = new FetchRequest.FetchTopic().topic(TOPIC);
+        topic.partitions()
+                .add(
+                        new FetchRequest.FetchPartition()
+                                .partition(index)
+                                .fetchOffset(offset)
+                                .partitionMaxBytes(999));
+        var request =
+                new FetchRequest()
+                        .replicaId(FOLLOWER)
+                        .minBytes(1)
+                        .maxWaitMs(MAX_WAIT_MS)
+                        .sessionId(session)
+                        .sessionEpoch(epoch)
+                        .topics(List.of(topic));
+        new Grant(2, 0, Long.MAX_VALUE).addTo(request);
+        submit(request);
+        tasks.runDue();
+    }
+
     private List<Integer> all() {
         return partitions.stream().map(each -> each.topicPartition().partition()).toList();
     }
@@ -188,6 +235,10 @@ class StalledDirectoryFetchTest {
         }
         var request = new FetchRequest().minBytes(1).maxWaitMs(MAX_WAIT_MS).sessionEpoch(-1);
         request.topics().add(topic);
+        submit(request);
+    }
+
+    private void submit(FetchRequest request) {
         loop.execute(() ->
                 fetches.fetch(
                         request, (short) 12, FetchAuthorization.ALLOW_ALL, loop, responses::add));

@@ -126,7 +126,7 @@ class PlantedReplicaBugsTest extends PlantedBugSuite {
                             .describedAs("the first records of a round trip use up the requests")
                             .plantedBy(
                                     dropCall(
-                                            "broker.fetch.FetchPipeline$Turn",
+                                            "broker.fetch.FetchPipeline$QueuedRequest",
                                             "holdMs",
                                             "spacingMicros"))
                             .foundBy(PipelineSchedule.COMMITS_IN_ONE_ROUND_TRIP, 11, LONG));

@@ -33,6 +33,7 @@ public final class ConnectionState {
     private volatile boolean awaitsAuthentication;
     private volatile @Nullable SSLSession tls;
     private volatile PrincipalBuilder.@Nullable CustomPrincipal customPrincipal;
+    private int readAheadRequests;
 
     // Accessed only on the event loop.
     private final Set<Runnable> closeListeners = new LinkedHashSet<>();
@@ -252,5 +253,15 @@ public final class ConnectionState {
     @Override
     public String toString() {
         return id;
+    }
+
+    /// The number of requests that may start while the socket has no room for earlier responses.
+    public int readAheadRequests() {
+        return readAheadRequests;
+    }
+
+    /// Must be called on the event loop.
+    public void readAheadRequests(int requests) {
+        readAheadRequests = requests;
     }
 }

@@ -44,6 +44,9 @@ public final class RequestPipeline<R extends PendingResponse> {
     private @Nullable PendingResponse dispatching;
     private long lastReceivedNanos;
     private boolean isClosing;
+    private boolean hasUnsentResponses;
+    // The number of requests that have started since that became true.
+    private int startedAhead;
 
     /// The dependencies of a pipeline.
     ///
@@ -90,6 +93,11 @@ public final class RequestPipeline<R extends PendingResponse> {
     public boolean isWaiting() {
         R first = outstanding.first();
         return first != null && !first.isDeferred();
+    }
+
+    /// Whether responses are waiting for the client to read, or for their records.
+    public boolean hasUnsentResponses() {
+        return hasUnsentResponses;
     }
 
     long nanoTime() {
@@ -146,6 +154,10 @@ public final class RequestPipeline<R extends PendingResponse> {
     }
 
     private void start(PendingResponse request) {
+        if (hasUnsentResponses) {
+            startedAhead++;
+            onBackPressure();
+        }
         ByteBuf frame = request.start();
         if (authentication == null || !authentication.intercept(frame, request)) {
             dispatching = request;
@@ -271,9 +283,7 @@ public final class RequestPipeline<R extends PendingResponse> {
     /// transport has room for it.
     void beginNextResponse() {
         R first = outstanding.first();
-        if (first != null
-                && first.isDeferred()
-                && (isClosing || !gate.isHeld(ReadGate.Hold.UNSENT))) {
+        if (first != null && first.isDeferred() && (isClosing || !hasUnsentResponses)) {
             first.runDeferred();
         }
     }
@@ -288,10 +298,15 @@ public final class RequestPipeline<R extends PendingResponse> {
     }
 
     void onBackPressure() {
-        gate.hold(ReadGate.Hold.UNSENT);
+        hasUnsentResponses = true;
+        if (startedAhead >= connection.readAheadRequests()) {
+            gate.hold(ReadGate.Hold.UNSENT);
+        }
     }
 
     void onAllWritten() {
+        hasUnsentResponses = false;
+        startedAhead = 0;
         resumeAndStart(ReadGate.Hold.UNSENT);
         beginNextResponse();
     }

@@ -13,6 +13,7 @@ import io.netty.util.internal.PlatformDependent;
 /// | 1/2 | requests ([FrameBudget]) |
 /// | 1/8 | responses (`ResponseBudget`) |
 /// | 1/4 | reads from remote storage, on a broker with tiered storage; requests then get 3/8 |
+/// | 1/16 | records that leaders send ahead; replica fetchers also hold one response each |
 /// | the rest | a few KiB for each busy connection, one request above the budget, the allocator |
 public final class DirectMemory {
     private static final long LIMIT_BYTES = PlatformDependent.maxDirectMemory();

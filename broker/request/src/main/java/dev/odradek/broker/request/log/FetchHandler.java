@@ -6,6 +6,7 @@ import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.fetch.CustomReplicaSelector;
 import dev.odradek.broker.fetch.FetchService;
+import dev.odradek.broker.fetch.PipelineTags.Receipt;
 import dev.odradek.broker.liveness.PartnerDeadlines;
 import dev.odradek.broker.request.CurrentLeaders;
 import dev.odradek.wire.Api;
@@ -24,6 +25,10 @@ import org.jspecify.annotations.Nullable;
 public final class FetchHandler implements RequestHandler<FetchRequest, FetchResponse> {
     private static final int FIRST_VERSION_BY_ID = 13;
     private static final int FIRST_VERSION_WITH_LEADERS = 16;
+
+    /// The requests of a pipelining follower acknowledge earlier responses, so they must not wait
+    /// until the later ones have been sent.
+    private static final int PIPELINE_READ_AHEAD = 32;
 
     private final FetchService fetches;
     private final @Nullable CustomReplicaSelector selector;
@@ -102,6 +107,9 @@ public final class FetchHandler implements RequestHandler<FetchRequest, FetchRes
             }
             if (follower != null) {
                 follower.onResponse(followerId, response);
+            }
+            if (Receipt.find(response) != null) {
+                context.connection().readAheadRequests(PIPELINE_READ_AHEAD);
             }
             reply.send(response);
         }
