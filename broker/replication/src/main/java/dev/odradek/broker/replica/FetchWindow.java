@@ -152,7 +152,7 @@ final class FetchWindow {
     }
 
     private int depthMax() {
-        return Math.clamp(1 + roundTripMicros / SPACING_MICROS_MIN, 1, DEPTH_MAX);
+        return Math.clamp(roundTripMicros / SPACING_MICROS_MIN, 1, DEPTH_MAX);
     }
 
     /// Starts over for a new session, which may take another route.
