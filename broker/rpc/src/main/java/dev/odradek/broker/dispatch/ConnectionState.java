@@ -33,11 +33,11 @@ public final class ConnectionState {
     private volatile boolean awaitsAuthentication;
     private volatile @Nullable SSLSession tls;
     private volatile PrincipalBuilder.@Nullable CustomPrincipal customPrincipal;
-    private int readAheadRequests;
 
     // Accessed only on the event loop.
     private final Set<Runnable> closeListeners = new LinkedHashSet<>();
     private final Map<Class<?>, Object> attachments = new HashMap<>();
+    private int readAheadRequests;
 
     /// @param id identifies the connection in logs and fetch sessions; unique while the node runs
     /// @param listener name of the listener that accepted the connection
