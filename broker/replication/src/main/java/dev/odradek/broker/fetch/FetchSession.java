@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// An incremental fetch session (KIP-227). It keeps a fetcher's partitions in the order in which
@@ -234,9 +233,15 @@ final class FetchSession {
     /// Returns the partitions with these keys, or none if a fetch is waiting and so reads them
     /// next.
     synchronized List<SessionPartition> findUnlessAwaited(Set<FetchKey> keys) {
-        return waiting != null
-                ? List.of()
-                : keys.stream().flatMap(key -> Stream.ofNullable(partitions.get(key))).toList();
+        List<SessionPartition> found = new ArrayList<>();
+        if (waiting == null) {
+            for (FetchKey key : keys) {
+                if (partitions.get(key) instanceof SessionPartition partition) {
+                    found.add(partition);
+                }
+            }
+        }
+        return found;
     }
 
     /// Forces all partitions to be read again if the follower's broker epoch or the permissions
