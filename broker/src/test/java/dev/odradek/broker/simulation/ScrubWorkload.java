@@ -1,9 +1,13 @@
 package dev.odradek.broker.simulation;
 
 import dev.odradek.broker.partition.Partition;
+import dev.odradek.log.PartitionLog;
 import dev.odradek.sim.NamedInvariant;
+import dev.odradek.sim.SimVolume;
 import dev.odradek.sim.ViolationException;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 
 /// Runs the scrub, and damages the files of running brokers for it to find. [Runbooks] leaves such
@@ -19,6 +23,7 @@ final class ScrubWorkload implements Workload {
     private final SimCluster cluster;
     private final SplittableRandom random;
     private final boolean damages;
+    private final Set<SimVolume> enlarged = new HashSet<>();
 
     private ScrubWorkload(SimCluster cluster, boolean damages) {
         this.cluster = cluster;
@@ -87,8 +92,30 @@ final class ScrubWorkload implements Workload {
         cluster.operator.schedule(CHECK_MS, this::checkNoFalseDamage);
     }
 
+    /// A restored segment is intact, but its indexes are rebuilt only once the disk has room. The
+    /// operator adds space, as the log demands, and waits for that.
+    private void checkRepairOnFullDisk(ClusterNode node, PartitionLog log) {
+        if (!log.isDamaged()) {
+            return;
+        }
+        SimVolume volume = node.machine.disk().volumeOf(log.directory());
+        if (volume.freeBytes() < log.sizeBytes() + volume.capacityBytes() / 100) {
+            volume.capacityBytes(volume.capacityBytes() + 2 * log.sizeBytes());
+            enlarged.add(volume);
+        }
+        ViolationException.check(
+                !enlarged.contains(volume),
+                DAMAGE_IS_REPAIRED,
+                "%s on %s remains damaged",
+                log,
+                node);
+    }
+
     @Override
     public void checkRecovered() {
+        for (ClusterNode node : cluster.state.nodes()) {
+            node.partitions().forEach(each -> checkRepairOnFullDisk(node, each.log()));
+        }
         List<DamagedStateFile> damaged = cluster.damage().stateFiles();
         ViolationException.check(damaged.isEmpty(), DAMAGE_IS_REPAIRED, "%s remains", damaged);
     }
