@@ -23,11 +23,13 @@ import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /// Like [ManyProcessorsIT], for three replicating brokers whose JVMs report 64 processors. For each
 /// load, one broker gives an upper bound on the processors that it could use, and another counts
 /// the acquisitions of each lock, which would distort the CPU times.
 @Tag("long")
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
 class ManyProcessorsClusterIT {
     private static final int PROCESSORS = 64;
     private static final int PARTITIONS = 3 * PROCESSORS;
