@@ -92,29 +92,42 @@ final class ScrubWorkload implements Workload {
         cluster.operator.schedule(CHECK_MS, this::checkNoFalseDamage);
     }
 
+    @Override
+    public void finish() {
+        addSpaceForRepairs();
+    }
+
     /// A restored segment is intact, but its indexes are rebuilt only once the disk has room. The
-    /// operator adds space, as the log demands, and waits for that.
-    private void checkRepairOnFullDisk(ClusterNode node, PartitionLog log) {
-        if (!log.isDamaged()) {
-            return;
+    /// operator adds space, as the log demands.
+    private void addSpaceForRepairs() {
+        for (ClusterNode node : cluster.state.nodes()) {
+            for (Partition replica : node.partitions()) {
+                PartitionLog log = replica.log();
+                SimVolume volume = node.machine.disk().volumeOf(log.directory());
+                if (log.isDamaged()
+                        && volume.freeBytes() < log.sizeBytes() + volume.capacityBytes() / 100) {
+                    volume.capacityBytes(volume.capacityBytes() + 2 * log.sizeBytes());
+                    enlarged.add(volume);
+                }
+            }
         }
-        SimVolume volume = node.machine.disk().volumeOf(log.directory());
-        if (volume.freeBytes() < log.sizeBytes() + volume.capacityBytes() / 100) {
-            volume.capacityBytes(volume.capacityBytes() + 2 * log.sizeBytes());
-            enlarged.add(volume);
-        }
-        ViolationException.check(
-                !enlarged.contains(volume),
-                DAMAGE_IS_REPAIRED,
-                "%s on %s remains damaged",
-                log,
-                node);
+        cluster.operator.schedule(CHECK_MS, this::addSpaceForRepairs);
     }
 
     @Override
     public void checkRecovered() {
         for (ClusterNode node : cluster.state.nodes()) {
-            node.partitions().forEach(each -> checkRepairOnFullDisk(node, each.log()));
+            for (Partition replica : node.partitions()) {
+                PartitionLog log = replica.log();
+                ViolationException.check(
+                        !log.isDamaged()
+                                || !enlarged.contains(
+                                        node.machine.disk().volumeOf(log.directory())),
+                        DAMAGE_IS_REPAIRED,
+                        "%s on %s remains damaged",
+                        log,
+                        node);
+            }
         }
         List<DamagedStateFile> damaged = cluster.damage().stateFiles();
         ViolationException.check(damaged.isEmpty(), DAMAGE_IS_REPAIRED, "%s remains", damaged);
