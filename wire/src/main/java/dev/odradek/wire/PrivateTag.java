@@ -55,7 +55,9 @@ public enum PrivateTag {
 
     /// Returns the data of the field with this tag, or null if there is none.
     public byte @Nullable [] find(List<RawTaggedField> fields) {
-        for (RawTaggedField field : fields) {
+        // Each replica fetch searches lists of several classes, whose iterators would be allocated.
+        for (int i = 0; i < fields.size(); i++) {
+            RawTaggedField field = fields.get(i);
             if (field.tag() == number) {
                 return field.data();
             }

@@ -125,6 +125,9 @@ final class FetchInProgress implements PartitionListener {
     /// Reports the follower's positions to the partitions, in a pass without records. The first
     /// request does that too, but may be waiting for a disk.
     private void acknowledge(List<SessionPartition> updated) {
+        if (updated.isEmpty()) {
+            return;
+        }
         try {
             ResidentReads.attempt(
                     new PartitionReads(updated, true, true, params, reader, this::isSlow));

@@ -72,7 +72,7 @@ public final class FetchMeters {
         for (PartitionRead read : reads) {
             Partition source = read.source();
             int sizeBytes = read.sizeBytes();
-            if (source == null || sizeBytes == 0) {
+            if (source == null || sizeBytes == 0 || read.partition().isForgotten()) {
                 continue;
             }
             nowNanos = nowNanos == NOT_YET ? clock.nanoTime() : nowNanos;

@@ -39,11 +39,7 @@ public final class FetchService {
     /// @param responseBytesMax the size limit of one response (`fetch.max.bytes`)
     /// @param waitMsMax longer wait times are capped at this value
     /// @param allowsPipelines whether a follower may have several responses in flight
-    public record Limits(int responseBytesMax, long waitMsMax, boolean allowsPipelines) {
-        public Limits(int responseBytesMax, long waitMsMax) {
-            this(responseBytesMax, waitMsMax, true);
-        }
-    }
+    public record Limits(int responseBytesMax, long waitMsMax, boolean allowsPipelines) {}
 
     /// @param selector chooses the preferred read replica for consumers that specify a rack
     /// @param throttle limits the data sent to followers

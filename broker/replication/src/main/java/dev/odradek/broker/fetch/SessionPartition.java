@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A session's state for one partition: the fetch position, the offsets last sent to the fetcher,
 /// and whether the partition is known to be unchanged since then.
-@OwnedBy("its session's monitor; position, quiet and isListed may be read by any thread")
+@OwnedBy("its session's monitor; the volatile fields may be read by any thread")
 final class SessionPartition {
     private static final long NEVER_SENT = -1;
 
@@ -34,7 +34,7 @@ final class SessionPartition {
     private volatile FetchPosition position;
     private volatile @Nullable Quiet quiet;
     private volatile boolean isListed;
-    private boolean isForgotten;
+    private volatile boolean isForgotten;
     private long turn;
     private long sentHighWatermark = NEVER_SENT;
     private long sentLogStartOffset = NEVER_SENT;

@@ -14,15 +14,4 @@ public record FollowerFetch(
         int currentLeaderEpoch,
         long endOffset,
         long startOffset,
-        long sentOffset) {
-
-    /// Creates the state of a follower with no records in flight.
-    public FollowerFetch(
-            int replicaId,
-            long brokerEpoch,
-            int currentLeaderEpoch,
-            long endOffset,
-            long startOffset) {
-        this(replicaId, brokerEpoch, currentLeaderEpoch, endOffset, startOffset, endOffset);
-    }
-}
+        long sentOffset) {}

@@ -4,6 +4,7 @@ import dev.odradek.base.check.Invariant;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.disk.WriteLane;
 import dev.odradek.base.task.TaskQueue;
+import dev.odradek.broker.fetch.PipelineTags.SentRange;
 import dev.odradek.broker.replica.BusyDirectories.Directory;
 import dev.odradek.log.AppendOutcome;
 import dev.odradek.log.DirectoryIo;
@@ -38,7 +39,9 @@ final class FetchedAppends {
     }
 
     /// One partition's part of a response.
-    record Part(PartitionData data, ByteBuf records) {}
+    ///
+    /// @param range null unless the records are pipelined
+    record Part(PartitionData data, ByteBuf records, @Nullable SentRange range) {}
 
     /// One partition's parts of consecutive responses, and the result of appending them.
     static final class Append {
@@ -68,7 +71,7 @@ final class FetchedAppends {
             try {
                 for (Part part : parts) {
                     last = part;
-                    outcome = partition.append(part.data(), part.records());
+                    outcome = partition.append(part.data(), part.records(), part.range());
                     if (!(outcome instanceof AppendOutcome.Appended)) {
                         return;
                     }

@@ -227,19 +227,21 @@ final class FollowedPartition {
 
     /// Appends the leader's records, and adopts its high watermark and log start offset.
     ///
+    /// @param range null unless the records are pipelined
     /// @return the outcome of the append, or null if the leader epoch has ended
     /// @throws dev.odradek.log.LogFailureException if the log cannot be written
-    @Nullable AppendOutcome append(PartitionData data, ByteBuf records) {
-        AppendOutcome result = appendAndAdvance(data, records);
+    @Nullable AppendOutcome append(PartitionData data, ByteBuf records, @Nullable SentRange range) {
+        AppendOutcome result = appendAndAdvance(data, records, range);
         lag = Math.max(0, data.highWatermark() - endOffset());
         return result;
     }
 
-    private @Nullable AppendOutcome appendAndAdvance(PartitionData data, ByteBuf records) {
+    private @Nullable AppendOutcome appendAndAdvance(
+            PartitionData data, ByteBuf records, @Nullable SentRange range) {
         return change(
                 records.readableBytes(),
                 followed -> {
-                    if (records.isReadable() && isOutOfSequence(data, followed)) {
+                    if (records.isReadable() && isOutOfSequence(range, followed)) {
                         return NOTHING;
                     }
                     boolean wasEmpty = followed.logEndOffset() == followed.logStartOffset();
@@ -253,9 +255,8 @@ final class FollowedPartition {
     }
 
     /// Whether pipelined records would leave a gap, because earlier ones were not all appended.
-    private static boolean isOutOfSequence(PartitionData data, PartitionLog followed) {
-        return SentRange.find(data) instanceof SentRange range
-                && range.fromOffset() != followed.logEndOffset();
+    private static boolean isOutOfSequence(@Nullable SentRange range, PartitionLog followed) {
+        return range != null && range.fromOffset() != followed.logEndOffset();
     }
 
     private AppendOutcome appendTo(PartitionLog followed, ByteBuf records) {

@@ -266,7 +266,7 @@ final class ReplicaFetcher
     /// only once.
     private void onStaleResponse(FollowedPartition partition, PartitionData data) {
         if (partition.canAdoptOffsets(data)) {
-            appends.add(partition, new Part(data, Unpooled.EMPTY_BUFFER), true);
+            appends.add(partition, new Part(data, Unpooled.EMPTY_BUFFER, null), true);
         } else {
             reportPosition(partition);
         }
@@ -353,10 +353,11 @@ final class ReplicaFetcher
         if (records.isReadable()) {
             partitions.putLast(partition.key(), partition);
         }
-        if (SentRange.find(data) instanceof SentRange range) {
+        SentRange range = SentRange.find(data);
+        if (range != null) {
             partition.sent().onReceived(range);
         }
-        appends.add(partition, new Part(data, records), false);
+        appends.add(partition, new Part(data, records, range), false);
     }
 
     @Override

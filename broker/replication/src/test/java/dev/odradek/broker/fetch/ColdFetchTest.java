@@ -86,7 +86,7 @@ class ColdFetchTest {
                         new FetchSessions(10, 100, new Random(1)),
                         new ColdReads(tasks.pool("cold-read", 1), 4, clock),
                         clock,
-                        new FetchService.Limits(1_000_000, 300_000));
+                        new FetchService.Limits(1_000_000, 300_000, true));
         for (int i = 0; i < BATCHES; i++) {
             partition.append(batch("x".repeat(200)), AppendOrigin.CLIENT, true);
         }

@@ -81,7 +81,7 @@ class FetchInProgressTest {
                                 new FetchSessions(10, 100, new Random(1)),
                                 new ColdReads(pool, 4, clock),
                                 clock,
-                                new FetchService.Limits(1_000_000, 300_000));
+                                new FetchService.Limits(1_000_000, 300_000, true));
         fetches = service.apply(tasks.pool("cold-read", 1));
     }
 

@@ -87,7 +87,7 @@ class QuietPartitionsTest {
                                 sessions,
                                 new ColdReads(pool, 4, clock),
                                 clock,
-                                new FetchService.Limits(1_000_000, 300_000));
+                                new FetchService.Limits(1_000_000, 300_000, true));
         fetches = service.apply(tasks.pool("cold-read", 1));
     }
 
@@ -223,7 +223,7 @@ class QuietPartitionsTest {
         fetch(0, request(Map.of()).replicaId(2));
         responses.clear();
 
-        assertThat(partition.onFollowerFetch(new FollowerFetch(3, -1, 0, 1, 0)))
+        assertThat(partition.onFollowerFetch(new FollowerFetch(3, -1, 0, 1, 0, 1)))
                 .isEqualTo(ErrorCode.NONE);
         fetch(0, request(Map.of()).replicaId(2));
 

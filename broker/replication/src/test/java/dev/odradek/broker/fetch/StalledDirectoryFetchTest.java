@@ -116,7 +116,7 @@ class StalledDirectoryFetchTest {
                         new FetchSessions(10, 100, new Random(1)),
                         coldReads,
                         clock,
-                        new FetchService.Limits(1_000_000, 300_000));
+                        new FetchService.Limits(1_000_000, 300_000, true));
         disk.forbidWaits(loop::isOwner);
         coldReads.execute(logDirectory(0), () -> {});
     }

@@ -75,7 +75,7 @@ class BlockedWriteTest {
     }
 
     private ErrorCode followerFetches(int epoch, long offset) {
-        return partition.onFollowerFetch(new FollowerFetch(2, -1, epoch, offset, 0));
+        return partition.onFollowerFetch(new FollowerFetch(2, -1, epoch, offset, 0, offset));
     }
 
     @Test

@@ -120,7 +120,7 @@ class FollowersTest {
     private ErrorCode fetch(int replica, long offset, long brokerEpoch) {
         int leaderEpoch = partition.leadership().epoch();
         return partition.onFollowerFetch(
-                new FollowerFetch(replica, brokerEpoch, leaderEpoch, offset, 0));
+                new FollowerFetch(replica, brokerEpoch, leaderEpoch, offset, 0, offset));
     }
 
     private long highWatermark() {
@@ -178,7 +178,7 @@ class FollowersTest {
         fetch(2, 1);
         assertThat(leading().maximalIsr()).containsExactly(BROKER);
 
-        partition.onFollowerFetch(new FollowerFetch(2, 20, 0, 1, 1));
+        partition.onFollowerFetch(new FollowerFetch(2, 20, 0, 1, 1, 1));
         assertThat(leading().maximalIsr()).containsExactly(BROKER, 2);
     }
 
@@ -221,7 +221,7 @@ class FollowersTest {
         append();
 
         assertThat(fetch(77, 1)).isEqualTo(ErrorCode.UNKNOWN_LEADER_EPOCH);
-        assertThat(partition.onFollowerFetch(new FollowerFetch(77, -1, -1, 1, 0)))
+        assertThat(partition.onFollowerFetch(new FollowerFetch(77, -1, -1, 1, 0, 1)))
                 .isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
         assertThat(fetch(BROKER, 1)).isEqualTo(ErrorCode.UNKNOWN_LEADER_EPOCH);
 
@@ -481,7 +481,7 @@ class FollowersTest {
         assertThat(result).isNotDone();
 
         fenced.add(3);
-        partition.onFollowerFetch(new FollowerFetch(2, 20, 0, 1, 1));
+        partition.onFollowerFetch(new FollowerFetch(2, 20, 0, 1, 1, 1));
 
         assertThat(result.join()).isEqualTo(ErrorCode.NONE);
         assertThat(partition.lowWatermark()).isEqualTo(1);

@@ -154,7 +154,8 @@ final class IsrSchedule {
         long epoch = follower.sendsEpoch ? follower.epoch : BrokerStates.UNKNOWN_EPOCH;
         ErrorCode error =
                 leader.onFollowerFetch(
-                        new FollowerFetch(follower.id, epoch, 0, follower.endOffset, 0));
+                        new FollowerFetch(
+                                follower.id, epoch, 0, follower.endOffset, 0, follower.endOffset));
         if (error == ErrorCode.NONE) {
             follower.endOffset =
                     Math.min(follower.endOffset + random.nextInt(10), leader.log().logEndOffset());

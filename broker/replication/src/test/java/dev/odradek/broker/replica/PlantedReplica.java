@@ -32,7 +32,7 @@ public final class PlantedReplica {
 
     public static void commitThenTruncate(
             ReplicaFetcher fetcher, FollowedPartition partition, PartitionData data) {
-        partition.append(data, Unpooled.EMPTY_BUFFER);
+        partition.append(data, Unpooled.EMPTY_BUFFER, null);
         try {
             Method truncate =
                     ReplicaFetcher.class.getDeclaredMethod(

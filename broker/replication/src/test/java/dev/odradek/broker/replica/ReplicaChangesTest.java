@@ -122,7 +122,7 @@ class ReplicaChangesTest {
             assertThat(
                             cluster.replica(1, 0)
                                     .onFollowerFetch(
-                                            new FollowerFetch(2, cluster.epoch(2), 0, end, 0)))
+                                            new FollowerFetch(2, cluster.epoch(2), 0, end, 0, end)))
                     .isEqualTo(ErrorCode.NONE);
         }
 

@@ -307,7 +307,7 @@ class SlowDirectoryFetcherTest {
 
         FollowedPartition successor = followed.renew();
 
-        assertThat(followed.append(data, FollowedPartition.records(data))).isNull();
+        assertThat(followed.append(data, FollowedPartition.records(data), null)).isNull();
         assertThat(successor.endOffset()).isZero();
     }
 

@@ -82,7 +82,7 @@ class ArchiverTest {
                                                 true,
                                                 usesDeadLetterTopic)),
                         new ColdReads(tasks.pool("cold-read", 1), 4, clock),
-                        new FetchService.Limits(1_000_000, 300_000),
+                        new FetchService.Limits(1_000_000, 300_000, true),
                         3);
         member = new ShareMember("m", service, tasks.queue("loop", 100));
         partition.append(TestLogs.batch("a", "b"), AppendOrigin.CLIENT, true);

@@ -99,7 +99,7 @@ class ShareFetchServiceTest {
                                 new FakeDeadLetterTopics().writer(tasks, clock),
                                 _ -> config),
                         new ColdReads(tasks.pool("cold-read", 1), 4, clock),
-                        new FetchService.Limits(1_000_000, 300_000),
+                        new FetchService.Limits(1_000_000, 300_000, true),
                         3);
     }
 

@@ -140,7 +140,7 @@ final class ShareGroupSchedule {
                                 topics.writer(tasks, clock),
                                 _ -> config),
                         new ColdReads(tasks.pool("cold-read", 1), 4, clock),
-                        new FetchService.Limits(1_000_000, 60_000),
+                        new FetchService.Limits(1_000_000, 60_000, true),
                         100);
         for (int i = 0; i < MEMBERS; i++) {
             members.add(join());

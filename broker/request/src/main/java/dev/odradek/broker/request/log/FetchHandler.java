@@ -108,7 +108,7 @@ public final class FetchHandler implements RequestHandler<FetchRequest, FetchRes
             if (follower != null) {
                 follower.onResponse(followerId, response);
             }
-            if (Receipt.find(response) != null) {
+            if (context.connection().readAheadRequests() == 0 && Receipt.find(response) != null) {
                 context.connection().readAheadRequests(PIPELINE_READ_AHEAD);
             }
             reply.send(response);

@@ -160,7 +160,7 @@ class FetchHandlerTest {
                         new FetchSessions(10, 100, new Random(1)),
                         new ColdReads(tasks.pool("cold-read", 1), 4, clock),
                         clock,
-                        new FetchService.Limits(1_000, 1_000));
+                        new FetchService.Limits(1_000, 1_000, true));
         return new FetchHandler(
                 fetches,
                 null,

@@ -216,12 +216,12 @@ class ExpiryTest {
     void waitsUntilFollowersHaveTheLogStart() {
         broker.tier(2);
         broker.isOtherAlive = true;
-        broker.partition(0).onFollowerFetch(new FollowerFetch(2, -1, 0, 20, 0));
+        broker.partition(0).onFollowerFetch(new FollowerFetch(2, -1, 0, 20, 0, 20));
         deleteRecordsBefore(10);
         broker.tasks.runForMs(20_000);
         broker.assertRemote("0-9", "10-19");
 
-        broker.partition(0).onFollowerFetch(new FollowerFetch(2, -1, 0, 20, 10));
+        broker.partition(0).onFollowerFetch(new FollowerFetch(2, -1, 0, 20, 10, 20));
         broker.run();
 
         broker.assertRemote("10-19");

@@ -98,7 +98,7 @@ final class TieredBroker implements AutoCloseable {
                         new FetchSessions(1_000, 100, new Random(seed)),
                         new ColdReads(tasks.pool("cold-read", 1), 4, clock),
                         clock,
-                        new FetchService.Limits(55 * MIB, 300_000));
+                        new FetchService.Limits(55 * MIB, 300_000, true));
     }
 
     private Disk disk(long seed) {
