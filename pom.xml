@@ -71,6 +71,8 @@
     <kafka.previous.version>4.3.2</kafka.previous.version>
     <!-- The newest release of connect-file, connect-basic-auth-extension and trogdor that the build can resolve. -->
     <kafka.extras.version>4.3.1</kafka.extras.version>
+    <!-- The release that defines the legacy request versions, which Kafka 4 removed (KIP-896), and is the oracle for them. -->
+    <kafka.legacy.version>3.9.1</kafka.legacy.version>
 
     <netty.version>4.2.21.Final</netty.version>
     <lz4.version>1.14.1</lz4.version>

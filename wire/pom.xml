@@ -103,6 +103,10 @@
                   <groupId>org.apache.kafka</groupId><artifactId>kafka-storage</artifactId><version>${kafka.version}</version>
                   <outputDirectory>${kafka.schemas}/kafka-storage</outputDirectory>
                 </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.legacy.version}</version>
+                  <outputDirectory>${kafka.schemas}/legacy</outputDirectory>
+                </artifactItem>
               </artifactItems>
             </configuration>
           </execution>

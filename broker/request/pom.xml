@@ -12,6 +12,7 @@
   <name>Odradek broker/request: request handlers</name>
 
   <dependencies>
+    <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-security</artifactId></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-coordinator</artifactId></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-share</artifactId></dependency>

@@ -21,6 +21,7 @@ import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.node.NodePart;
 import dev.odradek.broker.node.NodeParts;
 import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.broker.partition.RemoteTier;
 import dev.odradek.broker.plugin.Plugins;
 import dev.odradek.broker.registry.RegistryPart;
@@ -277,6 +278,10 @@ final class BrokerServer {
                                             STORED_LISTENERS_MS));
         }
         return applied.thenRun(listeners::endStartup);
+    }
+
+    PartitionLookup lookup() {
+        return replication.lookup();
     }
 
     /// Returns the partitions with a replica on this broker. May be called on any thread.

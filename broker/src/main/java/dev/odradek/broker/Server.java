@@ -6,6 +6,7 @@ import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.Listener;
 import dev.odradek.broker.config.NodeEnvironment;
 import dev.odradek.broker.config.table.NodeSettings;
+import dev.odradek.broker.config.table.OwnSettings;
 import dev.odradek.broker.console.ConsolePart;
 import dev.odradek.broker.console.HttpAccessSetup;
 import dev.odradek.broker.dispatch.ListenerRole;
@@ -33,6 +34,7 @@ import dev.odradek.broker.registry.RegistryPart;
 import dev.odradek.broker.request.cluster.ClusterHandlers;
 import dev.odradek.broker.request.cluster.DispatchPart;
 import dev.odradek.broker.request.config.ConfigHandlers;
+import dev.odradek.broker.request.legacy.LegacyPart;
 import dev.odradek.broker.request.security.AuthorizerPart;
 import dev.odradek.broker.request.security.CredentialHandlers;
 import dev.odradek.broker.request.security.QuotasPart;
@@ -164,13 +166,17 @@ final class Server {
             broker.registerWith(console);
             serveRegistry(broker.registry());
         }
-        var dispatch = new DispatchPart(node, channels);
+        var legacy = new LegacyPart(node, broker == null ? null : broker.lookup());
+        var dispatch =
+                new DispatchPart(
+                        node, channels, config.get(OwnSettings.LEGACY_REQUESTS) ? legacy : null);
 
         // Parts apply each metadata image, and close, in this order.
         this.common =
                 NodeParts.of(
                         console,
                         dispatch,
+                        legacy,
                         new ConfigHandlers(
                                 node,
                                 channels,

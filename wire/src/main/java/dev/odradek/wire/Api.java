@@ -19,12 +19,14 @@ public final class Api<Q extends Message, R extends Message> {
         CONTROLLER
     }
 
-    /// @param lowest the lowest version of the request and response
+    /// @param lowestLegacy the lowest version of Kafka 3.9
+    /// @param lowest the lowest version of the current Kafka release
     /// @param highest the highest version, stable or not
     /// @param highestStable the highest stable version
     /// @param requestFlexibleFrom the first version whose request is flexible
     /// @param responseFlexibleFrom the first version whose response is flexible
     public record Versions(
+            int lowestLegacy,
             int lowest,
             int highest,
             int highestStable,
@@ -86,7 +88,13 @@ public final class Api<Q extends Message, R extends Message> {
         return key;
     }
 
-    /// The lowest version that can be read and written.
+    /// The lowest version that can be read and written. The versions below [#lowestVersion] are the
+    /// legacy versions, which Kafka 4 removed (KIP-896). Only old clients send them.
+    public short lowestLegacyVersion() {
+        return (short) versions.lowestLegacy();
+    }
+
+    /// The lowest version of the current Kafka release.
     public short lowestVersion() {
         return (short) versions.lowest();
     }
@@ -101,7 +109,7 @@ public final class Api<Q extends Message, R extends Message> {
         return (short) versions.highestStable();
     }
 
-    /// Whether `version` can be read and written.
+    /// Whether the current Kafka release has `version`.
     public boolean supports(int version) {
         return version >= versions.lowest() && version <= versions.highest();
     }

@@ -90,7 +90,7 @@ class ForwardingTest {
 
     private NetworkServer open(
             String name, RequestDispatcher dispatcher, List<RequestHandler<?, ?>> handlers) {
-        handlers.add(new ApiVersionsHandler(handlers, () -> FeatureView.NONE, "cluster", 1));
+        handlers.add(new ApiVersionsHandler(handlers, null, () -> FeatureView.NONE, "cluster", 1));
         dispatcher.install(handlers);
         try {
             var server =

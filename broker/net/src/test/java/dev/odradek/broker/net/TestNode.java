@@ -61,9 +61,11 @@ public final class TestNode implements AutoCloseable {
             List<ListenerBinding> listeners,
             RequestHandler<?, ?>... handlers) {
         var all = new ArrayList<RequestHandler<?, ?>>(List.of(handlers));
-        all.add(new ApiVersionsHandler(List.of(handlers), () -> FeatureView.NONE, "cluster", 1));
+        all.add(
+                new ApiVersionsHandler(
+                        List.of(handlers), null, () -> FeatureView.NONE, "cluster", 1));
         var dispatcher = new RequestDispatcher();
-        dispatcher.install(all, RequestQuotas.NONE, largeResponses);
+        dispatcher.install(all, RequestQuotas.NONE, largeResponses, null);
         try {
             server =
                     NetworkServer.open(

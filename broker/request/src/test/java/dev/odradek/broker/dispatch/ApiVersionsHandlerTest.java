@@ -58,7 +58,7 @@ class ApiVersionsHandlerTest {
         "CONTROLLER,5"
     })
     void responseMatchesKafka(ListenerRole role, short version) {
-        var handler = new ApiVersionsHandler(handlersOfAllApis(), () -> FEATURES, "ours", 1);
+        var handler = new ApiVersionsHandler(handlersOfAllApis(), null, () -> FEATURES, "ours", 1);
         var reply = new CapturingResponder<ApiVersionsResponse>();
 
         handler.handle(context(role, version), request(), reply);
@@ -80,7 +80,7 @@ class ApiVersionsHandlerTest {
     })
     void checksTheClusterAndNodeThatTheClientExpects(
             ListenerRole role, @Nullable String clusterId, int nodeId, ErrorCode expected) {
-        var handler = new ApiVersionsHandler(List.of(), () -> FEATURES, "ours", 1);
+        var handler = new ApiVersionsHandler(List.of(), null, () -> FEATURES, "ours", 1);
         var reply = new CapturingResponder<ApiVersionsResponse>();
 
         handler.handle(

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Returns the APIs that have a handler on the listener, and the supported and finalized features.
 /// Source: KIP-511 (software names), KIP-584 (features), KIP-1022 (version 4), KIP-1242 (cluster
@@ -30,9 +31,11 @@ public final class ApiVersionsHandler
     private final int nodeId;
 
     /// @param others all other handlers of the node
+    /// @param legacy null if the legacy versions are not served
     /// @param features called for each request on an event loop; must not block
     public ApiVersionsHandler(
             List<? extends RequestHandler<?, ?>> others,
+            @Nullable LegacyAdapters legacy,
             Supplier<FeatureView> features,
             String clusterId,
             int nodeId) {
@@ -47,7 +50,7 @@ public final class ApiVersionsHandler
                     role,
                     all.stream()
                             .filter(handler -> handler.listeners().contains(role))
-                            .map(ApiVersionsHandler::apiVersion)
+                            .map(handler -> apiVersion(handler, legacy))
                             .toList());
         }
     }
@@ -139,8 +142,9 @@ public final class ApiVersionsHandler
         return keys;
     }
 
-    private static ApiVersionsResponse.ApiVersion apiVersion(RequestHandler<?, ?> handler) {
-        ServedVersions versions = handler.advertisedVersions();
+    private static ApiVersionsResponse.ApiVersion apiVersion(
+            RequestHandler<?, ?> handler, @Nullable LegacyAdapters legacy) {
+        ServedVersions versions = handler.advertisedVersions().withLegacy(handler, legacy);
         return new ApiVersionsResponse.ApiVersion()
                 .apiKey(handler.api().key().id())
                 .minVersion(versions.lowest())

@@ -19,4 +19,8 @@ public interface FrameProgress {
 
     /// Releases the frame, which is no longer needed. Sending the response implies this call.
     default void finished() {}
+
+    /// Adds a conversion between message formats to the request's metrics. Called on any thread,
+    /// before the request completes.
+    default void recordConversion(long nanos, long temporaryBytes) {}
 }

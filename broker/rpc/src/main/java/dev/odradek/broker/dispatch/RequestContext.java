@@ -56,6 +56,18 @@ public record RequestContext(
                 fetchAdmission);
     }
 
+    /// The context of the same request after it was translated to another version.
+    public RequestContext inVersion(short version) {
+        return new RequestContext(
+                version,
+                correlationId,
+                clientId,
+                receivedNanos,
+                connection,
+                authorizedImage,
+                fetchAdmission);
+    }
+
     /// The context of the same request under a fetch quota.
     public RequestContext admittedBy(FetchAdmission admission) {
         return admission.equals(fetchAdmission)

@@ -49,23 +49,25 @@ public final class RequestDispatcher {
 
     /// Like [#install(List)], and also enforces client quotas.
     public void install(List<? extends RequestHandler<?, ?>> handlers, RequestQuotas quotas) {
-        install(handlers, quotas, null);
+        install(handlers, quotas, null, null);
     }
 
     /// As [#install(List, RequestQuotas)].
     ///
     /// @param largeResponses null to build all responses on the event loops
+    /// @param legacy null to reject the legacy versions
     public void install(
             List<? extends RequestHandler<?, ?>> handlers,
             RequestQuotas quotas,
-            @Nullable LargeResponses largeResponses) {
+            @Nullable LargeResponses largeResponses,
+            @Nullable LegacyAdapters legacy) {
         var routesByRole =
                 new EnumMap<ListenerRole, List<@Nullable Route<?, ?>>>(ListenerRole.class);
         for (ListenerRole role : ListenerRole.values()) {
             routesByRole.put(role, new ArrayList<>());
         }
         for (RequestHandler<?, ?> handler : handlers) {
-            var route = new Route<>(handler, quotas, largeResponses);
+            var route = new Route<>(handler, quotas, largeResponses, legacy);
             for (ListenerRole role : handler.listeners()) {
                 addRoute(routesByRole.getOrDefault(role, List.of()), route, role);
             }

@@ -8,6 +8,7 @@ import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.codec.MalformedMessageException;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.codec.MessageReader;
+import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,6 +26,8 @@ final class Route<Q extends Message, R extends Message> {
     private final RequestHandler<Q, R> handler;
     private final Api<Q, R> api;
     private final ServedVersions versions;
+    private final short lowestCurrentVersion;
+    private final @Nullable LegacyAdapters legacy;
     private final RequestQuotas quotas;
     private final @Nullable LargeResponses largeResponses;
     private final LongAdder requests = new LongAdder();
@@ -32,13 +35,18 @@ final class Route<Q extends Message, R extends Message> {
     private final BugLog bugs =
             new BugLog(RateLimitedLog.sampled(log, LOGGED_FAILURES, LOGGED_EVERY));
 
+    private volatile @Nullable RequestHandler<Q, R> adapter;
+
     Route(
             RequestHandler<Q, R> handler,
             RequestQuotas quotas,
-            @Nullable LargeResponses largeResponses) {
+            @Nullable LargeResponses largeResponses,
+            @Nullable LegacyAdapters legacy) {
         this.handler = handler;
         this.api = handler.api();
-        this.versions = handler.versions();
+        this.versions = handler.versions().withLegacy(handler, legacy);
+        this.lowestCurrentVersion = handler.versions().lowest();
+        this.legacy = legacy;
         this.quotas = quotas;
         this.largeResponses = largeResponses;
     }
@@ -99,7 +107,8 @@ final class Route<Q extends Message, R extends Message> {
                 isInternal ? RequestQuotas.Charge.NONE : quotas.begin(context, request, sizeBytes);
         var responder = new SingleUseResponder<>(this, context, slot, charge);
         try {
-            handler.handle(context.admittedBy(charge.fetchAdmission()), request, responder);
+            handlerOf(context.apiVersion())
+                    .handle(context.admittedBy(charge.fetchAdmission()), request, responder);
             charge.handled();
         } catch (MalformedMessageException e) {
             if (responder.tryClaim()) {
@@ -115,6 +124,21 @@ final class Route<Q extends Message, R extends Message> {
         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
             onBug(bug, request, responder, context, slot);
         }
+    }
+
+    private RequestHandler<Q, R> handlerOf(short version) {
+        if (version >= lowestCurrentVersion) {
+            return handler;
+        }
+        RequestHandler<Q, R> known = adapter;
+        return known != null ? known : createAdapter();
+    }
+
+    private synchronized RequestHandler<Q, R> createAdapter() {
+        if (adapter == null) {
+            adapter = Objects.requireNonNull(legacy).adapt(handler);
+        }
+        return adapter;
     }
 
     void logBug(Throwable bug, RequestContext context) {

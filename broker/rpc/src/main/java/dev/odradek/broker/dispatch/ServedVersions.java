@@ -1,5 +1,7 @@
 package dev.odradek.broker.dispatch;
 
+import org.jspecify.annotations.Nullable;
+
 /// An inclusive range of API versions that a node serves or advertises.
 ///
 /// @param lowest at least 0
@@ -15,6 +17,11 @@ public record ServedVersions(short lowest, short highest) {
     /// The range from `lowest` to `highest`.
     public static ServedVersions of(int lowest, int highest) {
         return new ServedVersions(exact(lowest), exact(highest));
+    }
+
+    /// Returns this range, extended by the legacy versions of the handler's API.
+    ServedVersions withLegacy(RequestHandler<?, ?> handler, @Nullable LegacyAdapters legacy) {
+        return legacy == null ? this : of(Math.min(lowest, legacy.lowestVersion(handler)), highest);
     }
 
     public boolean contains(short version) {

@@ -58,9 +58,10 @@ final class ApisSource {
         out.continued("new Api<>(");
         out.continued("        ApiKey." + api.constant() + ",");
         out.continued(
-                "        new Api.Versions(%d, %d, %d, %s, %s),"
+                "        new Api.Versions(%d, %d, %d, %d, %s, %s),"
                         .formatted(
                                 request.versions().lowest(),
+                                request.lowestCurrentVersion(),
                                 highest,
                                 request.latestVersionUnstable() ? highest - 1 : highest,
                                 flexibleFrom(request),

@@ -45,11 +45,18 @@ public final class Generator {
         try (Stream<Path> all = Files.walk(folder)) {
             files = all.filter(file -> file.toString().endsWith(".json")).sorted().toList();
         }
-        SchemaReader reader = new SchemaReader();
+        Path legacy = folder.resolve(LegacyDefinitions.FOLDER);
+        List<String> legacyTexts = new ArrayList<>();
+        for (Path file : files) {
+            if (file.startsWith(legacy)) {
+                legacyTexts.add(Files.readString(file));
+            }
+        }
+        SchemaReader reader = new SchemaReader(legacyTexts);
         List<Schema> schemas = new ArrayList<>();
         for (Path file : files) {
             String artifact = folder.relativize(file).getName(0).toString();
-            Schema schema = reader.read(file, artifact);
+            Schema schema = file.startsWith(legacy) ? null : reader.read(file, artifact);
             if (schema != null) {
                 schemas.add(schema);
             }

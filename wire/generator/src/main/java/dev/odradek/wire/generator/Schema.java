@@ -13,6 +13,7 @@ import java.util.Map;
 /// @param listeners the node types that serve it, as spelled in the schema
 /// @param latestVersionUnstable whether the highest version is unstable
 /// @param versions all versions that can be read and written
+/// @param lowestCurrentVersion the lowest version that is not from [LegacyDefinitions]
 /// @param flexible the versions with compact lengths and tagged fields
 /// @param structs all structs by name, starting with the message itself
 record Schema(
@@ -23,6 +24,7 @@ record Schema(
         List<String> listeners,
         boolean latestVersionUnstable,
         Versions versions,
+        int lowestCurrentVersion,
         Versions flexible,
         Map<String, Struct> structs) {
 

@@ -56,6 +56,17 @@ final class SchemaReader {
     private final JsonMapper json =
             JsonMapper.builder().enable(JsonReadFeature.ALLOW_JAVA_COMMENTS).build();
 
+    private final LegacyDefinitions legacy;
+
+    /// @param legacyTexts the definitions of Kafka 3.9
+    SchemaReader(List<String> legacyTexts) throws IOException {
+        List<JsonNode> trees = new ArrayList<>();
+        for (String text : legacyTexts) {
+            trees.add(json.readTree(text));
+        }
+        legacy = new LegacyDefinitions(trees);
+    }
+
     /// Reads one definition.
     ///
     /// @param artifact the jar that contains the definition
@@ -69,10 +80,12 @@ final class SchemaReader {
         JsonNode tree = json.readTree(text);
         String name = required(tree, "name");
         rejectUnknownKeys(tree, SCHEMA_KEYS, name);
-        Versions versions = Versions.parse(required(tree, "validVersions"));
-        if (versions.isEmpty()) {
+        Versions current = Versions.parse(required(tree, "validVersions"));
+        if (current.isEmpty()) {
             return null;
         }
+        legacy.restore(tree);
+        Versions versions = Versions.parse(required(tree, "validVersions"));
         Map<String, JsonNode> common = new LinkedHashMap<>();
         for (JsonNode struct : tree.path("commonStructs")) {
             common.put(required(struct, "name"), struct);
@@ -88,6 +101,7 @@ final class SchemaReader {
                         tree.path("listeners").valueStream().map(JsonNode::asText).toList(),
                         tree.path("latestVersionUnstable").asBoolean(),
                         versions,
+                        current.lowest(),
                         Versions.parse(required(tree, "flexibleVersions")).and(versions),
                         structs);
         for (Field field : schema.root().fields()) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,7 +21,8 @@ class MessageSourceTest {
     void generatedSourceMatchesGoldenFile(String name) throws IOException {
         Schema schema =
                 Objects.requireNonNull(
-                        new SchemaReader().read(RESOURCES.resolve(name + ".json"), "our-own"));
+                        new SchemaReader(List.of())
+                                .read(RESOURCES.resolve(name + ".json"), "our-own"));
 
         String text = MessageSource.of(schema, "dev.odradek.sample", "1.2.3");
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class SchemaReaderTest {
 
     private static @Nullable Schema read(String fields) throws IOException {
-        return new SchemaReader()
+        return new SchemaReader(List.of())
                 .parse(
                         """
                         {"type": "data", "name": "Box", "validVersions": "0-3",
@@ -28,7 +29,7 @@ class SchemaReaderTest {
     @Test
     void skipsMessageWithoutValidVersions() throws IOException {
         assertThat(
-                        new SchemaReader()
+                        new SchemaReader(List.of())
                                 .parse(
                                         "{\"name\": \"Gone\", \"validVersions\": \"none\"}",
                                         "our-own"))

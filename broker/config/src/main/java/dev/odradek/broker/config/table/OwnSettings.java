@@ -119,6 +119,14 @@ public final class OwnSettings {
                                     + " including read-ahead. It is taken on demand, and limited to a"
                                     + " quarter of -XX:MaxDirectMemorySize.");
 
+    public static final Setting<Boolean> LEGACY_REQUESTS =
+            TABLE.booleanOf("odradek.legacy.requests", true)
+                    .internal()
+                    .doc(
+                            "Whether the node serves the request versions of old clients that Kafka 3.9"
+                                    + " serves and Kafka 4 has removed. With false, it closes their"
+                                    + " connections, as Kafka 4 does.");
+
     public static final Setting<Long> REPLICA_PIPELINE_MAX_BYTES =
             TABLE.longOf("odradek.replica.pipeline.max.bytes", 256 * 1024 * 1024)
                     .atLeast(0)

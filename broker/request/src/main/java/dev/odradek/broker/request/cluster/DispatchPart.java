@@ -4,6 +4,7 @@ import dev.odradek.broker.config.ThreadCounts;
 import dev.odradek.broker.dispatch.ApiVersionsHandler;
 import dev.odradek.broker.dispatch.FeatureView;
 import dev.odradek.broker.dispatch.LargeResponses;
+import dev.odradek.broker.dispatch.LegacyAdapters;
 import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.dispatch.RequestQuotas;
 import dev.odradek.broker.forward.ControllerHandlers;
@@ -14,6 +15,7 @@ import dev.odradek.broker.node.NodeRegistrations;
 import dev.odradek.metadata.ClusterImage;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Adds the forwarding and ApiVersions handlers to those of every other [NodePart], and installs
 /// them all in the node's dispatcher.
@@ -21,8 +23,12 @@ public final class DispatchPart implements NodePart {
     private final NodeContext node;
     private final ControllerChannels controller;
     private final LargeResponses largeResponses;
+    private final @Nullable LegacyAdapters legacy;
 
-    public DispatchPart(NodeContext node, ControllerChannels controller) {
+    /// @param legacy null to reject the legacy request versions
+    public DispatchPart(
+            NodeContext node, ControllerChannels controller, @Nullable LegacyAdapters legacy) {
+        this.legacy = legacy;
         this.node = node;
         this.controller = controller;
         this.largeResponses =
@@ -38,7 +44,8 @@ public final class DispatchPart implements NodePart {
                 ControllerHandlers.of(
                         partHandlers, controller.awaitingApplied(), controller.active()));
         handlers.add(
-                new ApiVersionsHandler(handlers, this::features, node.clusterId(), node.nodeId()));
+                new ApiVersionsHandler(
+                        handlers, legacy, this::features, node.clusterId(), node.nodeId()));
         return handlers;
     }
 
@@ -64,7 +71,7 @@ public final class DispatchPart implements NodePart {
 
     /// Installs the handlers. Must be called once, before the first connection is served.
     public void install(List<RequestHandler<?, ?>> handlers, RequestQuotas quotas) {
-        node.dispatcher().install(handlers, quotas, largeResponses);
+        node.dispatcher().install(handlers, quotas, largeResponses, legacy);
     }
 
     @Override

@@ -1,0 +1,40 @@
+package dev.odradek.broker.request.legacy;
+
+import dev.odradek.base.check.Invariant;
+import dev.odradek.base.check.OwnedBy;
+import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.node.NodeContext;
+import dev.odradek.broker.partition.PartitionLookup;
+import dev.odradek.wire.Api;
+import dev.odradek.wire.codec.Message;
+import org.jspecify.annotations.Nullable;
+
+/// Chooses the adapter of each API, and owns what the adapters share.
+@OwnedBy("the monitor of its LegacyPart")
+final class Adapters {
+    private final NodeContext node;
+    private final @Nullable PartitionLookup lookup;
+
+    Adapters(NodeContext node, @Nullable PartitionLookup lookup) {
+        this.node = node;
+        this.lookup = lookup;
+    }
+
+    @SuppressWarnings("unchecked") // Each adapter serves the API of the handler that it wraps.
+    <Q extends Message, R extends Message> RequestHandler<Q, R> of(RequestHandler<Q, R> current) {
+        RequestHandler<?, ?> adapter =
+                switch (current.api().key()) {
+                    default -> new PlainAdapter<>(current);
+                };
+        return (RequestHandler<Q, R>) adapter;
+    }
+
+    @SuppressWarnings("unchecked") // The API determines the types.
+    private static <Q extends Message, R extends Message> RequestHandler<Q, R> as(
+            Api<Q, R> api, RequestHandler<?, ?> handler) {
+        Invariant.check(handler.api().equals(api), "the handler serves another API");
+        return (RequestHandler<Q, R>) handler;
+    }
+
+    void close() {}
+}
