@@ -439,8 +439,9 @@ class ServerTest {
     /// Each listener type serves a subset of the APIs that Kafka serves on it, with Kafka's version
     /// ranges.
     @Test
-    void advertisedVersionRangesMatchKafka() throws Exception {
-        try (var node = new RunningNode(root).format().start()) {
+    void advertisedVersionRangesMatchKafkaWithoutLegacyRequests() throws Exception {
+        try (var node =
+                new RunningNode(root).with("odradek.legacy.requests", "false").format().start()) {
             var broker = ranges(node.port("PLAINTEXT"));
             var controller = ranges(node.port("CONTROLLER"));
 
@@ -486,6 +487,17 @@ class ServerTest {
             assertThat(controller)
                     .containsKeys("VOTE", "FETCH", "BROKER_HEARTBEAT", "DESCRIBE_QUORUM")
                     .doesNotContainKeys("PRODUCE", "METADATA", "JOIN_GROUP");
+        }
+    }
+
+    @Test
+    void controllerServesOnlyTheLegacyVersionsThatBrokersForward() throws Exception {
+        try (var node = new RunningNode(root).format().start()) {
+            assertThat(ranges(node.port("CONTROLLER")))
+                    .containsEntry("CREATE_TOPICS", "0-7")
+                    .containsEntry("CREATE_ACLS", "0-3")
+                    .containsEntry("FETCH", "4-18")
+                    .containsEntry("ALTER_PARTITION", "2-3");
         }
     }
 

@@ -320,6 +320,19 @@ class CommittedOffsetsTest {
     }
 
     @Test
+    void offsetExpiresFromTheCommitTimestampOfVersion1() {
+        OffsetCommitRequest request = commitRequest("", -1, 5, "");
+        request.topics().getFirst().partitions().getFirst().commitTimestamp(1);
+        scenario.advance(RETENTION_MS);
+        scenario.commit(request, 2);
+        assertThat(scenario.committedOffset()).isEqualTo(5);
+
+        scenario.advance(1_200_000);
+
+        assertThat(scenario.committedOffset()).isEqualTo(-1);
+    }
+
+    @Test
     void honorsRetentionTimeInRequest() {
         OffsetCommitRequest request = commitRequest("", -1, 5, "").retentionTimeMs(1000);
         scenario.commit(request, 4);

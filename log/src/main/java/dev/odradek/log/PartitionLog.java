@@ -490,6 +490,19 @@ public final class PartitionLog {
         }
     }
 
+    /// Returns the first offsets of the last segment whose file was not modified after a time, and
+    /// of the earlier segments, in descending order. Records that are only in remote storage count
+    /// as one old segment.
+    ///
+    /// @param wallMs [Long#MAX_VALUE] for all segments, which takes no disk access
+    public List<Long> segmentStartsBefore(long wallMs, int countMax) {
+        try {
+            return timestamps.segmentStartsBefore(wallMs, countMax);
+        } catch (IOException e) {
+            throw state.health.failedToRead("lookup of the segments before " + wallMs, e);
+        }
+    }
+
     /// Returns the end offset of a leader epoch in this log.
     ///
     /// @return null if the epoch is later than all known epochs, or no epochs are known

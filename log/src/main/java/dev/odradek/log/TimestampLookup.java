@@ -11,6 +11,8 @@ import dev.odradek.wire.record.RecordBatchView;
 import dev.odradek.wire.record.RecordCursor;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Finds offsets by timestamp, without the log's lock. Source: Kafka 4.3.1
@@ -181,5 +183,36 @@ final class TimestampLookup {
             }
         }
         return null;
+    }
+
+    /// See [PartitionLog#segmentStartsBefore].
+    List<Long> segmentStartsBefore(long wallMs, int countMax) throws IOException {
+        var segments = state.segments;
+        long startOffset = state.startOffset;
+        int index = segments.size() - 1;
+        while (index >= 0
+                && wallMs != Long.MAX_VALUE
+                && isModifiedAfter(segments.get(index), wallMs)) {
+            index--;
+        }
+        List<Long> starts = new ArrayList<>();
+        for (; index >= 0 && starts.size() < countMax; index--) {
+            starts.add(Math.max(startOffset, segments.get(index).baseOffset()));
+        }
+        if (starts.size() < countMax
+                && state.isTiered()
+                && startOffset < segments.get(0).baseOffset()) {
+            starts.add(startOffset);
+        }
+        return starts;
+    }
+
+    private static boolean isModifiedAfter(Segment segment, long wallMs) throws IOException {
+        try {
+            return segment.lastModifiedMs() > wallMs;
+        } catch (NoSuchFileException _) {
+            // It was just deleted or compacted. An earlier segment makes a reader skip nothing.
+            return true;
+        }
     }
 }

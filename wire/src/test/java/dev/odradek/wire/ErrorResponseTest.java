@@ -84,6 +84,38 @@ class ErrorResponseTest {
         }
     }
 
+    @ParameterizedTest
+    @MethodSource("apis")
+    <Q extends Message, R extends Message> void errorResponseSurvivesEveryLegacyVersion(
+            Api<Q, R> api) {
+        MessagePair pair = requestPair(api);
+        short current = api.lowestVersion();
+        for (short version = api.lowestLegacyVersion(); version <= current; version++) {
+            for (int seed = 0; seed < 5; seed++) {
+                Message filled = pair.newOurs();
+                new TwinFiller(new Random(seed), false)
+                        .fill(filled, pair.newTheirs(), pair.schema(current));
+                Q request =
+                        api.readRequest(
+                                new MessageReader(
+                                        Unpooled.wrappedBuffer(MessagePair.write(filled, current))),
+                                current);
+                R response = api.errorReply(request, version, ERROR);
+
+                R read =
+                        api.readResponse(
+                                new MessageReader(
+                                        Unpooled.wrappedBuffer(
+                                                MessagePair.write(response, version))),
+                                version);
+
+                assertThat(read.hasErrorCode(ERROR.code()))
+                        .as("%s v%s", api, version)
+                        .isEqualTo(response.hasErrorCode(ERROR.code()));
+            }
+        }
+    }
+
     private static MessagePair requestPair(Api<?, ?> api) {
         return MessagePair.all().stream()
                 .filter(pair -> pair.toString().endsWith("Request"))

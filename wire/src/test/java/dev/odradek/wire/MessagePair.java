@@ -76,8 +76,10 @@ record MessagePair(
 
     private static MessagePair of(Class<? extends Message> ours) {
         Message sample = create(ours);
+        var theirs = kafkaClass(ours);
+        // Kafka's class lacks the legacy versions.
         return new MessagePair(
-                ours, kafkaClass(ours), sample.lowestVersion(), sample.highestVersion());
+                ours, theirs, create(theirs).lowestSupportedVersion(), sample.highestVersion());
     }
 
     private static Class<? extends org.apache.kafka.common.protocol.Message> kafkaClass(

@@ -42,7 +42,7 @@ final class FrameCases {
                 same("api key 9999", CLOSE, frame(header(9999, 0))),
                 same("api key -5", CLOSE, frame(header(-5, 0))),
                 same("Metadata v99", CLOSE, frame(header(METADATA, 99))),
-                same("Produce v2", CLOSE, frame(header(ApiKeys.PRODUCE.id, 2))),
+                same("Produce v2 without a body", CLOSE, frame(header(ApiKeys.PRODUCE.id, 2))),
                 same("Metadata v-1", CLOSE, frame(header(METADATA, -1))),
                 same("Vote to a broker", CLOSE, frame(header(ApiKeys.VOTE.id, 0))),
                 same(

@@ -128,7 +128,8 @@ public record AccessRequest(
                 : text(RequestConvertToJson.response(response, version));
     }
 
-    private static String text(JsonNode node) {
+    /// Returns the canonical text of a response.
+    public static String text(JsonNode node) {
         return switch (node) {
             case ArrayNode array -> {
                 List<String> elements = new ArrayList<>();

@@ -20,10 +20,11 @@ class UnusedFeaturesIT {
             Pattern.compile(
                     " dev\\.odradek\\.broker\\.(tier|s3|registry|schema|security\\.tls)\\."
                             + "| (io\\.netty\\.handler|sun\\.security)\\.ssl\\."
-                            + "|\\.security\\.acl\\.(\\w*Rule|AuthorizedHandler)");
+                            + "|\\.security\\.acl\\.(\\w*Rule|AuthorizedHandler)"
+                            + "|\\.(request|wire)\\.legacy\\.(?!LegacyPart )");
 
     @Test
-    void nodeLoadsNoClassOfTieringSchemasTlsOrAuthorization() throws IOException {
+    void nodeLoadsNoClassOfUnusedFeatures() throws IOException {
         try (Node node = Node.create("unused-features", Map.of())) {
             Path loaded = node.directory().resolve("loaded.txt");
             // With the AOT cache, the JVM loads every class of the training run at startup.

@@ -21,6 +21,9 @@ final class OffsetCommit {
 
     private static final long DEFAULT_RETENTION = -1;
 
+    /// Only version 1 of OffsetCommit lets the client set the time from which an offset expires.
+    private static final long NO_TIMESTAMP = -1;
+
     private final CommittedOffsetSettings settings;
     private final Function<String, Uuid> topicIds;
     private final BooleanSupplier writesTopicIds;
@@ -61,7 +64,9 @@ final class OffsetCommit {
                                     requested.committedOffset(),
                                     requested.committedLeaderEpoch(),
                                     metadata == null ? "" : metadata,
-                                    result.nowMs(),
+                                    requested.commitTimestamp() == NO_TIMESTAMP
+                                            ? result.nowMs()
+                                            : requested.commitTimestamp(),
                                     expiresAtMs,
                                     topic.topicId(),
                                     -1);

@@ -1,6 +1,7 @@
 package dev.odradek.broker.liveness;
 
 import dev.odradek.broker.dispatch.DelegatingHandler;
+import dev.odradek.broker.dispatch.DelegatingResponder;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.dispatch.Responder;
@@ -21,21 +22,11 @@ record BrokerContactHandler<Q extends Message, R extends Message>(
         delegate.handle(
                 context,
                 request,
-                new Responder<>() {
+                new DelegatingResponder<>(responder) {
                     @Override
                     public void send(R response) {
                         recordContact(context, request, response);
                         responder.send(response);
-                    }
-
-                    @Override
-                    public void sendNothing() {
-                        responder.sendNothing();
-                    }
-
-                    @Override
-                    public void closeConnection(String reason) {
-                        responder.closeConnection(reason);
                     }
                 });
     }

@@ -1,5 +1,7 @@
 package dev.odradek.broker.request.legacy;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.odradek.base.check.Invariant;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.broker.dispatch.RequestHandler;
@@ -7,6 +9,7 @@ import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.codec.Message;
+import dev.odradek.wire.message.Apis;
 import org.jspecify.annotations.Nullable;
 
 /// Chooses the adapter of each API, and owns what the adapters share.
@@ -24,6 +27,12 @@ final class Adapters {
     <Q extends Message, R extends Message> RequestHandler<Q, R> of(RequestHandler<Q, R> current) {
         RequestHandler<?, ?> adapter =
                 switch (current.api().key()) {
+                    case LIST_OFFSETS ->
+                            new ListOffsetsAdapter(
+                                    as(Apis.LIST_OFFSETS, current),
+                                    requireNonNull(lookup),
+                                    node.clock());
+                    case OFFSET_COMMIT, OFFSET_FETCH -> new ZooKeeperOffsetsAdapter<>(current);
                     default -> new PlainAdapter<>(current);
                 };
         return (RequestHandler<Q, R>) adapter;

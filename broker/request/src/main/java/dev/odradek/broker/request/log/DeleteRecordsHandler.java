@@ -6,6 +6,7 @@ import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
+import dev.odradek.broker.request.DirectoryJobs;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.LogFailureException;
 import dev.odradek.wire.Api;

@@ -6,6 +6,7 @@ import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.dispatch.WorkerResponses;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
+import dev.odradek.broker.request.DirectoryJobs;
 import dev.odradek.log.ActiveProducer;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;

@@ -8,6 +8,7 @@ import dev.odradek.broker.partition.OffsetQuery;
 import dev.odradek.broker.partition.OffsetSearch;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
+import dev.odradek.broker.request.DirectoryJobs;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.ReplicaIds;

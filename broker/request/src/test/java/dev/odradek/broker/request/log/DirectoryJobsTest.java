@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.base.disk.RealDisk;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.TestLogs;
+import dev.odradek.broker.request.DirectoryJobs;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

@@ -2,15 +2,13 @@ package dev.odradek.broker.security.acl;
 
 import dev.odradek.base.logging.BugLog;
 import dev.odradek.broker.dispatch.DelegatingHandler;
-import dev.odradek.broker.dispatch.FrameProgress;
+import dev.odradek.broker.dispatch.DelegatingResponder;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.wire.codec.MalformedMessageException;
 import dev.odradek.wire.codec.Message;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import org.slf4j.LoggerFactory;
 
 /// Passes the authorized part of a request to the handler, and responds to the rest with
@@ -101,7 +99,7 @@ record AuthorizedHandler<Q extends Message, R extends Message>(
 
     private Responder<R> completingReply(
             RequestContext context, Q request, CheckedRequest<Q, R> checked, Responder<R> reply) {
-        return new Responder<>() {
+        return new DelegatingResponder<>(reply) {
             @Override
             public void send(R response) {
                 BlockingAuthorizerQueue queue = authorization.queue(context.role());
@@ -118,29 +116,9 @@ record AuthorizedHandler<Q extends Message, R extends Message>(
             }
 
             @Override
-            public FrameProgress frameProgress() {
-                return reply.frameProgress();
-            }
-
-            @Override
             public void sendNothing() {
                 reply.closeConnection(
                         "authorization failed for part of a request that expects no response");
-            }
-
-            @Override
-            public void build(long entries, Runnable work) {
-                reply.build(entries, work);
-            }
-
-            @Override
-            public <K> void collect(List<K> keys, Consumer<List<K>> work) {
-                reply.collect(keys, work);
-            }
-
-            @Override
-            public void closeConnection(String reason) {
-                reply.closeConnection(reason);
             }
         };
     }

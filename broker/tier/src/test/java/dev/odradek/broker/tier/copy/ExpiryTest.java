@@ -48,6 +48,16 @@ class ExpiryTest {
     }
 
     @Test
+    void segmentStartsIncludeTheRemoteRecordsThatRemain() {
+        broker.tier(2);
+        broker.deleteLocalCopies();
+        deleteRecordsBefore(3);
+
+        assertThat(broker.log().segmentStartsBefore(Long.MAX_VALUE, 5)).containsExactly(20L, 3L);
+        assertThat(broker.log().segmentStartsBefore(0, 5)).containsExactly(3L);
+    }
+
+    @Test
     void noticesAJumpOfTheClock() {
         broker.configure("retention.ms", 86_400_000);
         broker.tier(1);

@@ -1,4 +1,4 @@
-package dev.odradek.broker.request.log;
+package dev.odradek.broker.request;
 
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.log.DirectoryIo;
@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
 
 /// The jobs of one request that may block on a disk. Jobs for different log directories run in
 /// parallel, and jobs for the same directory run in order.
-final class DirectoryJobs {
+public final class DirectoryJobs {
     private final Map<DirectoryIo, List<Runnable>> jobs = new LinkedHashMap<>();
     private final AtomicInteger running = new AtomicInteger();
     private volatile @Nullable Throwable failure;
 
-    void add(Partition partition, Runnable job) {
+    public void add(Partition partition, Runnable job) {
         jobs.computeIfAbsent(partition.log().io(), _ -> new ArrayList<>()).add(job);
     }
 
@@ -25,7 +25,7 @@ final class DirectoryJobs {
     ///
     /// @param onEnd called after the last job, on its worker, or immediately if there are no jobs;
     ///   receives the exception of a failed job, or null
-    void start(Consumer<@Nullable Throwable> onEnd) {
+    public void start(Consumer<@Nullable Throwable> onEnd) {
         if (jobs.isEmpty()) {
             onEnd.accept(null);
             return;
