@@ -85,12 +85,12 @@ class ErrorResponseTest {
     }
 
     @ParameterizedTest
-    @MethodSource("apis")
+    @MethodSource("legacyApis")
     <Q extends Message, R extends Message> void errorResponseSurvivesEveryLegacyVersion(
             Api<Q, R> api) {
         MessagePair pair = requestPair(api);
         short current = api.lowestVersion();
-        for (short version = api.lowestLegacyVersion(); version <= current; version++) {
+        for (short version = api.lowestLegacyVersion(); version < current; version++) {
             for (int seed = 0; seed < 5; seed++) {
                 Message filled = pair.newOurs();
                 new TwinFiller(new Random(seed), false)
@@ -100,20 +100,25 @@ class ErrorResponseTest {
                                 new MessageReader(
                                         Unpooled.wrappedBuffer(MessagePair.write(filled, current))),
                                 current);
-                R response = api.errorReply(request, version, ERROR);
 
-                R read =
-                        api.readResponse(
-                                new MessageReader(
-                                        Unpooled.wrappedBuffer(
-                                                MessagePair.write(response, version))),
-                                version);
-
-                assertThat(read.hasErrorCode(ERROR.code()))
+                assertThat(deliversError(api, request, version))
                         .as("%s v%s", api, version)
-                        .isEqualTo(response.hasErrorCode(ERROR.code()));
+                        .isEqualTo(deliversError(api, request, current));
             }
         }
+    }
+
+    private static <Q extends Message, R extends Message> boolean deliversError(
+            Api<Q, R> api, Q request, short version) {
+        byte[] sent = MessagePair.write(api.errorReply(request, version, ERROR), version);
+        return api.readResponse(new MessageReader(Unpooled.wrappedBuffer(sent)), version)
+                .hasErrorCode(ERROR.code());
+    }
+
+    static List<Api<?, ?>> legacyApis() {
+        return apis().stream()
+                .filter(api -> api.lowestLegacyVersion() < api.lowestVersion())
+                .toList();
     }
 
     private static MessagePair requestPair(Api<?, ?> api) {

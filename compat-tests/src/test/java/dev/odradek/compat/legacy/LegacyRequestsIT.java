@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -114,10 +115,16 @@ class LegacyRequestsIT {
                                     .resolve(
                                             "compat-tests/src/test/resources/legacy-requests.txt"))) {
                 if (!line.isEmpty() && !line.startsWith("#")) {
+                    JsonNode response = send(node, codec, line);
+                    // The text sorts all lists.
+                    for (JsonNode offsets : response.findValues("oldStyleOffsets")) {
+                        assertThat(offsets.valueStream().map(JsonNode::asLong))
+                                .isSortedAccordingTo(Comparator.reverseOrder());
+                    }
                     lines.add(line);
                     lines.add(
                             "  "
-                                    + AccessRequest.text(send(node, codec, line))
+                                    + AccessRequest.text(response)
                                             .replace(node.dataDirectory().toString(), "DATA"));
                 }
             }
