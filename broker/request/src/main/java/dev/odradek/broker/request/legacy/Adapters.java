@@ -10,6 +10,8 @@ import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.message.Apis;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Chooses the adapter of each API, and owns what the adapters share.
@@ -17,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class Adapters {
     private final NodeContext node;
     private final @Nullable PartitionLookup lookup;
+    private final List<Conversions> conversions = new ArrayList<>();
 
     Adapters(NodeContext node, @Nullable PartitionLookup lookup) {
         this.node = node;
@@ -45,5 +48,12 @@ final class Adapters {
         return (RequestHandler<Q, R>) handler;
     }
 
-    void close() {}
+    private Conversions newConversions(String name) {
+        conversions.add(new Conversions(node.tasks(), name, Runtime.getRuntime().maxMemory()));
+        return conversions.getLast();
+    }
+
+    void close() {
+        conversions.forEach(Conversions::close);
+    }
 }
