@@ -16,7 +16,7 @@ import org.xerial.snappy.Snappy;
 final class Encoders {
     // The block size of Xerial's stream.
     private static final int SNAPPY_BLOCK_BYTES = 32 * 1024;
-    private static final int DEFLATE_CHUNK_BYTES = 8 * 1024;
+    static final int DEFLATE_CHUNK_BYTES = 8 * 1024;
     private static final int UNKNOWN_OS = 0xFF;
 
     private Encoders() {}
@@ -77,11 +77,7 @@ final class Encoders {
         target.writeBytes(descriptor);
         int hash = Lz4Library.HASH.hash(descriptor, 0, 2, 0);
         target.writeByte(Lz4Frame.headerChecksum(hash));
-        // As in Kafka, the default level selects the fast compressor, which has no levels.
-        LZ4Compressor compressor =
-                level == Compression.LZ4.levelDefault()
-                        ? Lz4Library.FACTORY.fastCompressor()
-                        : Lz4Library.FACTORY.highCompressor(level);
+        LZ4Compressor compressor = Lz4Library.compressor(level);
         byte[] block = ScratchArrays.acquire(Lz4Frame.BLOCK_BYTES);
         byte[] compressed =
                 ScratchArrays.acquire(compressor.maxCompressedLength(Lz4Frame.BLOCK_BYTES));

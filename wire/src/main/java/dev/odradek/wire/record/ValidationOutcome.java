@@ -43,6 +43,8 @@ public sealed interface ValidationOutcome {
     enum Fault {
         OTHER,
         WRONG_CRC,
+        /// The messages of an old client mix formats.
+        WRONG_MAGIC,
         /// The offsets, record count or sequence number are inconsistent or missing.
         WRONG_OFFSET_OR_SEQUENCE,
         /// Records for a compacted topic have no key. The record errors identify them.

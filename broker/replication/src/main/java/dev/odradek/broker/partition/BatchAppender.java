@@ -107,7 +107,8 @@ public final class BatchAppender {
             boolean zstdAllowed,
             VerificationGuard guard,
             LongConsumer onValidated) {
-        ValidationRules rules = rules(partition.log().config(), zstdAllowed);
+        ValidationRules rules =
+                rules(partition.log().config(), recordsChecked.getAsBoolean(), zstdAllowed);
         ValidationOutcome outcome;
         long startedNanos = clock.nanoTime();
         try {
@@ -121,7 +122,11 @@ public final class BatchAppender {
         onValidated.accept(validatedNanos - startedNanos);
         return switch (outcome) {
             case ValidationOutcome.Rejected rejected -> {
-                count(rejected, partition.meters().broker());
+                count(
+                        rejected.fault(),
+                        rejected.recordErrors().size(),
+                        partition.meters().broker(),
+                        validatedNanos);
                 yield new Rejected(rejected.error(), rejected.message(), rejected.recordErrors());
             }
             case ValidationOutcome.Accepted accepted -> {
@@ -161,15 +166,16 @@ public final class BatchAppender {
         return new Histogram(clock, 1);
     }
 
-    private void count(ValidationOutcome.Rejected rejected, BrokerMeters meters) {
-        long nowNanos = clock.nanoTime();
-        switch (rejected.fault()) {
+    /// Marks the meter for the fault of a rejected batch.
+    public static void count(
+            ValidationOutcome.Fault fault, int invalidRecords, BrokerMeters meters, long nowNanos) {
+        switch (fault) {
+            case WRONG_MAGIC -> meters.mark(Traffic.WRONG_MAGIC, 1, nowNanos);
             case WRONG_CRC -> meters.mark(Traffic.WRONG_CRC, 1, nowNanos);
             case WRONG_OFFSET_OR_SEQUENCE ->
                     meters.mark(Traffic.WRONG_OFFSET_OR_SEQUENCE, 1, nowNanos);
             case RECORDS_WITHOUT_KEY ->
-                    meters.mark(
-                            Traffic.RECORDS_WITHOUT_KEY, rejected.recordErrors().size(), nowNanos);
+                    meters.mark(Traffic.RECORDS_WITHOUT_KEY, invalidRecords, nowNanos);
             case OTHER -> {}
         }
     }
@@ -195,7 +201,9 @@ public final class BatchAppender {
         };
     }
 
-    private ValidationRules rules(LogConfig config, boolean zstdAllowed) {
+    /// Returns the requirements of a topic for produced batches.
+    public static ValidationRules rules(
+            LogConfig config, boolean recordsChecked, boolean zstdAllowed) {
         MessageConfig messages = config.messages();
         return new ValidationRules(
                 messages.bytesMax(),
@@ -206,7 +214,7 @@ public final class BatchAppender {
                 messages.codec(),
                 ValidationRules.decompressedBytesMax(messages.bytesMax()),
                 messages.recordBytesMax(),
-                recordsChecked.getAsBoolean(),
+                recordsChecked,
                 zstdAllowed);
     }
 }

@@ -7,7 +7,7 @@ public enum Traffic {
     BYTES_REJECTED("BytesRejectedPerSec", "bytes", Scope.LEADER),
     PRODUCE_REQUESTS("TotalProduceRequestsPerSec", Scope.LEADER),
     FAILED_PRODUCE_REQUESTS("FailedProduceRequestsPerSec", Scope.LEADER),
-    /// Records that were recompressed because the topic requires another codec.
+    /// Records that were converted from an old format, or recompressed with the topic's codec.
     PRODUCE_CONVERSIONS("ProduceMessageConversionsPerSec", Scope.LEADER),
     BYTES_OUT("BytesOutPerSec", "bytes", Scope.REPLICA),
     FETCH_REQUESTS("TotalFetchRequestsPerSec", Scope.REPLICA),

@@ -4,6 +4,7 @@ import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Message;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Handles the requests of one API key. A single instance serves all connections and event loops
@@ -48,6 +49,13 @@ public interface RequestHandler<Q extends Message, R extends Message> {
     /// effect unknown, or null to close the connection instead.
     default @Nullable R failure(Q request, short version) {
         return api().errorReply(request, version, ErrorCode.UNKNOWN_SERVER_ERROR);
+    }
+
+    /// Returns this handler with a step that sees only the authorized part of each request.
+    ///
+    /// @param step wraps the handler that runs after authorization
+    default RequestHandler<Q, R> afterAuthorization(UnaryOperator<RequestHandler<Q, R>> step) {
+        return step.apply(this);
     }
 
     /// Starts handling `request`. Called on the connection's event loop, in arrival order. Must not

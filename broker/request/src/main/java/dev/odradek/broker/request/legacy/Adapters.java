@@ -12,6 +12,7 @@ import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.message.Apis;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Chooses the adapter of each API, and owns what the adapters share.
@@ -36,6 +37,12 @@ final class Adapters {
                                     requireNonNull(lookup),
                                     node.clock());
                     case OFFSET_COMMIT, OFFSET_FETCH -> new ZooKeeperOffsetsAdapter<>(current);
+                    case PRODUCE ->
+                            ProduceAdapter.around(
+                                    as(Apis.PRODUCE, current),
+                                    Objects.requireNonNull(lookup),
+                                    newConversions("up-conversion"),
+                                    node.clock());
                     default -> new PlainAdapter<>(current);
                 };
         return (RequestHandler<Q, R>) adapter;

@@ -109,9 +109,9 @@ final class DelayedProduce {
         return response;
     }
 
-    /// Records an error for a partition whose batch was not appended.
+    /// Records the error of a partition to which nothing was appended; NONE if it had no messages.
     void failed(PartitionProduceResponse pending, ErrorCode error, @Nullable String message) {
-        if (firstError == null) {
+        if (firstError == null && error != ErrorCode.NONE) {
             firstError = error;
         }
         pending.errorCode(error.code())

@@ -45,8 +45,8 @@ import org.slf4j.LoggerFactory;
 /// that error makes standard producers write duplicates (KAFKA-14034).
 public final class ProduceHandler implements RequestHandler<ProduceRequest, ProduceResponse> {
     /// The advertised versions. librdkafka before 2.8.1 assumes that a broker whose lowest version
-    /// is above 2 does not support its compression codecs, so version 0 is advertised although it
-    /// is not served. Source: KAFKA-18659.
+    /// is above 2 does not support its compression codecs, so version 0 is advertised even if
+    /// `odradek.legacy.requests` is false. Source: KAFKA-18659.
     public static final ServedVersions ADVERTISED =
             ServedVersions.of(0, Apis.PRODUCE.highestStableVersion());
 
@@ -238,6 +238,12 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
             Function<Partition, VerificationStart> verified,
             PartitionProduceResponse partitionResponse,
             DelayedProduce pending) {
+        // The first condition keeps current clients from loading the class.
+        if (buffer(data.records()) == null
+                && data.records() instanceof SkippedRecords(ErrorCode error)) {
+            pending.failed(partitionResponse, error, null);
+            return false;
+        }
         switch (find(lookup, context, topic, data.index())) {
             case PartitionLookup.NotHosted(ErrorCode error) -> {
                 pending.failed(partitionResponse, error, null);

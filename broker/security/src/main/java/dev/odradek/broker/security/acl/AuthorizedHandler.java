@@ -2,13 +2,16 @@ package dev.odradek.broker.security.acl;
 
 import dev.odradek.base.logging.BugLog;
 import dev.odradek.broker.dispatch.DelegatingHandler;
-import dev.odradek.broker.dispatch.DelegatingResponder;
+import dev.odradek.broker.dispatch.FrameProgress;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.wire.codec.MalformedMessageException;
 import dev.odradek.wire.codec.Message;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.slf4j.LoggerFactory;
 
 /// Passes the authorized part of a request to the handler, and responds to the rest with
@@ -20,6 +23,11 @@ record AuthorizedHandler<Q extends Message, R extends Message>(
         RequestHandler<Q, R> delegate, EnforcedAuthorization authorization)
         implements DelegatingHandler<Q, R> {
     private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(AuthorizedHandler.class));
+
+    @Override
+    public RequestHandler<Q, R> afterAuthorization(UnaryOperator<RequestHandler<Q, R>> step) {
+        return new AuthorizedHandler<>(step.apply(delegate), authorization);
+    }
 
     @Override
     public void handle(RequestContext context, Q request, Responder<R> reply) {
@@ -99,7 +107,7 @@ record AuthorizedHandler<Q extends Message, R extends Message>(
 
     private Responder<R> completingReply(
             RequestContext context, Q request, CheckedRequest<Q, R> checked, Responder<R> reply) {
-        return new DelegatingResponder<>(reply) {
+        return new Responder<>() {
             @Override
             public void send(R response) {
                 BlockingAuthorizerQueue queue = authorization.queue(context.role());
@@ -116,9 +124,29 @@ record AuthorizedHandler<Q extends Message, R extends Message>(
             }
 
             @Override
+            public FrameProgress frameProgress() {
+                return reply.frameProgress();
+            }
+
+            @Override
             public void sendNothing() {
                 reply.closeConnection(
                         "authorization failed for part of a request that expects no response");
+            }
+
+            @Override
+            public void build(long entries, Runnable work) {
+                reply.build(entries, work);
+            }
+
+            @Override
+            public <K> void collect(List<K> keys, Consumer<List<K>> work) {
+                reply.collect(keys, work);
+            }
+
+            @Override
+            public void closeConnection(String reason) {
+                reply.closeConnection(reason);
             }
         };
     }
