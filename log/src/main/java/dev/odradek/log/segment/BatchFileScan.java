@@ -280,7 +280,12 @@ public final class BatchFileScan implements AutoCloseable {
     ///
     /// @return false if there is no further valid batch; [#end] gives the reason
     public boolean nextWhole() throws IOException {
-        return next() && verify(WHOLE_BYTES_MAX);
+        return next() && verifyWhole();
+    }
+
+    /// Loads and verifies the current batch after [#next], as [#nextWhole] does.
+    public boolean verifyWhole() throws IOException {
+        return verify(WHOLE_BYTES_MAX);
     }
 
     /// Like [#nextWhole], but of a batch larger than [#SCAN_CHUNK_BYTES], only the header may be

@@ -30,7 +30,7 @@ final class StartupWarnings {
             String name = entry.getKey();
             Setting<?> setting = Settings.find(Scope.BROKER, BrokerSynonyms.baseName(name));
             if (setting == null) {
-                if (!belongsToPlugin(config, name)) {
+                if (!belongsToPlugin(config, name) && !name.equals(DownConversion.BROKER_SETTING)) {
                     String suggestion = suggestion(name);
                     unknown.add(
                             suggestion == null

@@ -37,7 +37,9 @@ public final class TopicConfig {
         overrides.forEach((name, text) -> {
             Setting<?> setting = Settings.find(Scope.TOPIC, name);
             if (setting == null) {
-                problems.add("Unknown topic config name: " + name + "; it is ignored");
+                if (!name.equals(DownConversion.TOPIC_SETTING)) {
+                    problems.add("Unknown topic config name: " + name + "; it is ignored");
+                }
                 return;
             }
             StoredValue stored = StoredValue.of(setting, text);

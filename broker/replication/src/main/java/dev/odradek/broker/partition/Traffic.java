@@ -40,9 +40,9 @@ public enum Traffic {
     WRONG_CRC("InvalidMessageCrcRecordsPerSec", Scope.BROKER),
     WRONG_OFFSET_OR_SEQUENCE("InvalidOffsetOrSequenceRecordsPerSec", Scope.BROKER),
 
-    // Always 0: records are never down-converted for old consumers, and a batch never mixes
-    // formats.
-    FETCH_CONVERSIONS("FetchMessageConversionsPerSec", Scope.BROKER),
+    /// Records that were converted to an old message format.
+    FETCH_CONVERSIONS("FetchMessageConversionsPerSec", Scope.REPLICA),
+    // Always 0: a batch never mixes formats.
     WRONG_MAGIC("InvalidMagicNumberRecordsPerSec", Scope.BROKER);
 
     /// The granularity at which traffic is counted, in addition to the broker-wide total.

@@ -64,6 +64,11 @@ final class SingleUseResponder<R extends Message> implements Responder<R>, Frame
     }
 
     @Override
+    public void whenNext(Runnable task) {
+        slot.whenNext(task);
+    }
+
+    @Override
     public void build(long entries, Runnable work) {
         LargeResponses large = route.largeResponses();
         if (large == null || entries <= LargeResponses.ENTRIES_ON_LOOP_MAX) {

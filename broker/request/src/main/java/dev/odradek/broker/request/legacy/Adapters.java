@@ -4,12 +4,15 @@ import static java.util.Objects.requireNonNull;
 
 import dev.odradek.base.check.Invariant;
 import dev.odradek.base.check.OwnedBy;
+import dev.odradek.broker.config.DownConversion;
 import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.FetchRequest;
+import dev.odradek.wire.message.FetchResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -43,6 +46,7 @@ final class Adapters {
                                     Objects.requireNonNull(lookup),
                                     newConversions("up-conversion"),
                                     node.clock());
+                    case FETCH -> fetch(as(Apis.FETCH, current));
                     default -> new PlainAdapter<>(current);
                 };
         return (RequestHandler<Q, R>) adapter;
@@ -53,6 +57,18 @@ final class Adapters {
             Api<Q, R> api, RequestHandler<?, ?> handler) {
         Invariant.check(handler.api().equals(api), "the handler serves another API");
         return (RequestHandler<Q, R>) handler;
+    }
+
+    private FetchAdapter fetch(RequestHandler<FetchRequest, FetchResponse> current) {
+        return new FetchAdapter(
+                current,
+                Objects.requireNonNull(lookup),
+                topic ->
+                        DownConversion.isEnabled(
+                                node.live().current(), node.image().configs().ofTopic(topic)),
+                newConversions("fetch-conversion"),
+                node.coldReads(),
+                node.clock());
     }
 
     private Conversions newConversions(String name) {

@@ -1,0 +1,250 @@
+package dev.odradek.broker.request.legacy;
+
+import dev.odradek.base.check.OwnedBy;
+import dev.odradek.base.logging.RateLimitedLog;
+import dev.odradek.broker.dispatch.FetchKey;
+import dev.odradek.broker.partition.RemoteRecords;
+import dev.odradek.log.LogSlice;
+import dev.odradek.log.ReleasableRecords;
+import dev.odradek.log.segment.BatchFileScan;
+import dev.odradek.log.segment.DamagedSegmentException;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.codec.BufferedRecords;
+import dev.odradek.wire.compress.Compression;
+import dev.odradek.wire.compress.DecompressionLimitException;
+import dev.odradek.wire.compress.MalformedCompressionException;
+import dev.odradek.wire.legacy.DownConverter;
+import dev.odradek.wire.message.FetchRequest.FetchPartition;
+import dev.odradek.wire.message.FetchResponse.PartitionData;
+import dev.odradek.wire.record.BatchScanner;
+import dev.odradek.wire.record.MalformedBatchException;
+import dev.odradek.wire.record.OversizedRecordException;
+import dev.odradek.wire.record.RecordBatchView;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/// One partition of a [LegacyFetch]: turns the batches that were read into messages or an error.
+@OwnedBy("the owner of its LegacyFetch")
+final class FetchedPartition {
+    private static final RateLimitedLog failures =
+            RateLimitedLog.forFailures(LoggerFactory.getLogger(FetchedPartition.class));
+
+    private static final int SCAN_CHUNK_BYTES = 64 * 1024;
+
+    private final FetchKey key;
+    private final FetchPartition request;
+    private final long clientOffset;
+    private final boolean hasHardLimit;
+    private final Conversions conversions;
+    private PartitionData response = new PartitionData();
+    private @Nullable ReleasableRecords stored;
+    private boolean hasSkipped;
+    private int records;
+
+    /// @param hasHardLimit whether the size limit applies to the first batch too (before KIP-74)
+    FetchedPartition(
+            FetchKey key, FetchPartition request, boolean hasHardLimit, Conversions conversions) {
+        this.key = key;
+        this.request = request;
+        this.clientOffset = request.fetchOffset();
+        this.hasHardLimit = hasHardLimit;
+        this.conversions = conversions;
+    }
+
+    FetchKey key() {
+        return key;
+    }
+
+    /// The next read, which starts after the batches that were skipped.
+    FetchPartition request() {
+        return request;
+    }
+
+    PartitionData response() {
+        return response;
+    }
+
+    /// The batches that were read, or null if there are none.
+    @Nullable ReleasableRecords stored() {
+        return stored;
+    }
+
+    /// The number of converted records in the response.
+    int records() {
+        return records;
+    }
+
+    int sizeBytes() {
+        return response.records() instanceof ConvertedRecords converted ? converted.sizeBytes() : 0;
+    }
+
+    /// Whether the last read began with batches that have no messages for the client.
+    boolean hasSkipped() {
+        return hasSkipped;
+    }
+
+    /// Whether the response has neither messages nor an error, although the log has more.
+    boolean isUnserved() {
+        return sizeBytes() == 0
+                && response.errorCode() == 0
+                && request.fetchOffset() < response.highWatermark();
+    }
+
+    /// Takes ownership of the result of a read.
+    void onRead(PartitionData read) {
+        stored = read.records() instanceof ReleasableRecords batches ? batches : null;
+        response = read.records(BufferedRecords.EMPTY);
+        hasSkipped = false;
+    }
+
+    void fail(ErrorCode error) {
+        response.errorCode(error.code()).highWatermark(-1);
+    }
+
+    /// Called on a worker. A failure after the first message is left to the client's next fetch.
+    ///
+    /// @param roomBytes the rest of the client's limit for the response
+    void convert(DownConverter converter, int roomBytes) {
+        converter.begin(request.fetchOffset(), Math.min(roomBytes, request.partitionMaxBytes()));
+        try {
+            if (stored instanceof LogSlice slice) {
+                convertLocal(slice, converter);
+            } else if (stored instanceof RemoteRecords remote) {
+                convertRemote(remote, converter);
+            }
+        } catch (IOException e) {
+            if (!isTruncated()) {
+                if (e instanceof DamagedSegmentException damage) {
+                    damage.report();
+                }
+                onFailure(converter, ErrorCode.NOT_LEADER_OR_FOLLOWER, e.getMessage());
+            }
+        } catch (MalformedBatchException | MalformedCompressionException e) {
+            onFailure(converter, ErrorCode.CORRUPT_MESSAGE, e.getMessage());
+        } catch (OversizedRecordException | DecompressionLimitException _) {
+            onTooLarge(converter);
+        }
+        if (isTruncated()) {
+            request.fetchOffset(clientOffset);
+            hasSkipped = false;
+            fail(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+        } else if (!converter.isEmpty()) {
+            records = converter.records();
+            response.records(ConvertedRecords.hold(converter.finish(), conversions));
+        }
+    }
+
+    void onLoadFailure(IOException failure) {
+        releaseStored();
+        failAndLog(ErrorCode.NOT_LEADER_OR_FOLLOWER, failure.getMessage());
+    }
+
+    void releaseStored() {
+        if (stored != null) {
+            stored.release();
+            stored = null;
+        }
+    }
+
+    /// Releases everything, if the response is not sent.
+    void release() {
+        releaseStored();
+        if (response.records() instanceof ConvertedRecords converted) {
+            converted.release();
+        }
+    }
+
+    private boolean isTruncated() {
+        return stored instanceof LogSlice slice && slice.isTruncated();
+    }
+
+    private void convertLocal(LogSlice slice, DownConverter converter) throws IOException {
+        try (BatchFileScan scan = slice.scan(Math.min(SCAN_CHUNK_BYTES, slice.sizeBytes()))) {
+            boolean wantsMore = true;
+            while (wantsMore && scan.next()) {
+                // Only the CRC tells a large batch from a damaged length.
+                wantsMore =
+                        (isOversized(scan.batch()) ? scan.verify() : scan.verifyWhole())
+                                && add(scan.batch(), converter);
+            }
+            // The size limit may cut off any batch but the first.
+            if (scan.end() != BatchFileScan.End.CUT_OFF
+                    || scan.nextPosition() == slice.position()) {
+                scan.checkIntact();
+            }
+        }
+    }
+
+    /// The download has verified the CRCs.
+    private void convertRemote(RemoteRecords remote, DownConverter converter) {
+        var scanner = new BatchScanner().over(remote.view());
+        boolean wantsMore = true;
+        while (wantsMore && scanner.next()) {
+            wantsMore = add(scanner.batch(), converter);
+        }
+    }
+
+    private boolean isOversized(RecordBatchView header) {
+        return header.sizeBytes() > conversions.batchBytesMax();
+    }
+
+    /// @return whether the next batch is wanted
+    private boolean add(RecordBatchView batch, DownConverter converter) {
+        if (DownConverter.hasMessages(batch) && !isConvertible(batch, converter)) {
+            return false;
+        }
+        boolean hasRoom = converter.add(batch);
+        if (converter.isEmpty() && batch.nextOffset() > request.fetchOffset()) {
+            request.fetchOffset(batch.nextOffset());
+            hasSkipped = true;
+        }
+        return hasRoom;
+    }
+
+    /// If not, and the batch is the first, also responds with the reason.
+    private boolean isConvertible(RecordBatchView header, DownConverter converter) {
+        if (hasHardLimit && header.sizeBytes() > request.partitionMaxBytes()) {
+            if (converter.isEmpty()) {
+                converter.addIncomplete(header);
+            }
+        } else if (header.compression() == Compression.ZSTD) {
+            if (converter.isEmpty()) {
+                fail(ErrorCode.UNSUPPORTED_COMPRESSION_TYPE);
+            }
+        } else if (isOversized(header)) {
+            onTooLarge(converter);
+        } else {
+            return true;
+        }
+        return false;
+    }
+
+    private void onTooLarge(DownConverter converter) {
+        onFailure(
+                converter,
+                ErrorCode.MESSAGE_TOO_LARGE,
+                "the batch needs more than %d bytes of memory. Upgrade the client, or increase the heap"
+                        .formatted(conversions.batchBytesMax()));
+    }
+
+    private void onFailure(DownConverter converter, ErrorCode error, @Nullable String reason) {
+        if (converter.isEmpty()) {
+            failAndLog(error, reason);
+        }
+    }
+
+    private void failAndLog(ErrorCode error, @Nullable String reason) {
+        fail(error);
+        failures.error(
+                key,
+                () ->
+                        "Failed to convert offset %d of partition %s-%d for an old client, returning %s: %s"
+                                .formatted(
+                                        request.fetchOffset(),
+                                        key.topic(),
+                                        key.partition(),
+                                        error,
+                                        reason));
+    }
+}
