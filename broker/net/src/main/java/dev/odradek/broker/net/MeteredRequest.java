@@ -42,7 +42,7 @@ final class MeteredRequest extends PendingResponse {
         kind = RequestKind.of(request.apiKey(), requestContext.apiVersion(), request);
         waitReason = WaitReason.of(request);
         requestedWaitMs = WaitReason.expectedWaitMs(request);
-        log = RequestLog.isEnabled() ? RequestLog.begin(requestContext, request) : null;
+        log = RequestLog.isEnabled(this) ? RequestLog.begin(requestContext, request) : null;
     }
 
     /// Returns the context that was passed to the handler, or null if the handler has not started.
@@ -72,6 +72,10 @@ final class MeteredRequest extends PendingResponse {
 
     int version() {
         return context == null ? 0 : context.apiVersion();
+    }
+
+    boolean isDeprecated() {
+        return version() < RequestKind.firstUndeprecatedVersion(kind);
     }
 
     void responseEnd(long end) {

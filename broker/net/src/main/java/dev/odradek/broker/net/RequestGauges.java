@@ -36,6 +36,11 @@ public final class RequestGauges {
                                         visitor.metric(
                                                 meter, kind.name(), String.valueOf(version)))));
         metrics.addAll(
+                TYPE
+                        + "DeprecatedRequestsPerSec,request=*,version=*,"
+                        + "clientSoftwareName=*,clientSoftwareVersion=*",
+                visitor -> kinds.forEach(kind -> kind.deprecatedRequests(visitor)));
+        metrics.addAll(
                 TYPE + "ErrorsPerSec,request=*,error=*",
                 visitor ->
                         kinds.forEach(kind ->

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 
 /// The request kinds that Kafka's metrics distinguish, as small integers. A kind is either an API
@@ -36,6 +37,9 @@ final class RequestKind {
     /// request. Clients use earlier versions.
     private static final int FIRST_BROKER_ADD_PARTITIONS_VERSION = 4;
 
+    /// Kafka 3.9 deprecates the JoinGroup versions below this one, but Kafka 4 still serves them.
+    private static final int FIRST_UNDEPRECATED_JOIN_GROUP_VERSION = 2;
+
     private RequestKind() {}
 
     /// Returns the kind of a request.
@@ -52,6 +56,16 @@ final class RequestKind {
             return VERIFICATION;
         }
         return key == ApiKey.LIST_CONFIG_RESOURCES.id() && version == 0 ? LIST_CLIENT_METRICS : key;
+    }
+
+    /// Returns the lowest version of `kind` that Kafka 3.9.1 does not report as deprecated.
+    static int firstUndeprecatedVersion(int kind) {
+        ApiKey key = Objects.requireNonNull(ApiKey.of(api(kind)));
+        if (key == ApiKey.JOIN_GROUP) {
+            return FIRST_UNDEPRECATED_JOIN_GROUP_VERSION;
+        }
+        // Kafka 4 removed WriteTxnMarkers 0 without deprecating it first.
+        return key == ApiKey.WRITE_TXN_MARKERS ? 0 : Apis.of(key).lowestVersion();
     }
 
     /// Returns the kind under which the errors of `kind` are counted.

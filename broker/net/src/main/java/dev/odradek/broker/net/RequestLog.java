@@ -20,7 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// An entry of Kafka's request log. One line of JSON is written when the request completes, if the
-/// logger is at DEBUG. Passwords and other secrets are omitted.
+/// logger is at DEBUG, or at INFO for a deprecated version. Passwords and other secrets are
+/// omitted.
 final class RequestLog {
     private static final Logger log = LoggerFactory.getLogger(LogNames.REQUESTS);
     private static final double MICROS_IN_MS = 1000;
@@ -34,8 +35,8 @@ final class RequestLog {
         this.request = request;
     }
 
-    static boolean isEnabled() {
-        return log.isDebugEnabled();
+    static boolean isEnabled(MeteredRequest request) {
+        return log.isInfoEnabled() && (log.isDebugEnabled() || request.isDeprecated());
     }
 
     /// Captures a request before its handler modifies it.
@@ -84,7 +85,12 @@ final class RequestLog {
     }
 
     void write(MeteredRequest completed, long nowNanos) {
-        log.debug("Completed request:{}", line(completed, nowNanos));
+        JsonText line = line(completed, nowNanos);
+        if (completed.isDeprecated()) {
+            log.info("Completed request:{}", line);
+        } else {
+            log.debug("Completed request:{}", line);
+        }
     }
 
     private JsonText line(MeteredRequest completed, long nowNanos) {
@@ -96,9 +102,12 @@ final class RequestLog {
                 .field("requestApiVersion", context.apiVersion())
                 .field("correlationId", context.correlationId())
                 .field("clientId", context.clientId())
-                .field("requestApiKeyName", ApiKey.of(completed.api()))
-                .close();
-        return line.json("request", request)
+                .field("requestApiKeyName", ApiKey.of(completed.api()));
+        if (completed.isDeprecated()) {
+            line.field("requestApiVersionDeprecated", true);
+        }
+        return line.close()
+                .json("request", request)
                 .json("response", response)
                 .field("connection", connection.id())
                 .field("totalTimeMs", ms(nowNanos - completed.receivedNanos()))

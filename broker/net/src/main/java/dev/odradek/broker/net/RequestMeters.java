@@ -3,8 +3,10 @@ package dev.odradek.broker.net;
 import dev.odradek.base.measure.Histogram;
 import dev.odradek.base.measure.HistogramBuckets;
 import dev.odradek.base.measure.Meter;
+import dev.odradek.base.measure.MetricSource;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.OutgoingResponse;
+import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import java.util.ArrayList;
@@ -76,14 +78,14 @@ public final class RequestMeters {
     /// Records a completed request.
     ///
     /// @param loop the index of the calling event loop
-    void count(MeteredRequest completed, int loop, long nowNanos) {
+    void count(MeteredRequest completed, RequestContext context, int loop, long nowNanos) {
         int kind = completed.kind();
         KindMeters kindMeters = of(kind);
-        kindMeters.requests(completed.version()).mark(1, nowNanos);
+        kindMeters.count(context, nowNanos);
         kindMeters.loop(loop).record(completed, nowNanos);
         int parent = RequestKind.parent(kind);
         if (parent != kind) {
-            of(parent).requests(completed.version()).mark(1, nowNanos);
+            of(parent).count(context, nowNanos);
         }
     }
 
@@ -147,6 +149,15 @@ public final class RequestMeters {
             ifPresent(kind, present -> visit(present.requests, visitor));
         }
 
+        /// Visits the request meter of each deprecated version and client software.
+        void deprecatedRequests(MetricSource.Visitor visitor) {
+            KindMeters present = kinds.get(kind);
+            DeprecatedRequests deprecated = present == null ? null : present.deprecated;
+            if (deprecated != null) {
+                deprecated.forEach(name, visitor);
+            }
+        }
+
         /// Visits the meter of each error code that responses have contained.
         public void errors(BiConsumer<ErrorCode, Meter> visitor) {
             ifPresent(
@@ -187,7 +198,7 @@ public final class RequestMeters {
     private synchronized KindMeters create(int kind) {
         KindMeters existing = kinds.get(kind);
         if (existing == null) {
-            existing = new KindMeters(clock, loops);
+            existing = new KindMeters(clock, loops, RequestKind.firstUndeprecatedVersion(kind));
             kinds.set(kind, existing);
         }
         return existing;
@@ -200,16 +211,33 @@ public final class RequestMeters {
         private final AtomicReferenceArray<@Nullable Meter> errors =
                 new AtomicReferenceArray<>(ERRORS.length);
         private final List<LoopHistograms> loops = new ArrayList<>();
+        private final int firstUndeprecatedVersion;
+        private volatile @Nullable DeprecatedRequests deprecated;
 
-        KindMeters(Clock clock, int loops) {
+        KindMeters(Clock clock, int loops, int firstUndeprecatedVersion) {
             this.clock = clock;
+            this.firstUndeprecatedVersion = firstUndeprecatedVersion;
             for (int i = 0; i < loops; i++) {
                 this.loops.add(new LoopHistograms(clock.nanoTime()));
             }
         }
 
-        Meter requests(int version) {
-            return meter(requests, version);
+        void count(RequestContext context, long nowNanos) {
+            int version = context.apiVersion();
+            meter(requests, version).mark(1, nowNanos);
+            if (version < firstUndeprecatedVersion) {
+                DeprecatedRequests known = deprecated;
+                (known != null ? known : createDeprecated())
+                        .meter(version, context.connection().software())
+                        .mark(1, nowNanos);
+            }
+        }
+
+        private synchronized DeprecatedRequests createDeprecated() {
+            if (deprecated == null) {
+                deprecated = new DeprecatedRequests(clock);
+            }
+            return deprecated;
         }
 
         Meter errors(ErrorCode error) {

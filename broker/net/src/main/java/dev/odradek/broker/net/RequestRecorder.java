@@ -61,7 +61,7 @@ final class RequestRecorder {
         if (context == null) {
             return; // The request never reached a handler.
         }
-        meters.count(request, loop, nowNanos);
+        meters.count(request, context, loop, nowNanos);
         slow.check(request, context, nowNanos);
         RequestLog log = request.log();
         if (log != null) {
